@@ -86,9 +86,7 @@ final class FileLookup {
         FilePath below = path == null || prefix == null ? path : path.below(prefix);
         Found found = below == null ? null : first(roots, below);
         if (found != null && !found.entry().attributes().isDirectory()) {
-            List<OwnPath> ownPaths =
-                    found.suffix().isEmpty() ? List.of() : List.of(new OwnPath(OwnPath.Kind.SUFFIX, found.suffix()));
-            return open(found.entry(), ownPaths, largeBytes, worker);
+            return open(found.entry(), ownPaths(found), largeBytes, worker);
         }
         Entry file = null;
         if (found != null) {
@@ -108,6 +106,23 @@ final class FileLookup {
                     List.of(fallback));
         }
         return file == null ? new LookupResult(Outcome.MISSING) : open(file, fallbackPaths, largeBytes, worker);
+    }
+
+    /** A compressed copy counts without {@code precompressed} too, since only the guarded route may have that key. */
+    private static List<OwnPath> ownPaths(Found found) throws IOException {
+        List<OwnPath> paths = new ArrayList<>();
+        if (!found.suffix().isEmpty()) {
+            paths.add(new OwnPath(OwnPath.Kind.SUFFIX, found.suffix()));
+        }
+        Entry file = found.entry();
+        String name = OwnPath.original(file.name());
+        if (!name.equals(file.name())) {
+            Entry original = file.root().find(FilePath.sibling(file.relative(), name), name);
+            if (original != null && original.attributes().isRegularFile()) {
+                paths.add(new OwnPath(OwnPath.Kind.COPY, found.suffix()));
+            }
+        }
+        return List.copyOf(paths);
     }
 
     private List<DocumentRoot> resolve(List<Path> directories) throws IOException {

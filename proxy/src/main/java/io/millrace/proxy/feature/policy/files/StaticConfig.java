@@ -49,6 +49,22 @@ record StaticConfig(
         this(roots, index, fallback, elsePool, precompressed, followLinks, null, DEFAULT_SUFFIXES, null);
     }
 
+    /** The percent-encoded path of the fallback in each root that contains it. */
+    Stream<String> fallbackBelowRoots() {
+        if (fallbackRoot == null) {
+            return Stream.ofNullable(fallback);
+        }
+        String file = encoded(fallbackRoot) + fallback;
+        return roots.stream()
+                .map(StaticConfig::encoded)
+                .filter(root -> file.startsWith(root + "/"))
+                .map(root -> file.substring(root.length()));
+    }
+
+    private static String encoded(Path directory) {
+        return directory.toAbsolutePath().normalize().toUri().getRawPath().replaceFirst("/$", "");
+    }
+
     @Override
     public List<String> pools() {
         return elsePool == null ? List.of() : List.of(elsePool);

@@ -80,12 +80,13 @@ final class StaticFiles implements LocalAction {
         this.failed = scope.counter(policy, "failed");
     }
 
-    /** The paths under which clients ask for the fallback itself. In a root of its own it has none. */
+    /** The paths under which clients ask for the fallback itself. Outside the roots it has none. */
     private static List<OwnPath> fallbackPaths(StaticConfig config, PolicyContext context) {
-        if (config.fallback() == null || config.fallbackRoot() != null) {
+        if (config.fallback() == null) {
             return List.of();
         }
-        Stream<String> paths = Stream.of(Objects.requireNonNullElse(config.stripPrefix(), "") + config.fallback());
+        Stream<String> paths =
+                config.fallbackBelowRoots().map(path -> Objects.requireNonNullElse(config.stripPrefix(), "") + path);
         for (PolicyConfig policy :
                 Objects.requireNonNull(context.route()).policies().all()) {
             paths = paths.flatMap(path -> policy.pathsBefore(path, context.match()).stream());

@@ -3,10 +3,16 @@ package io.millrace.proxy.feature.policy.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.EachVersion;
+import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,6 +89,71 @@ final class GuardedPagesIT {
                         + other,
                 "")) {
             assertStatus(site, 200, "/", "/login");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, gz, g%7A", "true, br, %62r", "false, zst, z%73t"})
+    void aCompressedCopyHasTheGuardsOfItsOriginal(boolean precompressed, String ending, String escaped)
+            throws Exception {
+        for (String name : List.of("index.html.", "open/index.html.", "alone.")) {
+            Files.writeString(root.resolve(name + ending), "compressed");
+        }
+        try (TestNode site = start("", """
+                { match: { path: [ =/index.html, =/alone ] }, respond: { status: 404 } },
+                { static: { root: ROOT, precompressed: %s, suffixes: [ "", .html.%s ] } }
+                """.formatted(precompressed, ending), "")) {
+            assertStatus(site, 404, "/index.html." + ending, "//index.html%2e" + escaped, "/index");
+            assertStatus(site, 200, "/open/index.html." + ending, "/open/index", "/alone." + ending);
+        }
+    }
+
+    @Test
+    void aFallbackRootThatLeadsIntoTheRootKeepsTheGuards() throws Exception {
+        try (TestNode site = start("", """
+                { match: { path: [ /staff, =/index.html ] }, respond: { status: 403 } },
+                { match: { path: /a }, static: { root: ROOT, fallback-root: ROOT/staff, fallback: /index.html } },
+                { match: { path: /b }, static: { root: ROOT, fallback-root: ROOT/., fallback: /index.html } },
+                { match: { path: /c }, static: { root: ROOT, fallback-root: ROOT/open, fallback: /index.html } },
+                { match: { path: /d }, static: { root: ROOT/staff, fallback-root: ROOT/open, fallback: /index.html } }
+                """, "")) {
+            assertStatus(site, 404, "/a", "/b");
+            assertStatus(site, 200, "/c", "/d");
+        }
+    }
+
+    @Test
+    void aMaintenanceFileThatAppearsDuringARequestLiftsNoGuard() throws Exception {
+        try (ServerSocket service = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                TestNode site = start(
+                        "route-order: file,",
+                        """
+                        { match: { file-exists: ROOT/down }, respond: { status: 503 } },
+                        { match: { path: =/index.html }, respond: { status: 403 } },
+                        { static: ROOT, auth: { forward: { pool: sso, path: /all } } }
+                        """,
+                        "pools: [ { name: sso, health-check: off, endpoints: [ '127.0.0.1:" + service.getLocalPort()
+                                + "' ] } ]");
+                RawClient client = site.connect().send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+                Socket asked = service.accept()) {
+            Files.createFile(root.resolve("down"));
+            Await.until("the site closes", () -> isClosed(site));
+            RawClient.over(asked).send("HTTP/1.1 204 No Content\r\n\r\n");
+            assertThat(client.exchange("").status()).isEqualTo(404);
+            assertThat(client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n").status())
+                    .isEqualTo(503);
+        }
+        Await.until(
+                "the checks end with the node",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().equals("millrace-file-exists")));
+    }
+
+    private static boolean isClosed(TestNode site) {
+        try {
+            return site.exchange("GET /index.html HTTP/1.1\r\nHost: a\r\n\r\n").status() == 503;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 
