@@ -21,7 +21,8 @@
     <attribute name="nullaway"/>
     <sequential>
       <truncate file="${lint.output}/@{sources}-findings.txt"/>
-      <javac srcdir="${lint.root}" sourcepath=""
+      <!-- The source path is for the example's test, whose classes Maven has not compiled. -->
+      <javac srcdir="${lint.root}" sourcepath="${lint.root}/examples/plugin/src/main/java"
              includes="${lint.module}/src/@{sources}/java/**/*.java,${lint.example}/src/@{sources}/java/**/*.java"
              excludesfile="${lint.config}/released-sources.txt" destdir="${lint.output}" classpathref="@{classpathref}"
              release="${maven.compiler.release}" encoding="UTF-8" fork="true" includeantruntime="false" createmissingpackageinfoclass="false"
@@ -39,7 +40,7 @@
         <compilerarg line="-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED"/>
         <compilerarg line="-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED"/>
         <compilerarg line="-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED"/>
-        <compilerarg line="-Werror -proc:none -implicit:none -XDcompilePolicy=simple --should-stop=ifError=FLOW"/>
+        <compilerarg line="-Werror -proc:none -implicit:none -Xprefer:source -XDcompilePolicy=simple --should-stop=ifError=FLOW"/>
         <compilerarg value="-Xstdout"/>
         <compilerarg file="${lint.output}/@{sources}-findings.txt"/>
         <compilerarg value="-processorpath"/>
