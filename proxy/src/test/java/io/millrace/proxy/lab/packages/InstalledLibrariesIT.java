@@ -117,7 +117,7 @@ final class InstalledLibrariesIT {
         String output = Shell.HOST.run("""
                 cd "$1"
                 "$2/bin/javac" -p lib -d classes *.java
-                exec "$2/bin/java" -p lib:classes --add-modules ALL-MODULE-PATH -m "example/example.$3"
+                exec "$2/bin/java" -p lib:classes --add-modules ALL-MODULE-PATH,ALL-DEFAULT -m "example/example.$3"
                 """, project, System.getProperty("java.home"), name);
         assertThat(output).contains(CodeBlocks.first(page, "text").strip());
     }
