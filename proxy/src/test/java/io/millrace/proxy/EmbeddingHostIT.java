@@ -74,6 +74,7 @@ final class EmbeddingHostIT {
                 access-log: { to: access.log }
                 routes: &routes
                   - { match: { path: /files/ }, static: { root: www } }
+                  - { match: { path: /down, file-exists: down }, respond: { body: down } }
                   - { match: { path: /buffered }, pool: app, buffering: on }
                   - { match: { path: /cached }, pool: app, cache: on }
                   - { match: { path: /compressed }, pool: app, compression: { encodings: [ zstd, br, gzip ] } }

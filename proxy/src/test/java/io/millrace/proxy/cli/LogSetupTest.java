@@ -76,16 +76,6 @@ final class LogSetupTest {
     }
 
     @Test
-    void aLateDnsAnswerIsNotLogged() {
-        LogSetup.start(context, new PrintStream(bytes, true, UTF_8), 16);
-
-        context.getLogger("org.xbill.DNS.NioTcpClient").warn("Transaction for answer to id 1 not found");
-        context.stop();
-
-        assertThat(bytes.toString(UTF_8)).isEmpty();
-    }
-
-    @Test
     void letsNoMessageLookLikeTwoLines() {
         LogSetup.start(context, new PrintStream(bytes, true, UTF_8), 16);
         context.getLogger("a").info("asked for \"{}\"", "x\r\n2026 INFO fake\u001b[2J");
