@@ -48,7 +48,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
 
     private HeadRules rules;
     private Part part = Part.START_LINE;
-    private byte[] bytes = new byte[INITIAL_BYTES];
+    private byte[] bytes;
     private int filled;
     private int position;
     private int length;
@@ -56,9 +56,9 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
 
     private int fieldCount;
     private int addedFields;
-    private int[] offsets = new int[INITIAL_FIELDS * OFFSETS_PER_FIELD];
-    private FieldName[] kinds = new FieldName[INITIAL_FIELDS];
-    private boolean[] dropped = new boolean[INITIAL_FIELDS];
+    private int[] offsets;
+    private FieldName[] kinds;
+    private boolean[] dropped;
 
     /** A bit for each header; those from the 64th on share the last one, since a needless mark costs only compression. */
     private long neverIndexed;
@@ -70,7 +70,20 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     private final Meaning meaning = new Meaning(this);
 
     Head(HeadRules rules) {
+        this(rules, INITIAL_BYTES, INITIAL_FIELDS);
+    }
+
+    /** An empty head with room for a copy of {@code model} and two short headers. */
+    Head(Head model) {
+        this(model.rules, model.length + 96, model.fieldCount + 2);
+    }
+
+    private Head(HeadRules rules, int byteCapacity, int fieldCapacity) {
         this.rules = rules;
+        bytes = new byte[byteCapacity];
+        offsets = new int[fieldCapacity * OFFSETS_PER_FIELD];
+        kinds = new FieldName[fieldCapacity];
+        dropped = new boolean[fieldCapacity];
     }
 
     // ---- feeding

@@ -55,9 +55,13 @@ public final class RequestHead extends Head {
         resetStartLine();
     }
 
+    private RequestHead(RequestHead model) {
+        super(model);
+    }
+
     /** A copy of this COMPLETE head, with its edits, that belongs to no pool. */
     public RequestHead copy() {
-        RequestHead copy = new RequestHead(rules());
+        RequestHead copy = new RequestHead(this);
         copy.copyRequest(this);
         return copy;
     }

@@ -28,9 +28,13 @@ public final class ResponseHead extends Head {
         super(rules);
     }
 
+    private ResponseHead(ResponseHead model) {
+        super(model);
+    }
+
     /** A copy of this COMPLETE head, with its edits, that belongs to no pool. */
     public ResponseHead copy() {
-        ResponseHead copy = new ResponseHead(rules());
+        ResponseHead copy = new ResponseHead(this);
         copy.copyFrom(this);
         copy.status = status;
         copy.reasonStart = reasonStart;
