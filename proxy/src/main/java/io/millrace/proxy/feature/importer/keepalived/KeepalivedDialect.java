@@ -80,7 +80,12 @@ public final class KeepalivedDialect implements Dialect {
                     group.differ("smtp_alert", out.root(), VrrpInstances.NO_MAIL);
                 }
                 case "bfd_instance" -> out.refused(directive, VrrpInstances.COPY_BY_HAND);
-
+                case "static_routes", "static_rules", "static_ipaddress" -> {
+                    // Otherwise an instance carries them.
+                    if (instanceNames.isEmpty()) {
+                        out.refusedGuard(directive, VrrpInstances.COPY_BY_HAND);
+                    }
+                }
                 default -> {}
             }
         }
