@@ -40,6 +40,10 @@ public record Config(
         features = List.copyOf(features);
     }
 
+    public Config with(List<ListenerConfig> listeners, List<PoolConfig> pools) {
+        return new Config(node, admin, limits, names, listeners, pools, alarms, cluster, log, guard, features);
+    }
+
     /** The settings of a feature, by their class or an interface of it; null if there are none. */
     public <T> T find(Class<T> type) {
         return features.stream()

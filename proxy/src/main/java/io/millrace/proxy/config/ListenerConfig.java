@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bound addresses with the protocol spoken on them and where their traffic goes.
@@ -59,6 +60,35 @@ public record ListenerConfig(
     public ListenerConfig {
         binds = List.copyOf(binds);
         routes = List.copyOf(routes);
+    }
+
+    public ListenerConfig with(List<RouteConfig> routes, @Nullable TlsConfig tls) {
+        return new ListenerConfig(
+                name,
+                binds,
+                protocol,
+                pool,
+                routes,
+                routeOrder,
+                maxConnections,
+                whenFull,
+                access,
+                timeouts,
+                limits,
+                forwarded,
+                underscoreNames,
+                tls,
+                http2,
+                proxyProtocol,
+                udp,
+                accessLog,
+                keepalive,
+                policies,
+                socketFile,
+                bandwidthGroup,
+                http3,
+                strictHost,
+                connectionLimit);
     }
 
     /** The names of all pools that it, its routes and their policies use. */

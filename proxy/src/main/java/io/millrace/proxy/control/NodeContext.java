@@ -5,6 +5,7 @@ import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.config.AccessLogConfig;
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.store.StateDirectory;
@@ -38,6 +39,16 @@ public interface NodeContext {
 
     /** Applies what {@link FeaturePart#withEndpoints} returns now. It waits for a reload or a stop under way. */
     void refreshEndpoints();
+
+    /**
+     * Applies what {@link ConfigExtension#extend} returns now, without reading the file's configuration again. It waits
+     * for a start or a reload under way, and does nothing after a handover or a stop. If it throws, nothing has changed.
+     */
+    void refreshConfig() throws ConfigChangeException;
+
+    /** Why a listener's addresses cannot be bound; null if each is free, this node's own, or inherited. */
+    @Nullable
+    String bindProblem(ListenerConfig listener);
 
     /** Whether the node has started and is not stopping. */
     boolean serving();

@@ -2,9 +2,11 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.ConfigExtension;
 import io.millrace.proxy.control.NodePart;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ConfigChange implements AutoCloseable {
 
-    private final Config next;
+    private Config next;
     private final Deque<NodePart.Prepared<?>> pending = new ArrayDeque<>();
 
     ConfigChange(Config next) {
@@ -25,6 +27,15 @@ final class ConfigChange implements AutoCloseable {
 
     Config next() {
         return next;
+    }
+
+    /** Lets the extensions add to the configuration. Comes before any part prepares. */
+    void extend(List<ConfigExtension> extensions) throws ConfigChangeException {
+        for (ConfigExtension extension : extensions) {
+            NodePart.Prepared<Config> prepared = extension.extend(next);
+            pending.addLast(prepared);
+            next = Objects.requireNonNull(prepared.value());
+        }
     }
 
     void add(NodePart<?> part) throws ConfigChangeException {

@@ -8,9 +8,11 @@ import io.millrace.proxy.backend.session.Departures;
 import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.ConfigExtension;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.NodeContext;
@@ -92,6 +94,7 @@ public final class Node {
     /** Set once, when the state directory is open. */
     private GeneratedSecret cookieSecret;
 
+    private Config fileConfig;
     private volatile Snapshot snapshot;
     private volatile InForce inForce;
 
@@ -119,6 +122,7 @@ public final class Node {
 
     private Node(Config config, Transport.Choice transport, Inheritance inheritance) {
         this.inheritance = inheritance;
+        fileConfig = config;
         NodeConfig node = config.node();
         int count = memoryLimits.workers(node, Runtime.getRuntime().availableProcessors());
         descriptorLimit = Descriptors.limit();
@@ -186,6 +190,9 @@ public final class Node {
         try (ConfigChange change = new ConfigChange(config)) {
             node.features.start();
             node.nodeMeters.addFeatures(node.features.all());
+            synchronized (node) {
+                change.extend(node.features.parts(ConfigExtension.class));
+            }
             NodeTls.Material material = change.prepare(node.tls);
             Map<String, AccessLog> accessLogs = change.prepare(node.logs);
             node.openState();
@@ -245,15 +252,34 @@ public final class Node {
             throw new NodeReloadException("this process has handed over to its successor; try again");
         }
         long beganNanos = NanoClock.now();
-        Config before = snapshot.config();
+        Config before = fileConfig;
         try (ConfigChange change = new ConfigChange(next)) {
+            change.extend(features.parts(ConfigExtension.class));
             apply(change, change.prepare(tls), change.prepare(logs));
+            fileConfig = next;
         } catch (ConfigChangeException e) {
             throw new NodeReloadException(e);
         }
         problems.onReload();
         LifecycleLog.reloaded(before, next, NanoClock.now() - beganNanos);
         NodeCluster.reload(cluster, next, snapshot.tls().cluster());
+    }
+
+    synchronized void refreshConfig() throws ConfigChangeException {
+        if (stopped || handedOver) {
+            return;
+        }
+        if (stage == Stage.STARTING) {
+            throw new ConfigChangeException("the node is starting");
+        }
+        try (ConfigChange change = new ConfigChange(fileConfig)) {
+            change.extend(features.parts(ConfigExtension.class));
+            apply(change, change.prepare(tls), change.prepare(logs));
+        }
+    }
+
+    synchronized String bindProblem(ListenerConfig listener) {
+        return listeners.bindProblem(listener, fileConfig.virtualAddresses());
     }
 
     /** Reads the files of all certificates in force again, as a reload does; for one that was refused. */

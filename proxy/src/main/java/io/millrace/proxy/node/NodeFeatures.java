@@ -6,8 +6,10 @@ import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.schema.Extensions;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
@@ -97,6 +99,16 @@ final class NodeFeatures implements NodeContext {
     @Override
     public void refreshEndpoints() {
         node.refreshEndpoints();
+    }
+
+    @Override
+    public void refreshConfig() throws ConfigChangeException {
+        node.refreshConfig();
+    }
+
+    @Override
+    public @Nullable String bindProblem(ListenerConfig listener) {
+        return node.bindProblem(listener);
     }
 
     @Override

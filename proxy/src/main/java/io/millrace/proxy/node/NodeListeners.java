@@ -128,6 +128,22 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         }
     }
 
+    @Nullable
+    String bindProblem(ListenerConfig config, VirtualAddresses ha) {
+        try {
+            for (int index = 0; index < config.binds().size(); index++) {
+                BindKey key = BindKey.of(config, index);
+                if (!inheritance.waiting()
+                        && !holds(key.datagrams(), key.address().getPort(), List.of())) {
+                    checkAddress(key, config, ha);
+                }
+            }
+            return null;
+        } catch (BindException e) {
+            return e.getMessage();
+        }
+    }
+
     private static void checkAddress(BindKey key, ListenerConfig config, VirtualAddresses ha) throws BindException {
         InetSocketAddress address = key.address();
         if (UnixAddress.isUnix(address)) {
