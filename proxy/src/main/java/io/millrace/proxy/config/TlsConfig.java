@@ -2,6 +2,7 @@ package io.millrace.proxy.config;
 
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.tls.ClientAuthConfig;
+import io.millrace.proxy.config.tls.HostCertificate;
 import io.millrace.proxy.config.tls.HstsConfig;
 import io.millrace.proxy.config.tls.ManagedNames;
 import io.millrace.proxy.config.tls.TicketConfig;
@@ -14,13 +15,14 @@ import java.util.List;
 /**
  * TLS that ends at a listener.
  *
- * @param certificates none only with {@code managed}; the first is for clients that ask for no name, or for an unknown one
+ * @param certificates from files; the first is for clients that ask for no name, or for an unknown one
  * @param alpn what is spoken inside, the preferred first; empty for whatever it is, and for https
  * @param handshakeTimeout first byte of a connection to the end of its handshake
  * @param maxHandshakes in progress at the same time on the listener
  * @param tickets null for off
  * @param clientAuth null for off
  * @param hsts null for off; https only
+ * @param hostCertificates from memory
  */
 public record TlsConfig(
         List<CertificateFiles> certificates,
@@ -33,10 +35,40 @@ public record TlsConfig(
         ClientAuthConfig clientAuth,
         HstsConfig hsts,
         ManagedNames managed,
-        TlsAlgorithmLists algorithms) {
+        TlsAlgorithmLists algorithms,
+        List<HostCertificate> hostCertificates) {
     public TlsConfig {
         certificates = List.copyOf(certificates);
         alpn = List.copyOf(alpn);
+        hostCertificates = List.copyOf(hostCertificates);
+    }
+
+    /** Without certificates from memory. */
+    public TlsConfig(
+            List<CertificateFiles> certificates,
+            UnknownNames unknownNames,
+            TlsProfile profile,
+            List<String> alpn,
+            Duration handshakeTimeout,
+            int maxHandshakes,
+            TicketConfig tickets,
+            ClientAuthConfig clientAuth,
+            HstsConfig hsts,
+            ManagedNames managed,
+            TlsAlgorithmLists algorithms) {
+        this(
+                certificates,
+                unknownNames,
+                profile,
+                alpn,
+                handshakeTimeout,
+                maxHandshakes,
+                tickets,
+                clientAuth,
+                hsts,
+                managed,
+                algorithms,
+                List.of());
     }
 
     /** With all algorithms of the profile. */
@@ -87,5 +119,22 @@ public record TlsConfig(
                 clientAuth,
                 hsts,
                 ManagedNames.NONE);
+    }
+
+    /** A copy with these certificates from memory in place of its own. */
+    public TlsConfig withHostCertificates(List<HostCertificate> next) {
+        return new TlsConfig(
+                certificates,
+                unknownNames,
+                profile,
+                alpn,
+                handshakeTimeout,
+                maxHandshakes,
+                tickets,
+                clientAuth,
+                hsts,
+                managed,
+                algorithms,
+                next);
     }
 }

@@ -90,6 +90,7 @@ public final class NodeTls implements NodePart<NodeTls.Material> {
         TlsSetup tls = loaded.tls();
         loading.warnings().forEach(LOG::warn);
         tls.log(material.tls());
+        tls.serveHostCertificates(next);
         material = loaded;
         managed.activate(tls.listeners());
         watched = new ArrayList<>(tls.fromFiles());

@@ -173,6 +173,16 @@ public record TlsSetup(
         };
     }
 
+    /** Gives the listeners their certificates from memory. Reads no file, and cannot fail. */
+    void serveHostCertificates(Config config) {
+        for (ListenerConfig listener : config.listeners()) {
+            ServerTls tls = listeners.get(listener.name());
+            if (tls != null && listener.tls() != null) {
+                tls.serve(listener.tls().hostCertificates());
+            }
+        }
+    }
+
     /** Whether nothing but the cluster, which has cryptography of its own, needs any. */
     boolean isEmpty() {
         return listeners.isEmpty() && pools.isEmpty() && admin == null;

@@ -3,8 +3,10 @@ package io.millrace.proxy.net.tls;
 import io.millrace.proxy.net.tls.keys.Chain;
 import io.millrace.proxy.net.tls.keys.ChainOrder;
 import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.MaterialException;
 import io.millrace.proxy.net.tls.keys.Provider;
 import io.millrace.proxy.net.tls.keys.Trust;
+import io.millrace.proxy.net.tls.keys.UntrustedPem;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -22,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 public record KeyedChain(List<X509Certificate> chain, PrivateKey key) {
     public KeyedChain {
         chain = List.copyOf(chain);
+    }
+
+    /** Reads a pair that handshakes can use. The message of a failure is safe to publish. */
+    public static KeyedChain parse(byte[] chainPem, byte[] keyPem) throws MaterialException {
+        PrivateKey key = UntrustedPem.key(keyPem);
+        return new KeyedChain(UntrustedPem.chain(chainPem, key), key);
     }
 
     public X509Certificate leaf() {

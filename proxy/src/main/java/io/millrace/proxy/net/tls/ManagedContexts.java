@@ -26,6 +26,10 @@ final class ManagedContexts {
         byName.compute(name, (unused, old) -> context);
     }
 
+    boolean has(String name) {
+        return byName.containsKey(name);
+    }
+
     Map<String, ServerContext> all() {
         return Map.copyOf(byName);
     }
@@ -70,7 +74,7 @@ final class ManagedContexts {
                 .orElse(null);
     }
 
-    private static String wildcardOf(String name) {
+    static String wildcardOf(String name) {
         int dot = name.indexOf('.');
         return dot > 0 ? "*" + name.substring(dot) : name;
     }

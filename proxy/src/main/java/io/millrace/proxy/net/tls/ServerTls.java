@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.TlsConfig;
+import io.millrace.proxy.config.tls.HostCertificate;
 import io.millrace.proxy.config.tls.UnknownNames;
 import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.tls.hello.ClientHello;
@@ -42,6 +43,7 @@ public final class ServerTls {
     private volatile ServerMaterial material;
     private volatile ListenerTickets tickets;
     private final ManagedContexts managed;
+    private volatile HostContexts hosts = HostContexts.NONE;
 
     private volatile ManagedCertificates challenges;
 
@@ -51,10 +53,12 @@ public final class ServerTls {
     /**
      * What a listener's TLS is made from.
      *
+     * @param config loses its host certificates, which change without a new plan: see {@link #serve}
      * @param protocols of ALPN, the preferred first; empty for none
      */
     public record Plan(TlsConfig config, List<String> protocols, Provider provider) {
         public Plan {
+            config = config.withHostCertificates(List.of());
             protocols = List.copyOf(protocols);
         }
     }
@@ -119,6 +123,7 @@ public final class ServerTls {
     private void spreadTickets() {
         material.contexts().forEach(this::giveTicketKeys);
         managed.all().values().forEach(this::giveTicketKeys);
+        hosts.contexts().forEach(this::giveTicketKeys);
         if (quic != null && tickets != null) {
             quic.ticketKeys(tickets.keys().keys());
         }
@@ -172,6 +177,21 @@ public final class ServerTls {
         ServerContext context = certificateOrNull.newContext(name, plan, material.trustOrNull());
         giveTicketKeys(context);
         managed.put(name, context);
+    }
+
+    /** Replaces the certificates from memory for new connections. One that cannot be used is logged and left out. */
+    public synchronized void serve(List<HostCertificate> certificates) {
+        hosts = hosts.next(certificates, plan, material.trustOrNull(), this::giveTicketKeys);
+    }
+
+    /** The {@link HostCertificate#pattern}s that are served. */
+    public Set<String> hostPatterns() {
+        return hosts.patterns();
+    }
+
+    /** Until the first certificate for one of {@link #hostPatterns} expires; NaN for any other. */
+    public double secondsLeft(String hostPattern) {
+        return hosts.secondsLeft(hostPattern);
     }
 
     void answerChallengesOf(ManagedCertificates source) {
@@ -246,15 +266,30 @@ public final class ServerTls {
     }
 
     private ServerContext choiceOrNull(ServerMaterial current, String serverNameOrNull, Set<EcCurve> ecdsa) {
-        ServerContext named = serverNameOrNull == null ? null : managed.named(serverNameOrNull, ecdsa, current);
+        ServerContext named = serverNameOrNull == null ? null : namedOrNull(current, serverNameOrNull, ecdsa);
         if (named != null) {
             return named;
         }
         UnknownNames unknown = plan.config().unknownNames();
         boolean refused =
                 unknown == UnknownNames.STRICT || (serverNameOrNull != null && unknown == UnknownNames.REFUSE);
-        ServerContext first = refused ? null : current.choice().first(ecdsa);
-        return first != null || refused ? first : managed.fallback(serverNameOrNull);
+        if (refused) {
+            return null;
+        }
+        ServerContext first = current.choice().first(ecdsa);
+        ServerContext configured = first != null ? first : managed.fallback(serverNameOrNull);
+        return configured != null ? configured : hosts.fallback(serverNameOrNull, ecdsa);
+    }
+
+    /** Files and ACME win unless a host certificate is more specific. No wildcard is longer than their one-label ones. */
+    private ServerContext namedOrNull(ServerMaterial current, String name, Set<EcCurve> ecdsa) {
+        HostContexts memory = hosts;
+        ServerContext configured = managed.named(name, ecdsa, current);
+        ServerContext exact = memory.exact(name, ecdsa);
+        if (exact == null) {
+            return configured != null ? configured : memory.wildcard(name, ecdsa);
+        }
+        return current.choice().has(name) || managed.has(name) ? configured : exact;
     }
 
     /**
@@ -334,6 +369,7 @@ public final class ServerTls {
         material = next;
         if (otherClients) {
             quic = null;
+            hosts = HostContexts.NONE.next(hosts.certificates(), plan, trust, this::giveTicketKeys);
             managed.all().forEach((name, old) -> {
                 try {
                     manage(

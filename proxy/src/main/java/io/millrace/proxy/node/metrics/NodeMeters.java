@@ -194,6 +194,16 @@ public final class NodeMeters {
                     files,
                     present -> present.lifetimes().get(index).secondsLeft());
         }
+        if (files instanceof FromFiles.OfListener listener) {
+            for (String host : listener.tls().hostPatterns()) {
+                meters.gauge(
+                        "millrace.tls.certificate.left.seconds",
+                        "Time until the certificate or CRL expires; negative once it has expired",
+                        tags.and("certificate", "host:" + host),
+                        listener.tls(),
+                        tls -> tls.secondsLeft(host));
+            }
+        }
     }
 
     private void addHostNames(Registration meters) {

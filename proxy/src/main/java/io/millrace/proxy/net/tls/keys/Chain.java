@@ -45,7 +45,7 @@ public final class Chain {
         return certificates;
     }
 
-    private static X509Certificate certificate(byte[] der) throws MaterialException {
+    static X509Certificate certificate(byte[] der) throws MaterialException {
         try {
             return (X509Certificate) factory().generateCertificate(new ByteArrayInputStream(der));
         } catch (GeneralSecurityException e) {

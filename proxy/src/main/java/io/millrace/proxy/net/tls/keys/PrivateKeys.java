@@ -41,7 +41,7 @@ public final class PrivateKeys {
         return key(keys.get(0), passwordOrNull);
     }
 
-    private static PrivateKey key(Pem.Block block, char[] passwordOrNull) throws MaterialException {
+    static PrivateKey key(Pem.Block block, char[] passwordOrNull) throws MaterialException {
         return switch (block.label()) {
             case "PRIVATE KEY" -> pkcs8(block.content());
             case "ENCRYPTED PRIVATE KEY" -> pkcs8(KeyDecryption.pkcs8(block.content(), required(passwordOrNull)));

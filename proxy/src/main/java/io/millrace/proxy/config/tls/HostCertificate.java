@@ -1,0 +1,35 @@
+package io.millrace.proxy.config.tls;
+
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A certificate from memory that one listener serves for a host, whatever names the certificate has.
+ *
+ * @param host an exact name, {@code *.suffix} for any number of labels, or null for all other names and for no SNI
+ * @param chain the certificate itself first
+ */
+@NullMarked
+public record HostCertificate(@Nullable String host, List<X509Certificate> chain, PrivateKey key) {
+    public HostCertificate {
+        host = host == null ? null : host.toLowerCase(Locale.ROOT);
+        chain = List.copyOf(chain);
+        if (chain.isEmpty()) {
+            throw new IllegalArgumentException("chain: empty (expected: at least one certificate)");
+        }
+    }
+
+    /** The host, or {@code *} for null. */
+    public String pattern() {
+        return host == null ? "*" : host;
+    }
+
+    @Override
+    public String toString() {
+        return "certificate " + chain.get(0).getSerialNumber().toString(16) + " for " + pattern();
+    }
+}

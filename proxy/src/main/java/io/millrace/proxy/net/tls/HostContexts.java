@@ -1,0 +1,154 @@
+package io.millrace.proxy.net.tls;
+
+import io.millrace.proxy.config.tls.HostCertificate;
+import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.tls.hello.EcCurve;
+import io.millrace.proxy.net.tls.keys.Chain;
+import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Trust;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One listener's {@link HostCertificate}s, ready for handshakes. Hosts with the same pair share a context. Immutable. */
+@NullMarked
+final class HostContexts {
+    static final HostContexts NONE = new HostContexts(List.of());
+
+    private static final Logger LOG = LoggerFactory.getLogger(HostContexts.class);
+
+    private final List<HostCertificate> certificates;
+    private final Map<String, List<ServerContext>> byPattern = new HashMap<>();
+
+    /** Null for a pair that has failed, so that it is tried and logged once. */
+    private final Map<KeyedChain, @Nullable ServerContext> byPair = new HashMap<>();
+
+    private HostContexts(List<HostCertificate> certificates) {
+        this.certificates = certificates;
+    }
+
+    /**
+     * The contexts for another list, under the same plan and trust. Those of unchanged pairs are reused.
+     *
+     * @param onNew gets each new context before it is used
+     */
+    HostContexts next(
+            List<HostCertificate> wanted, ServerTls.Plan plan, @Nullable Trust trust, Consumer<ServerContext> onNew) {
+        if (wanted.equals(certificates)) {
+            return this;
+        }
+        HostContexts next = new HostContexts(wanted);
+        for (HostCertificate certificate : wanted) {
+            KeyedChain pair = new KeyedChain(certificate.chain(), certificate.key());
+            ServerContext context = byPair.get(pair);
+            if (context == null && !byPair.containsKey(pair)) {
+                context =
+                        next.byPair.containsKey(pair) ? next.byPair.get(pair) : create(certificate, plan, trust, onNew);
+            }
+            next.byPair.put(pair, context);
+            if (context != null) {
+                next.byPattern
+                        .computeIfAbsent(certificate.pattern(), unused -> new ArrayList<>(1))
+                        .add(context);
+            }
+        }
+        return next;
+    }
+
+    private static @Nullable ServerContext create(
+            HostCertificate certificate, ServerTls.Plan plan, @Nullable Trust trust, Consumer<ServerContext> onNew) {
+        List<X509Certificate> chain = certificate.chain();
+        try {
+            Identity identity = new Identity(null, chain, certificate.key(), null, Chain.names(chain.get(0)));
+            // Throws for an unknown curve, which would otherwise fail each choice for its host.
+            identity.curveOrNull();
+            ServerContext context = new ServerContext(identity, plan, trust);
+            onNew.accept(context);
+            return context;
+        } catch (SSLException | RuntimeException e) {
+            LOG.error("cannot use {}: {}", certificate, e.getMessage());
+            return null;
+        }
+    }
+
+    List<HostCertificate> certificates() {
+        return certificates;
+    }
+
+    Stream<ServerContext> contexts() {
+        return byPair.values().stream().filter(Objects::nonNull);
+    }
+
+    Set<String> patterns() {
+        return Collections.unmodifiableSet(byPattern.keySet());
+    }
+
+    /** Until the first certificate in the chains of a pattern expires; NaN if it has none. */
+    double secondsLeft(String pattern) {
+        long nowMillis = WallClock.source().millis();
+        return byPattern.getOrDefault(pattern, List.of()).stream()
+                .flatMap(context -> context.identity().chain().stream())
+                .mapToLong(certificate -> (certificate.getNotAfter().toInstant().toEpochMilli() - nowMillis) / 1000)
+                .asDoubleStream()
+                .min()
+                .orElse(Double.NaN);
+    }
+
+    @Nullable
+    ServerContext exact(String name, Set<EcCurve> ecdsa) {
+        return best(name, name, ecdsa);
+    }
+
+    /** That of the longest wildcard over the name. */
+    @Nullable
+    ServerContext wildcard(String name, Set<EcCurve> ecdsa) {
+        ServerContext found = null;
+        for (int dot = name.indexOf('.');
+                dot > 0 && found == null && !byPattern.isEmpty();
+                dot = name.indexOf('.', dot + 1)) {
+            found = best("*" + name.substring(dot), name, ecdsa);
+        }
+        return found;
+    }
+
+    /** That without a host. */
+    @Nullable
+    ServerContext fallback(@Nullable String name, Set<EcCurve> ecdsa) {
+        return best("*", name == null ? "" : name, ecdsa);
+    }
+
+    private @Nullable ServerContext best(String pattern, String name, Set<EcCurve> ecdsa) {
+        List<ServerContext> candidates = byPattern.get(pattern);
+        if (candidates == null) {
+            return null;
+        }
+        ServerContext best = candidates.get(0);
+        for (int i = 1; i < candidates.size(); i++) {
+            if (rank(candidates.get(i).identity(), name, ecdsa) > rank(best.identity(), name, ecdsa)) {
+                best = candidates.get(i);
+            }
+        }
+        return best;
+    }
+
+    /** In order of importance: valid for the name, a key that the client supports, the exact name, ECDSA. */
+    private static int rank(Identity identity, String name, Set<EcCurve> ecdsa) {
+        boolean exact = identity.names().contains(name);
+        boolean valid = exact || identity.names().contains(ManagedContexts.wildcardOf(name));
+        EcCurve curve = identity.curveOrNull();
+        boolean supported = curve == null || ecdsa.contains(curve);
+        return (valid ? 8 : 0) + (supported ? 4 : 0) + (exact ? 2 : 0) + (curve != null ? 1 : 0);
+    }
+}
