@@ -124,8 +124,17 @@ final class ResponseBufferingIT extends BufferingFixture {
     })
     void streamsAreNotStored(String header, int stored) throws Exception {
         app.script(BackendScript.once(Answers.ok("a".repeat(MIB), header + "\r\n")));
-        start("response-rate: { rate: 80Mbit }, response-headers: { remove: [ X-Accel-Buffering ] }");
-        assertThat(node.exchange(GET).body().length).isEqualTo(MIB);
+        start("response-headers: { remove: [ X-Accel-Buffering ] }");
+        try (Http2Client client = Http2Client.connect(node.web())) {
+            client.get(1, "/");
+            // The window stays closed until then, and opens by one frame at a time, so the client always lags.
+            Await.until("storing has begun, if at all", () -> count("response") >= stored);
+            for (int received = 0; received < MIB; ) {
+                int bytes = client.next(Http2Client.DATA).payload().length;
+                client.frame(Http2Client.WINDOW_UPDATE, 0, bytes).frame(Http2Client.WINDOW_UPDATE, 1, bytes);
+                received += bytes;
+            }
+        }
         assertThat(count("response")).isEqualTo(stored);
     }
 
