@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AccessConfig;
@@ -9,6 +10,7 @@ import io.millrace.proxy.config.HttpTimeouts;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.UdpConfig;
 import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.node.metrics.RouteTallies;
@@ -26,6 +28,7 @@ import io.millrace.proxy.traffic.listener.EntranceSettings;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.listener.ProxyHeaderRule;
 import io.millrace.proxy.traffic.listener.ServerNames;
+import io.millrace.proxy.traffic.policy.ConnectionAction;
 import java.util.Objects;
 
 /** What each listener does, as of one configuration. Threading: immutable. */
@@ -72,12 +75,19 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
     private ServerNames namesOrNull(ListenerConfig listener) {
         boolean byName = listener.protocol() == Protocol.TLS || listener.protocol() == Protocol.TLS_PASSTHROUGH;
         return byName
-                ? new ServerNames(RouteTables.of(
-                        listener,
-                        told.files(),
-                        route -> route(
-                                route.label(), route.pool(), told.tallies().of(listener, route.label()))))
+                ? new ServerNames(RouteTables.of(listener, told.files(), route -> target(listener, route)))
                 : null;
+    }
+
+    private ServerNames.Target target(ListenerConfig listener, RouteConfig route) {
+        String label = route.label();
+        Pool only = route.pool() == null ? null : pools.named(route.pool());
+        return new ServerNames.Target(
+                label,
+                told.tallies().of(listener, label),
+                route.action() instanceof ConnectionAction action
+                        ? action.compile(pools::named, told.tallies().scope(listener, label))
+                        : client -> only);
     }
 
     private HttpSettings http(ListenerConfig listener) {

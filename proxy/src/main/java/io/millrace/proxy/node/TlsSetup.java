@@ -156,8 +156,9 @@ public record TlsSetup(
         Map<String, Set<String>> byPool = new HashMap<>();
         for (ListenerConfig listener : config.listeners()) {
             if (listener.protocol() == Protocol.TLS) {
-                listener.routes()
-                        .forEach(route -> byPool.computeIfAbsent(route.pool(), unseen -> new HashSet<>())
+                listener.routes().stream()
+                        .flatMap(route -> route.action().pools().stream())
+                        .forEach(pool -> byPool.computeIfAbsent(pool, unseen -> new HashSet<>())
                                 .addAll(listener.tls().alpn()));
             }
         }

@@ -90,6 +90,11 @@ public interface PolicyKey<V, C extends PolicyConfig> extends Extension {
         return route;
     }
 
+    /** For an action, whether routes by server name can have it. Its settings are then a {@code ConnectionAction}. */
+    default boolean servesConnections() {
+        return false;
+    }
+
     /** For an action, whether a changed path has an effect on it. */
     default boolean usesPath() {
         return true;

@@ -158,9 +158,10 @@ final class ListenerChecks {
             checkTarget(limits);
             PolicySpec.checkListener(listener.value(), reading);
         } else {
-            refuseHttpOnly(listener.value(), ListenerSpec.HTTP_ONLY);
+            refuseHttpOnly(listener.value(), PolicySpec.unsupported(ListenerSpec.HTTP_ONLY, protocol));
             CrossChecks.present(listener.value().items(ListenerSpec.ROUTES))
-                    .forEach(route -> refuseHttpOnly(route.value(), PolicySpec.withRouteKeys()));
+                    .forEach(route -> refuseHttpOnly(
+                            route.value(), PolicySpec.unsupported(PolicySpec.withRouteKeys(), protocol)));
             refuseHttpOnly(limits == null || protocol == Protocol.UDP ? Values.NONE : limits, HttpSpec.HTTP_LIMITS);
             poolsOf(listener.value()).forEach(this::checkHash);
         }

@@ -153,13 +153,13 @@ public final class ListenerSpec {
     }
 
     private static List<Object> rules() {
-        Map<String, Object> bytes = ConfigSchema.forbidden(HTTP_ONLY);
+        Map<String, Object> bytes = ConfigSchema.forbidden(PolicySpec.unsupported(HTTP_ONLY, Protocol.TLS));
         bytes.put(LIMITS.name(), Map.of("properties", ConfigSchema.forbidden(HttpSpec.HTTP_LIMITS)));
         Map<String, Object> poolAlone = Map.of(
                 "required",
                 List.of(POOL.name()),
                 "properties",
-                ConfigSchema.forbidden(List.of(ROUTES, RouteSpec.ORDER)));
+                ConfigSchema.forbidden(PolicySpec.withListenerKeys(ROUTES, RouteSpec.ORDER)));
         return List.of(
                 rule("tcp|udp", poolAlone),
                 rule("tcp|tls|tls-passthrough", Map.of("properties", bytes)),

@@ -27,11 +27,12 @@ final class ListenerTlsChecks {
     void check(Located<Values> listener, Protocol protocol, List<Located<Values>> routes) {
         checkTls(listener, protocol);
         if (protocol.tellsServerName() && !protocol.speaksHttp()) {
+            PolicySpec.checkConnectionAction(listener.value(), reading);
             routes.forEach(route -> checkMatch(route.value().of(RouteSpec.MATCH)));
         }
         if (protocol == Protocol.TLS_PASSTHROUGH) {
-            checkPassedTo(listener.value().located(ListenerSpec.POOL));
-            routes.forEach(route -> checkPassedTo(route.value().located(RouteSpec.POOL)));
+            PolicySpec.actionPools(listener.value()).forEach(this::checkPassedTo);
+            routes.forEach(route -> PolicySpec.actionPools(route.value()).forEach(this::checkPassedTo));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.proxy.config.spec;
 
+import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.policy.PolicyKey;
@@ -60,6 +61,22 @@ public final class PolicySpec {
     /** The keys of all actions, {@code pool} first. */
     public static List<Key<?>> actionKeys() {
         return keys(ACTIONS, RouteSpec.POOL);
+    }
+
+    /** Those of {@code keys} that a listener without HTTP cannot have. */
+    static List<Key<?>> unsupported(List<Key<?>> keys, Protocol protocol) {
+        List<Key<?>> supported = protocol.hasOnePool() ? List.of() : keys(where(PolicyKey::servesConnections));
+        return keys.stream().filter(key -> !supported.contains(key)).toList();
+    }
+
+    /** Checks the action of a listener that routes connections by server name. */
+    static void checkConnectionAction(Values listener, Reading reading) {
+        for (PolicyKey<?, ?> type : ACTIONS) {
+            if (type.servesConnections() && listener.says(type.key())) {
+                check(type, listener, reading);
+                checkActions(listener, reading);
+            }
+        }
     }
 
     static Policies listenerPolicies(Values listener) {

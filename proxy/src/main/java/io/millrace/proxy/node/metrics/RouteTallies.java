@@ -44,8 +44,8 @@ public record RouteTallies(Map<Name, Tally> byName, Map<Name, PolicyScope> scope
             if (listener.protocol().speaksHttp()) {
                 keep(next, new Name(listener.name(), UNROUTED));
                 keepScope(nextScopes, new Name(listener.name(), WHOLE_LISTENER));
-                routes.forEach(route -> keepScope(nextScopes, route));
             }
+            routes.forEach(route -> keepScope(nextScopes, route));
         }
         return new RouteTallies(next, nextScopes);
     }

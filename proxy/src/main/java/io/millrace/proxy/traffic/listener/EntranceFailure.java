@@ -23,6 +23,8 @@ public enum EntranceFailure {
     BAD_HELLO(By.RULES),
     /** The client asked for a server that nothing here is for. */
     UNKNOWN_NAME(By.RULES),
+    /** It fell to a {@code status} member of its route's split. */
+    ROUTE_REFUSED(By.RULES),
     /** The two sides could not agree, or the client did not prove what it had to. */
     HANDSHAKE_FAILED(By.RULES),
     /** As many handshakes were in progress as may be, and it was the one too many, or silent in the place of another. */

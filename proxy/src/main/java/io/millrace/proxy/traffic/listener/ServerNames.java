@@ -1,8 +1,11 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.net.tls.hello.Alert;
 import io.millrace.proxy.net.tls.hello.ClientHello;
+import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.policy.ConnectionAction;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
 import java.net.InetAddress;
@@ -16,12 +19,15 @@ import java.nio.charset.StandardCharsets;
  *
  * @param routes by host and source alone
  */
-public record ServerNames(RouteTable<PoolRoute> routes) {
+public record ServerNames(RouteTable<Target> routes) {
+
+    /** Where a route leads. */
+    public record Target(String label, Tally tally, ConnectionAction.Chooser pools) {}
 
     private static final byte[] NO_NAME = new byte[0];
 
     /** Null where no route is for the name. */
-    PoolRoute routeOrNull(String serverNameOrNull, InetAddress client) {
+    Target routeOrNull(String serverNameOrNull, InetAddress client) {
         byte[] name = serverNameOrNull == null ? NO_NAME : serverNameOrNull.getBytes(StandardCharsets.US_ASCII);
         RouteRequest request = new RouteRequest() {
             @Override
@@ -35,13 +41,19 @@ public record ServerNames(RouteTable<PoolRoute> routes) {
     /** Settles the pool of a connection, or refuses it. Returns whether it goes on. */
     boolean choose(Entrance entrance, ClientHello hello) {
         String name = hello.serverNameOrNull();
-        PoolRoute route = routeOrNull(name, entrance.client().address().getAddress());
+        Target route = routeOrNull(name, entrance.client().address().getAddress());
         if (route == null) {
             String reason = name == null ? "no route for a client that says no name" : "no route for the name " + name;
             Greeting.refuse(entrance, EntranceFailure.UNKNOWN_NAME, reason, Alert.UNRECOGNIZED_NAME);
             return false;
         }
-        entrance.route(route);
+        Pool pool = route.pools().pool(entrance.client());
+        if (pool == null) {
+            Greeting.refuse(
+                    entrance, EntranceFailure.ROUTE_REFUSED, "refused by route " + route.label(), Alert.INTERNAL_ERROR);
+            return false;
+        }
+        entrance.route(new PoolRoute(route.label(), pool, route.tally()));
         return true;
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(CleanState.class)
 class PassthroughStepTest {
 
-    private static final ServerNames NO_ROUTES = new ServerNames(new RouteTable<PoolRoute>(List.of()));
+    private static final ServerNames NO_ROUTES = new ServerNames(new RouteTable<>(List.of()));
     private static final int LARGE = Greeting.MAX_LARGE;
     private static final int SPARE = 4 * LARGE;
 

@@ -107,12 +107,16 @@ final class Redirect implements LocalAction {
     }
 
     private String pathAndQuery(Request request) {
-        if (prefix == null) {
+        if (prefix == null && config.path() == null) {
             return target.render(request).toString();
         }
         RequestHead head = request.head();
         TextBuffer out = TextBuffer.of(request.worker());
-        prefix.write(head, out);
+        if (prefix == null) {
+            out.add(Objects.requireNonNull(config.path()));
+        } else {
+            prefix.write(head, out);
+        }
         out.add(head.bytes(), head.pathEnd(), head.targetEnd());
         out.startWithOneSlash();
         // Browsers read a backslash as a slash.

@@ -21,6 +21,7 @@ record RedirectConfig(
         @Nullable ValueTemplate host,
         int port,
         @Nullable String prefix,
+        @Nullable String path,
         @Nullable ValueTemplate location,
         @Nullable Pattern regex)
         implements ActionConfig {
@@ -45,6 +46,9 @@ record RedirectConfig(
         }
         if (prefix != null) {
             parts.add("prefix " + prefix);
+        }
+        if (path != null) {
+            parts.add("path " + path);
         }
         return parts.toString();
     }

@@ -41,6 +41,8 @@ public final class RedirectSpec extends PolicyType<Values, RedirectConfig> {
             "Port of the new URL; 80 for http and 443 for https are left out");
     private static final Key<String> PREFIX =
             Key.optional("prefix", UrlParts.prefix(), "none", "Replaces the path prefix that the route matched");
+    private static final Key<String> PATH =
+            Key.optional("path", UrlParts.prefix(), "none", "Replaces the whole path; the query stays");
     private static final Key<ValueTemplate> LOCATION = Key.optional(
             "location",
             UrlParts.location(),
@@ -52,11 +54,11 @@ public final class RedirectSpec extends PolicyType<Values, RedirectConfig> {
             "none",
             "Searched for in the path. In location, $1 to $9 are then its groups, and $$ is the sign");
 
-    private static final List<Key<?>> PARTS = List.of(SCHEME, HOST, PORT, PREFIX);
+    private static final List<Key<?>> PARTS = List.of(SCHEME, HOST, PORT, PREFIX, PATH);
 
     private static final Key<Values> KEY = Key.optional(
             "redirect",
-            new Section(List.of(STATUS, SCHEME, HOST, PORT, PREFIX, LOCATION, REGEX)),
+            new Section(List.of(STATUS, SCHEME, HOST, PORT, PREFIX, PATH, LOCATION, REGEX)),
             "none",
             "Action: redirect to the request's URL with some parts replaced, or to a location (http only)");
 
@@ -83,6 +85,7 @@ public final class RedirectSpec extends PolicyType<Values, RedirectConfig> {
                 redirect.of(HOST),
                 Objects.requireNonNullElse(redirect.of(PORT), 0),
                 redirect.of(PREFIX),
+                redirect.of(PATH),
                 redirect.of(LOCATION),
                 redirect.of(REGEX));
     }
@@ -95,20 +98,25 @@ public final class RedirectSpec extends PolicyType<Values, RedirectConfig> {
                     values.of(LOCATION).text(), values.located(LOCATION).spot(), reading);
             checkGroups(values, reading);
         }
-        if (values.of(PREFIX) != null) {
-            ForeignVariables.warnInConstant(
-                    values.of(PREFIX), values.located(PREFIX).spot(), reading);
+        for (Key<String> key : List.of(PREFIX, PATH)) {
+            if (values.of(key) != null) {
+                ForeignVariables.warnInConstant(
+                        values.of(key), values.located(key).spot(), reading);
+            }
         }
         List<Key<?>> parts = PARTS.stream().filter(values::says).toList();
         if (values.says(LOCATION) && !parts.isEmpty()) {
             reading.refuse(
                     values.located(parts.get(0)).spot(),
                     parts.get(0).name() + " beside location, which is the whole URL (expected: one of them)");
+        } else if (values.says(PREFIX) && values.says(PATH)) {
+            reading.refuse(values.located(PATH).spot(), "path beside prefix (expected: one of them)");
         } else if (values.says(REGEX) && !values.says(LOCATION)) {
             reading.refuse(redirect.spot(), Section.missing(LOCATION));
         } else if (!values.says(LOCATION) && parts.isEmpty()) {
             reading.refuse(
-                    redirect.spot(), "redirect to the same URL (expected: scheme, host, port, prefix or location)");
+                    redirect.spot(),
+                    "redirect to the same URL (expected: scheme, host, port, prefix, path or location)");
         }
     }
 

@@ -3,6 +3,8 @@ package io.millrace.proxy.feature.policy.split;
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.HashConfig;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.policy.ConnectionAction;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.ProxyAction;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * everybody. A pool that cannot serve leaves its share to the others.
  */
 @NullMarked
-final class Split implements ProxyAction {
+final class Split implements ProxyAction, ConnectionAction.Chooser {
 
     /** 2^64 divided by the golden ratio. Its multiples spread evenly, so even a few requests follow the weights. */
     private static final long STEP = 0x9E3779B97F4A7C15L;
@@ -29,7 +31,8 @@ final class Split implements ProxyAction {
 
     private final Share[] shares;
     private final @Nullable KeyRule clientKey;
-    private final AtomicLong sequence = new AtomicLong();
+    private final AtomicLong sequence;
+    private final boolean sticky;
 
     Split(SplitConfig config, Function<String, Pool> pools, PolicyScope scope) {
         this.shares = config.shares().stream()
@@ -42,6 +45,9 @@ final class Split implements ProxyAction {
                 .filter(rule -> rule != null && rule.on() != HashConfig.On.PATH)
                 .findFirst()
                 .orElse(null);
+        this.sticky = Arrays.stream(shares).anyMatch(share -> share.pool().affinityOrNull() != null);
+        // Each change of endpoints compiles the route again. Starting over would favour the first pool.
+        this.sequence = scope.keep(Split.class, AtomicLong.class, AtomicLong::new);
     }
 
     @Override
@@ -51,32 +57,52 @@ final class Split implements ProxyAction {
         return share.pool();
     }
 
+    @Override
+    public Pool pool(Client client) {
+        // Only the address can bring a connection back to the pool that has its session.
+        Share share =
+                at(sticky || clientKey != null ? client.sourceKey().hash() : sequence.getAndIncrement(), serving());
+        share.chosen().increment();
+        return share.pool();
+    }
+
     private Share choose(Request request) {
+        long serving = serving();
+        for (int i = 0; i < shares.length; i++) {
+            if (weight(i, serving) > 0 && request.owner().hasSession(shares[i].pool())) {
+                return shares[i];
+            }
+        }
+        // A pool that hashes on the client expects to see it again, so the same key chooses the pool.
+        return at(
+                clientKey == null ? sequence.getAndIncrement() : request.owner().hashKey(clientKey), serving);
+    }
+
+    /** One bit for each share whose pool can serve. */
+    private long serving() {
         long serving = 0;
         for (int i = 0; i < shares.length; i++) {
             Pool pool = shares[i].pool();
             if (pool.canServe() || pool.awaitsChecks()) {
-                if (request.owner().hasSession(pool)) {
-                    return shares[i];
-                }
                 serving |= 1L << i;
             }
         }
-        // A pool that hashes on the client expects to see it again, so the same key chooses the pool.
-        long point = STEP
-                * (clientKey == null
-                        ? sequence.getAndIncrement()
-                        : request.owner().hashKey(clientKey));
-        return at(point, serving == 0 ? -1 : serving);
+        return serving;
     }
 
-    /** The share at a point between 0 and 2^64, among those whose bit is set in {@code candidates}. */
-    private Share at(long point, long candidates) {
+    /** Maps a sequence number or a hash evenly to a number below {@code total}. */
+    static long spread(long key, long total) {
+        return (((STEP * key) >>> 32) * total) >>> 32;
+    }
+
+    /** The share for a key, among those that can serve, or among all if none can. */
+    private Share at(long key, long serving) {
+        long candidates = serving == 0 ? -1 : serving;
         long total = 0;
         for (int i = 0; i < shares.length; i++) {
             total += weight(i, candidates);
         }
-        long rest = ((point >>> 32) * total) >>> 32;
+        long rest = spread(key, total);
         int index = 0;
         while (rest >= weight(index, candidates)) {
             rest -= weight(index, candidates);

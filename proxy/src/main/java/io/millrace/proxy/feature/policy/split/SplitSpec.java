@@ -22,7 +22,13 @@ public final class SplitSpec extends PolicyType<List<Located<Values>>, SplitConf
 
     private static final int MAX_POOLS = 32;
 
-    private static final Key<String> POOL = Key.required("pool", Scalars.name("a pool"), "Pool that gets this share");
+    private static final Key<String> POOL =
+            Key.optional("pool", Scalars.name("a pool"), "none", "Pool that gets this share");
+    private static final Key<Integer> STATUS = Key.optional(
+            "status",
+            Scalars.whole(400, 599),
+            "none",
+            "In place of pool: the error that this share gets. On a tls route, its connections are refused");
     private static final Key<Integer> WEIGHT = Key.withDefault(
             "weight",
             Scalars.withOptionalPercentSign(Scalars.whole(0, 1_000_000)),
@@ -31,9 +37,9 @@ public final class SplitSpec extends PolicyType<List<Located<Values>>, SplitConf
 
     private static final Key<List<Located<Values>>> KEY = Key.optional(
             "split",
-            ListType.of("pools with weights", new Section(List.of(POOL, WEIGHT)), 1, MAX_POOLS),
+            ListType.of("pools with weights", new Section(List.of(POOL, STATUS, WEIGHT)), 1, MAX_POOLS),
             "none",
-            "Action: share the requests between pools by weight (http only)");
+            "Action: share the requests or connections between pools by weight (all but tcp and udp)");
 
     public SplitSpec() {
         super(KEY, Phase.ACTION, Merge.REPLACE);
@@ -41,10 +47,17 @@ public final class SplitSpec extends PolicyType<List<Located<Values>>, SplitConf
 
     @Override
     public SplitConfig build(List<Located<Values>> shares) {
-        return new SplitConfig(shares.stream()
-                .map(share -> new SplitConfig.Share(
-                        share.value().of(POOL), share.value().of(WEIGHT)))
-                .toList());
+        return new SplitConfig(
+                shares.stream()
+                        .filter(share -> share.value().says(POOL))
+                        .map(share -> new SplitConfig.Share(
+                                share.value().of(POOL), share.value().of(WEIGHT)))
+                        .toList(),
+                shares.stream()
+                        .map(Located::value)
+                        .filter(share -> share.says(STATUS))
+                        .map(share -> new SplitConfig.StatusShare(share.of(STATUS), share.of(WEIGHT)))
+                        .toList());
     }
 
     @Override
@@ -56,6 +69,13 @@ public final class SplitSpec extends PolicyType<List<Located<Values>>, SplitConf
     public void check(Located<List<Located<Values>>> split, Reading reading) {
         List<Located<Values>> shares = CrossChecks.present(split.value());
         CrossChecks.refuseRepeated("pool", CrossChecks.said(shares, POOL), Function.identity(), reading);
+        for (Located<Values> share : shares) {
+            if (share.value().says(POOL) && share.value().says(STATUS)) {
+                reading.refuse(share.value().located(STATUS).spot(), "status beside pool (expected: one of them)");
+            } else if (!share.value().says(POOL) && !share.value().says(STATUS)) {
+                reading.refuse(share.spot(), "missing key \"pool\" (expected: pool or status)");
+            }
+        }
         if (!shares.isEmpty()
                 && shares.stream()
                         .allMatch(share -> Objects.equals(share.value().of(WEIGHT), 0))) {
@@ -65,6 +85,12 @@ public final class SplitSpec extends PolicyType<List<Located<Values>>, SplitConf
 
     @Override
     public void compile(SplitConfig config, PolicyContext context, PlanBuilder plan) {
-        plan.action(new Split(config, context.pools(), context.scope()));
+        Split split = new Split(config, context.pools(), context.scope());
+        plan.action(config.statuses().isEmpty() ? split : new StatusSplit(config, split, context.scope()));
+    }
+
+    @Override
+    public boolean servesConnections() {
+        return true;
     }
 }

@@ -12,6 +12,7 @@ final class RedirectSpecTest {
             redirect: { status: 301 }                            | redirect to the same URL
             redirect: { scheme: https, status: 304 }             | not a redirect status
             redirect: { location: /a, port: 1 }                  | port beside location
+            redirect: { path: /a, prefix: /b }                   | path beside prefix
             redirect: { host: "%{header.to}" }                   | no other variable
             redirect: { location: "https://a.test%{header.to}" } | no variable in the host
             redirect: { location: "%{header.to}" }               | no variable in the host

@@ -11,6 +11,9 @@ final class SplitSpecTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             split: [ { pool: p, weight: 0 } ]   | all weights are 0
             split: [ { pool: p }, { pool: p } ] | duplicate pool
+            split: [ { weight: 1 } ]            | pool or status
+            split: [ { status: 200 } ]          | 400
+            split: { pool: p, status: 500 }     | status beside pool
             split: [ { pool: q } ]              | unknown pool
             """)
     void reportsAMistakeOnceWithItsPosition(String routeKeys, String message) {
