@@ -56,6 +56,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.policy.files.InternalRedirectSpec(),
             new io.millrace.proxy.feature.policy.errorpages.ErrorPagesPolicy(),
             new io.millrace.proxy.feature.policy.headers.HeaderEditsSpec.OfResponses(),
+            new io.millrace.proxy.feature.policy.cors.CorsSpec(),
             new io.millrace.proxy.feature.policy.cookies.ResponseCookiesSpec(),
             new io.millrace.proxy.feature.policy.compression.CompressionSpec(),
             new io.millrace.proxy.feature.policy.responserate.ResponseRateSpec(),

@@ -29,6 +29,14 @@ public final class PlanBuilder {
         requestFilters.add(filter);
     }
 
+    /** Adds a filter before all others, the listener's included. */
+    public void filterRequestsFirst(RequestFilter filter) {
+        requestFilters.add(0, filter);
+        if (rateLimitsEnd >= 0) {
+            rateLimitsEnd++;
+        }
+    }
+
     public void editRequests(RequestEdit edit) {
         requestEdits.add(edit);
     }

@@ -70,6 +70,8 @@ public final class Request {
         Runnable sendSubrequest(RoutePlan plan, String head, long timeoutNanos, Consumer<SubrequestResponse> listener);
     }
 
+    private static final HeaderName ORIGIN = HeaderName.of("Origin");
+
     private final Worker worker;
     private final Owner owner;
 
@@ -81,6 +83,7 @@ public final class Request {
     private boolean trusted;
     private @Nullable Client realClient;
     private @Nullable String user;
+    private @Nullable String origin;
     private boolean authenticated;
     private Map<String, String> claims = Map.of();
     private @Nullable List<String> responseCookies;
@@ -93,6 +96,10 @@ public final class Request {
 
     /** The index of the plan's next request filter. */
     int nextFilter;
+
+    /** See {@link #respondAnonymously}. */
+    @Nullable
+    LocalResponse anonymousResponse;
 
     public Request(Worker worker, Owner owner) {
         this.worker = worker;
@@ -108,6 +115,8 @@ public final class Request {
         this.trusted = trusted;
         this.record = record;
         nextFilter = 0;
+        anonymousResponse = null;
+        origin = null;
         firstEdit = Integer.MAX_VALUE;
         realClient = null;
         user = null;
@@ -202,6 +211,19 @@ public final class Request {
     public Scheme scheme() {
         Scheme own = Scheme.of(client().secure());
         return trusted && head != null ? owner.forwardedScheme(head, own) : own;
+    }
+
+    /** The Origin header as it was at the first call, so that later edits do not change it. Empty for none. */
+    public String origin() {
+        if (origin == null) {
+            origin = head == null ? "" : head.list(ORIGIN);
+        }
+        return origin;
+    }
+
+    /** Has {@code response} sent in place of the action. Only filters that {@link RequestFilter#guardsAnonymous} still run. */
+    public void respondAnonymously(LocalResponse response) {
+        anonymousResponse = response;
     }
 
     /** The authenticated user, one character for each byte. */

@@ -24,6 +24,11 @@ public interface RequestFilter {
         return false;
     }
 
+    /** Whether it also guards requests that cannot carry credentials, such as CORS preflights. */
+    default boolean guardsAnonymous() {
+        return limitsRate() && !needsUser();
+    }
+
     /** Whether this limit has the same count as the other, and is at least as strict. */
     default boolean covers(RequestFilter other) {
         return equals(other);

@@ -108,12 +108,16 @@ public final class RoutePlan {
     /** Runs the request filters that have not run yet, and a local action, until one does not continue. */
     public Decision filter(Request request) {
         while (request.nextFilter < requestFilters.length) {
-            Decision decision = requestFilters[request.nextFilter++].apply(request);
+            RequestFilter filter = requestFilters[request.nextFilter++];
+            if (request.anonymousResponse != null && !filter.guardsAnonymous()) {
+                continue;
+            }
+            Decision decision = filter.apply(request);
             if (decision != Decision.CONTINUE) {
                 return decision;
             }
         }
-        return Decision.CONTINUE;
+        return request.anonymousResponse == null ? Decision.CONTINUE : request.anonymousResponse;
     }
 
     /** The pool for a request that passed all filters; null if the route has none. */

@@ -26,6 +26,7 @@ final class SiteConfig {
                 protocol: https
                 http3: on
                 buffering: on
+                cors: { origins: [ "https://*.example.test" ], credentials: true }
                 filters: [ { name: stamp, threads: 4 } ]
                 tls: { acme: [ www.example.test ] }
                 access-log: { to: "$DISK/access.log", max-size: 16MiB, keep: 1 }

@@ -93,7 +93,8 @@ final class User {
         }
         String nonce = node.name + path + "/" + requests;
         String upload = service == Service.CART ? upload(nonce) : "";
-        List<String> headers = new ArrayList<>(List.of("x-nonce", nonce));
+        String origin = "https://" + name + ".example.test";
+        List<String> headers = new ArrayList<>(List.of("x-nonce", nonce, "origin", origin));
         headers.addAll(
                 service == Service.ACCOUNT
                         ? List.of("authorization", "Bearer " + token, "x-session", name)
@@ -114,6 +115,12 @@ final class User {
                     Call.Result.WRONG,
                     "%d bytes that begin \"%s\" (expected: %d bytes for %s)"
                             .formatted(response.body().length(), firstLine(response), expected.length(), nonce));
+        }
+        String allowed = response.headers().get("access-control-allow-origin");
+        boolean needsOrigin = service != Service.RELAY && (response.status() == 200 || response.status() == 429);
+        if ((needsOrigin || allowed != null) && !origin.equals(allowed)) {
+            throw new Connection.Failure(
+                    Call.Result.WRONG, "%d for origin %s (expected: %s)".formatted(response.status(), allowed, origin));
         }
         Stamps stamps = Stamps.of(response.headers());
         if (!stamps.fit(service, response.status(), nonce)) {

@@ -26,6 +26,11 @@ final class AccessList implements RequestFilter {
     }
 
     @Override
+    public boolean guardsAnonymous() {
+        return true;
+    }
+
+    @Override
     public Decision apply(Request request) {
         boolean passes = clients.contains(request.realClient().address().getAddress());
         request.record(passes ? allowed : denied, passes ? null : "address");
