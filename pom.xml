@@ -97,7 +97,7 @@
     <!-- Each TLS key passes through a key store in memory, whose password hashing would dominate the TLS tests. -->
     <jvm.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1 -Dorg.bouncycastle.pkcs12.store_it_count=1024</jvm.keys>
     <!-- Each of these tags is a part of .ci/release; .ci/test-tags reads the two lines. A subject runs as the lab does. -->
-    <test.subjectTags>acme | admin | cache | cluster | config | discovery | drills | forwarding | ha | http3 | import | manual | overload | process | traffic</test.subjectTags>
+    <test.subjectTags>acme | admin | cache | cluster | config | discovery | drills | forwarding | ha | http3 | import | kubernetes | manual | overload | process | traffic</test.subjectTags>
     <!-- These need other settings, and have a profile of the same name. -->
     <test.profileTags>site | soak | recovery | upgrade | conformance | packages | benchmarks</test.profileTags>
     <test.releaseTags>${test.subjectTags} | ${test.profileTags}</test.releaseTags>

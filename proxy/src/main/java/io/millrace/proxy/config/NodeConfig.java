@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import io.millrace.proxy.config.value.FileRef;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -14,6 +15,7 @@ import java.time.Duration;
  * @param prioritizeTraffic whether the admin API and JIT compiler threads get a lower CPU priority
  * @param stateDir where overrides and failback holds are stored, null for nowhere
  * @param batchEvents whether a busy worker pauses briefly to handle more events for each wake-up
+ * @param cookieSecretFile the secrets of sticky cookies that name no file, null for a generated secret
  */
 public record NodeConfig(
         String name,
@@ -25,7 +27,8 @@ public record NodeConfig(
         long memoryBudgetBytes,
         boolean prioritizeTraffic,
         Path stateDir,
-        boolean batchEvents) {
+        boolean batchEvents,
+        FileRef cookieSecretFile) {
     /** With the default memory budget and thread priorities. */
     public NodeConfig(
             String name,
@@ -34,6 +37,6 @@ public record NodeConfig(
             Transport transport,
             Duration shutdownDelay,
             Duration shutdownGrace) {
-        this(name, zone, workers, transport, shutdownDelay, shutdownGrace, 0, false, null, false);
+        this(name, zone, workers, transport, shutdownDelay, shutdownGrace, 0, false, null, false, null);
     }
 }

@@ -15,13 +15,15 @@ public final class CookieSecrets {
     private CookieSecrets() {}
 
     /**
-     * The secrets, by the name of the pool, of those that name a file. Warns of cookies that will not keep clients where they are.
+     * The secrets, by the name of the pool, of those that have a file. Warns of cookies that will not keep clients where they are.
      *
      * <p>Errors: problems in {@code loading}; then what cannot be used is left out.
      */
     public static Map<String, Secrets> load(Config config, Loading loading) {
         CookieClashes.warn(config, loading);
         Map<String, Secrets> byPool = new HashMap<>();
+        FileRef defaultFile = config.node().cookieSecretFile();
+        Secrets byDefault = defaultFile == null ? null : Secrets.loadOrNull(defaultFile, loading);
         for (PoolConfig pool : config.pools()) {
             CookieConfig cookie =
                     pool.affinity() == null ? null : pool.affinity().cookie();
@@ -30,14 +32,14 @@ public final class CookieSecrets {
                     || pool.zones().stream()
                             .flatMap(zone -> zone.endpoints().stream())
                             .anyMatch(each -> each.cookie() == null);
-            if (cookie != null && file == null && signs && config.cluster() != null) {
+            if (cookie != null && file == null && defaultFile == null && signs && config.cluster() != null) {
                 loading.warn(
                         "pool " + pool.name() + ": each node of the cluster makes up its own secret for cookie "
                                 + cookie.name()
                                 + ", and gives clients of the others another endpoint (expected: a secret-file, the same on all nodes)");
             }
-            Secrets secrets = file == null ? null : Secrets.loadOrNull(file, loading);
-            if (secrets != null) {
+            Secrets secrets = file == null ? byDefault : Secrets.loadOrNull(file, loading);
+            if (cookie != null && secrets != null) {
                 byPool.put(pool.name(), secrets);
             }
         }

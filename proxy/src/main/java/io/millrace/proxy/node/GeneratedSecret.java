@@ -51,7 +51,10 @@ final class GeneratedSecret {
 
     /** Writes on this thread, so that no client gets a cookie that a crash would make invalid. */
     void storeIfUsed(Config config) {
-        if (files != null && !saved && config.pools().stream().anyMatch(GeneratedSecret::isUsedBy)) {
+        if (files != null
+                && !saved
+                && config.node().cookieSecretFile() == null
+                && config.pools().stream().anyMatch(GeneratedSecret::isUsedBy)) {
             saved = true;
             files.save(
                     FILE,

@@ -68,7 +68,7 @@ final class AffinitySpec {
     private static final Key<FileRef> SECRET_FILE = Key.optional(
             "secret-file",
             new FileType(),
-            "a generated secret, kept in node.state-dir",
+            "node.cookie-secret-file",
             "File of secrets, one per line. The first signs new cookies and all are accepted. Use the same file on"
                     + " every node");
     private static final Key<CookieConfig.Mode> MODE = Key.withDefault(

@@ -9,6 +9,7 @@ import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.value.DirectoryOrOff;
 import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.FileType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +65,11 @@ final class NodeSpec {
             "$" + STATE_DIR_VARIABLE + ", else off",
             "Directory in which overrides, failback holds and ACME certificates survive a restart. A change needs"
                     + " millrace upgrade or a restart");
+    private static final Key<FileRef> COOKIE_SECRET_FILE = Key.optional(
+            "cookie-secret-file",
+            new FileType(),
+            "a generated secret, kept in node.state-dir",
+            "The secret-file of every sticky cookie that has none of its own");
     private static final Key<Integer> CONNECTIONS = Key.withDefault(
             "connections",
             Scalars.autoOrWhole(1, ConfigSpec.MAX_CONNECTIONS),
@@ -80,7 +86,8 @@ final class NodeSpec {
             MEMORY_BUDGET,
             PRIORITIZE_TRAFFIC,
             BATCH_EVENTS,
-            STATE_DIR));
+            STATE_DIR,
+            COOKIE_SECRET_FILE));
     static final Section LIMITS = new Section(List.of(CONNECTIONS));
 
     private NodeSpec() {}
@@ -97,7 +104,8 @@ final class NodeSpec {
                 node.of(MEMORY_BUDGET),
                 node.of(PRIORITIZE_TRAFFIC),
                 stateDirOrNull(node),
-                node.of(BATCH_EVENTS));
+                node.of(BATCH_EVENTS),
+                node.of(COOKIE_SECRET_FILE));
     }
 
     /* Packages set the variable, so that an upgrade needs no change of the file. */
