@@ -20,6 +20,9 @@ final class RealServerChecks {
     private static final Duration SHORTEST = Duration.ofMillis(50);
     private static final Duration LONGEST = Duration.ofHours(1);
 
+    /** Redirections that change nothing, because only a command's exit code counts. */
+    private static final Pattern DISCARDED_OUTPUT = Pattern.compile(" (?:[12&]?> ?/dev/null|2>&1)(?= |$)");
+
     /** The timers that a checker inherits from its real server, and that from its virtual server. */
     private record Timers(Duration interval, Duration timeout, Duration retryDelay, int retries) {
         Timers in(KeepalivedBlock block) {
@@ -122,7 +125,9 @@ final class RealServerChecks {
     /** The real server's address becomes a variable, so that all servers have the same command. */
     private void command(Directive checker, KeepalivedBlock block, Directive real, Mapping check) {
         Directive path = block.last("misc_path");
-        String line = path == null ? "" : String.join(" ", path.args());
+        String line = path == null
+                ? ""
+                : DISCARDED_OUTPUT.matcher(String.join(" ", path.args())).replaceAll("");
         if (!line.matches(HaConfig.COMMAND_FORM)) {
             out.refusedGuard(checker, "misc_path needs an absolute path with plain arguments; wrap it in a script");
             check.put("type", "tcp");

@@ -275,6 +275,23 @@ final class KeepalivedImportTest {
         assertThat(imported(source.replace("true 10.0.0.2", "false")).yaml()).contains("unresolved-import");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "> /dev/null, true",
+        ">/dev/null 2>&1, true",
+        "&>/dev/null, true",
+        "> /dev/null.log, false",
+        ">/dev/null || true, false"
+    })
+    void aCheckCommandMayDiscardItsOutput(String suffix, boolean isTranslated) throws Exception {
+        ImportResult result = imported("""
+                virtual_server 192.0.2.10 80 {
+                    real_server 10.0.0.1 80 { MISC_CHECK { misc_path "/bin/true 10.0.0.1 %s" } }
+                }
+                """.formatted(suffix));
+        assertThat(result.yaml()).contains(isTranslated ? "/bin/true $MILLRACE_ADDRESS]" : "unresolved-import");
+    }
+
     @Test
     void ordinarySettingsAndOneThresholdAreTranslated() throws Exception {
         ImportResult result = imported(INSTANCE.formatted("web", 100, "accept", "192.0.2.10") + """
