@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -20,6 +21,13 @@ import org.jspecify.annotations.Nullable;
 /** Writes the listeners of the {@code http} block. */
 @NullMarked
 final class HttpListeners {
+
+    private static final Pattern WHOLE_QUERY =
+            Pattern.compile("(?i)\\$\\{?(?:request|request_uri|args|query_string)\\b");
+
+    /** The combined format without the query, and without the Referer, which repeats that of the previous page. */
+    private static final String LOG_WITHOUT_QUERY = "%{client} - %{client_name} [%{time_common}]"
+            + " \"%{method} %{path} %{protocol}\" %{status_common} %{bytes_out} \"-\" \"%{header.user-agent}\"";
 
     private final NginxContext context;
     private final Translation out;
@@ -43,6 +51,7 @@ final class HttpListeners {
         new ConnectionSettings(context, socket.servers()).writeTo(listener);
         realAddress(socket, listener);
         accessLog(out, socket, listener, "clf");
+        keepQueriesOutOfLog(socket, listener);
         RouteList routes = new RouteList(context.limit());
         for (Named named : ServerNameOrder.of(socket.servers(), out)) {
             routes.add(follow(
@@ -67,6 +76,26 @@ final class HttpListeners {
             if (log != null) {
                 listener.child("access-log").put("to", "stdout").put("format", format);
                 out.alwaysDiffers(log);
+            }
+        }
+    }
+
+    /** A site that omits queries from a log may have tokens in them, and a listener has only one format. */
+    private void keepQueriesOutOfLog(ListenSocket socket, Mapping listener) {
+        if (!listener.has("access-log")) {
+            return;
+        }
+        for (NginxScope server : socket.servers()) {
+            Set<String> used = server.reachable()
+                    .filter(each -> each.name().equals("access_log"))
+                    .map(log -> log.arg(1))
+                    .collect(Collectors.toSet());
+            for (Directive format : server.accumulated("log_format")) {
+                if (used.contains(format.arg(0)) && format.args().stream().noneMatch(WHOLE_QUERY.asPredicate())) {
+                    listener.child("access-log").put("format", LOG_WITHOUT_QUERY);
+                    out.differs(format, listener, "it omits the query, so the listener logs no query and no Referer");
+                    return;
+                }
             }
         }
     }

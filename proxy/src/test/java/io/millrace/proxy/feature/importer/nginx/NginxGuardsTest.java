@@ -244,6 +244,20 @@ class NginxGuardsTest {
                                         "listen 443 ssl; ssl_certificate site.pem; ssl_certificate_key site.key;"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            $request_method $uri | access_log a own;                                   | %{method} %{path} %{protocol}
+            $uri $arg_page       | access_log a; location /reset { access_log b own; } | %{method} %{path} %{protocol}
+            $uri                 | access_log a;                                       | format: clf
+            $status $request     | access_log a own;                                   | format: clf
+            $uri?${args}         | access_log a own;                                   | format: clf
+            """)
+    void queriesStayOutOfALogThatOmittedThem(String format, String logs, String expected) throws Exception {
+        ImportResult result = imported("log_format own '%s'; server { %s location / { APP } }".formatted(format, logs));
+        Imports.valid(directory, result);
+        assertThat(result.yaml()).contains(expected);
+    }
+
     @Test
     void aSuffixThatAnotherLocationHidesIsRefused() throws Exception {
         assertThat(imported("root /srv; location / { try_files $uri.html =404; } location ~ \\.html$ { internal; }")
