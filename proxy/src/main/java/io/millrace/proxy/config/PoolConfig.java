@@ -40,8 +40,16 @@ public record PoolConfig(
 
     /** This pool with other zones. */
     public PoolConfig with(List<ZoneConfig> others) {
+        return copy(name, others);
+    }
+
+    public PoolConfig named(String otherName) {
+        return copy(otherName, zones);
+    }
+
+    private PoolConfig copy(String otherName, List<ZoneConfig> others) {
         return new PoolConfig(
-                name,
+                otherName,
                 balance,
                 hash,
                 affinity,

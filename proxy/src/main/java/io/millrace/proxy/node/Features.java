@@ -19,6 +19,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.links.LinksFeature(),
             new io.millrace.proxy.feature.plugin.PluginFeature(),
             new io.millrace.proxy.feature.discovery.DiscoveryFeature(),
+            new io.millrace.proxy.feature.kubernetes.KubernetesFeature(),
             new io.millrace.proxy.feature.policy.auth.JwtFeature(),
             // It binds ports, so it follows the features that wait for other services in a start.
             new io.millrace.proxy.feature.gtm.GtmFeature(),

@@ -827,7 +827,7 @@ public final class ConfigReaderTest {
     void countsColumnsFromTheTextAfterAByteOrderMark() {
         assertThat(invalid("\uFEFFlimit: 1\n" + SMALLEST))
                 .containsExactly(
-                        "t.yaml:1:1: unknown key \"limit\" (expected: node, log, admin, limits, dns, listeners, pools, alarms, cluster, reload, links, plugins and 11 more;"
+                        "t.yaml:1:1: unknown key \"limit\" (expected: node, log, admin, limits, dns, listeners, pools, alarms, cluster, reload, links, plugins and 12 more;"
                                 + " did you mean \"limits\"?)");
     }
 

@@ -79,6 +79,7 @@ public final class EveryMeter implements AutoCloseable {
                 admin: { tls: { certificate: %1$s/a.pem, key: %1$s/a.key, client-ca: %1$s/a.pem } }
                 alarms:
                   - { name: pager, command: [ /bin/true ], on: pool-empty }
+                kubernetes: { server: "http://127.0.0.1:1" }
                 acme: { accept-terms: true, directory: "https://127.0.0.1:1/" }
                 cluster:
                   bind: 127.0.0.1:%3$d

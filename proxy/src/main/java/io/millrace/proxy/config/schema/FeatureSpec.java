@@ -40,6 +40,16 @@ public interface FeatureSpec extends Extension {
         return null;
     }
 
+    /** The top-level key with which it adds routes and certificates to listeners at run time, if the feature has one. */
+    default @Nullable Key<?> routingKey() {
+        return null;
+    }
+
+    /** The names of those listeners. They use file order, and need neither routes nor certificates of their own. */
+    default List<String> routedListeners(Values root) {
+        return List.of();
+    }
+
     /** The addresses that it binds on TCP and UDP, which no listener may use. */
     default List<Located<InetSocketAddress>> binds(Values root) {
         return List.of();

@@ -44,6 +44,7 @@ public final class Reading {
     private final Map<Path, byte[]> pages = new HashMap<>();
     private final Map<Class<?>, Object> states = new HashMap<>();
     private final Variables variables;
+    private boolean untrusted;
     private String currentFile;
     private int leftOut;
     private int values;
@@ -53,6 +54,13 @@ public final class Reading {
         this.file = file;
         this.currentFile = file;
         this.variables = new Variables(environment);
+    }
+
+    /** For values that the operator did not write: they have no variables, and can name no file. */
+    public static Reading untrusted() {
+        Reading reading = new Reading("", Map.of());
+        reading.untrusted = true;
+        return reading;
     }
 
     /** Runs a step that reads or parses an included file, so that its nodes and problems name that file. */
@@ -88,6 +96,9 @@ public final class Reading {
 
     /** The text of a scalar with its variables expanded; null after reporting a variable that has no value. */
     public String expandOrNull(ScalarNode node, Variables.Scope scope, String path) {
+        if (untrusted) {
+            return node.getValue();
+        }
         try {
             String text = variables.expand(node.getValue(), scope);
             if (!text.equals(node.getValue())) {
@@ -114,6 +125,9 @@ public final class Reading {
 
     /** A file by its name, which is taken from the folder of this one. */
     public Path beside(String name) {
+        if (untrusted) {
+            throw new IllegalStateException("an untrusted value names a file");
+        }
         Path folder = Path.of(file).getParent();
         return folder == null ? Path.of(name) : folder.resolve(name);
     }

@@ -54,6 +54,12 @@ public final class Section implements ValueType<Values> {
         return new Section(keys, schemaRules, List.of(rules));
     }
 
+    /** This section with only the named keys, and without its rules for the schema. */
+    public Section only(Set<String> names) {
+        return new Section(
+                keys.stream().filter(key -> names.contains(key.name())).toList(), Map.of(), defaults);
+    }
+
     public List<Key<?>> keys() {
         return keys;
     }

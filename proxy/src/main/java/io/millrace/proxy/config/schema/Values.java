@@ -66,6 +66,16 @@ public final class Values {
         return new Values(copy, defaults, switchedOff);
     }
 
+    /** These values, with those of {@code base} for the keys that they do not set. */
+    public Values over(Values base) {
+        Map<String, Located<?>> merged = new HashMap<>(base.byName);
+        merged.keySet().removeAll(switchedOff);
+        merged.putAll(byName);
+        Map<String, Object> mergedDefaults = new HashMap<>(base.defaults);
+        mergedDefaults.putAll(defaults);
+        return new Values(merged, mergedDefaults, switchedOff);
+    }
+
     /** A copy in which {@code key} is not set. */
     public Values without(Key<?> key) {
         Map<String, Located<?>> copy = new HashMap<>(byName);

@@ -91,7 +91,15 @@ public final class ConfigSpec {
                     "title",
                     "Millrace configuration",
                     "if",
-                    required(IncludeSpec.KEY),
+                    Map.of(
+                            "anyOf",
+                            Stream.concat(
+                                            Stream.of(IncludeSpec.KEY),
+                                            FEATURES.stream()
+                                                    .<Key<?>>map(FeatureSpec::routingKey)
+                                                    .filter(Objects::nonNull))
+                                    .map(ConfigSpec::required)
+                                    .toList()),
                     "else",
                     Map.of("properties", Map.of(LISTENERS.name(), Map.of("items", ListenerSpec.completeSchema()))),
                     "anyOf",
@@ -109,7 +117,7 @@ public final class ConfigSpec {
     public static Values read(Node root, Reading reading) {
         NamedNetworks.of(reading).declare(root, reading);
         Values values = ROOT.read(root, "", reading);
-        return values == null ? null : IncludeSpec.allowingNoRoutes(values, reading);
+        return values == null ? null : IncludeSpec.allowingNoRoutes(RoutedListeners.complete(values, reading), reading);
     }
 
     /** A node that only runs the traffic manager needs neither listeners nor pools. */

@@ -72,7 +72,7 @@ public final class IncludeSpec {
                 new Located<>(listeners, root.located(ConfigSpec.LISTENERS).spot()));
     }
 
-    private static boolean lacksRoutes(Values listener) {
+    static boolean lacksRoutes(Values listener) {
         return listener.of(ListenerSpec.PROTOCOL) != null
                 && !listener.of(ListenerSpec.PROTOCOL).hasOnePool()
                 && !listener.says(ListenerSpec.ROUTES)

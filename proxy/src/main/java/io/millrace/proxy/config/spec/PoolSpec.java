@@ -21,6 +21,7 @@ import io.millrace.proxy.config.schema.OffOr;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.ShortForm;
+import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.value.Localhost;
 import java.net.InetSocketAddress;
@@ -219,6 +220,11 @@ public final class PoolSpec {
     /** Not that of {@link ConfigSpec}, whose initialization needs this class to be complete. */
     private static Map<String, Object> required(Key<?> key) {
         return Map.of("required", List.of(key.name()));
+    }
+
+    /** Marks a pool whose endpoints a feature supplies. */
+    static Values discovering(Values pool, Spot spot) {
+        return pool.with(DISCOVERY.get(0), new Located<>(null, spot));
     }
 
     /** Whether a pool finds endpoints at run time. */

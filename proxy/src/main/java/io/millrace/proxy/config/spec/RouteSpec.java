@@ -20,7 +20,7 @@ public final class RouteSpec {
             Scalars.oneOf(RouteOrder.class),
             "specific",
             "Which matching route wins: the most specific one, or the first in the file (all but tcp and udp)");
-    static final Key<PathForm> PATH_FORM = Key.withDefault(
+    public static final Key<PathForm> PATH_FORM = Key.withDefault(
             "path-form",
             Scalars.oneOf(PathForm.class),
             "normalized",
@@ -64,7 +64,7 @@ public final class RouteSpec {
         return fileOrder ? withUniqueLabels(routes) : routes;
     }
 
-    private static RouteConfig build(Values route, PathForm form) {
+    static RouteConfig build(Values route, PathForm form) {
         return new RouteConfig(
                 MatchSpec.build(route.of(MATCH), form),
                 route.of(NAME),

@@ -106,7 +106,7 @@ public final class Addresses {
         return address;
     }
 
-    static ScalarType<Cidr> block() {
+    public static ScalarType<Cidr> block() {
         String expected = "an IP address or block such as 10.0.0.0/8 or 2001:db8::/32";
         return type(expected, MAX_LENGTH, "[0-9A-Fa-f:.]+(?:/[0-9]{1,3})?", text -> {
             try {

@@ -12,7 +12,6 @@ import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.ShortForm;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.schema.Variables;
-import io.millrace.proxy.config.spec.AlarmSpec;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.spec.PoolSpec;
@@ -24,8 +23,6 @@ import io.millrace.proxy.feature.plugin.PluginSpec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,13 +43,6 @@ final class DiscoverySpec {
     /** The default of Consul's limit for one client address. */
     private static final int CONSUL_CONNECTIONS = 200;
 
-    private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
-    private static final String LABEL = "[a-z0-9](?:[a-z0-9-]*[a-z0-9])?";
-
-    private static final Key<FileRef> TOKEN_FILE =
-            Key.optional("token-file", new FileType(), "none", "File with the ACL token. It is read for each request");
-    private static final Key<FileRef> CA_FILE = Key.optional(
-            "ca-file", new FileType(), "the system's CAs", "PEM file with the CA certificates of the server");
     private static final Key<Integer> PORT =
             Key.optional("port", Scalars.whole(1, 65_535), "as registered", "Port of all endpoints");
 
@@ -76,8 +66,8 @@ final class DiscoverySpec {
 
     private static final Key<String> CONSUL_SERVICE =
             Key.required("service", consulName("a service"), "Name of the service");
-    private static final Key<URI> CONSUL_SERVER =
-            Key.withDefault("server", url("a Consul agent"), "http://127.0.0.1:8500", "URL of the HTTP API");
+    private static final Key<URI> CONSUL_SERVER = Key.withDefault(
+            "server", RegistrySpec.url("a Consul agent"), "http://127.0.0.1:8500", "URL of the HTTP API");
     private static final Key<String> TAG =
             Key.optional("tag", text("a tag", 255, "[ -~]+"), "all instances", "Use only the instances with this tag");
     private static final Key<String> DATACENTER =
@@ -91,16 +81,23 @@ final class DiscoverySpec {
             "consul",
             new ShortForm<>(
                     new Section(List.of(
-                            CONSUL_SERVICE, CONSUL_SERVER, TAG, DATACENTER, ZONE_KEY, PORT, TOKEN_FILE, CA_FILE)),
+                            CONSUL_SERVICE,
+                            CONSUL_SERVER,
+                            TAG,
+                            DATACENTER,
+                            ZONE_KEY,
+                            PORT,
+                            RegistrySpec.TOKEN_FILE,
+                            RegistrySpec.CA_FILE)),
                     CONSUL_SERVICE),
             "none",
             "The instances of a Consul service");
 
     private static final Key<String> SERVICE =
-            Key.required("service", text("the name of a Service", 63, LABEL), "Name of the Service");
+            Key.required("service", text("the name of a Service", 63, RegistrySpec.LABEL), "Name of the Service");
     private static final Key<String> NAMESPACE = Key.optional(
             "namespace",
-            text("the name of a namespace", 63, LABEL),
+            text("the name of a namespace", 63, RegistrySpec.LABEL),
             "the pod's, else default",
             "Namespace of the Service");
     private static final Key<String> PORT_NAME = Key.optional(
@@ -108,27 +105,21 @@ final class DiscoverySpec {
             new ScalarType<>(
                             "the name of a Service's port, or a port of its pods",
                             Set.of(Tag.STR),
-                            Map.of("type", List.of("string", "integer"), "pattern", "^" + LABEL + "$"),
+                            Map.of("type", List.of("string", "integer"), "pattern", "^" + RegistrySpec.LABEL + "$"),
                             DiscoverySpec::port)
                     .expanding(Variables.Scope.ANYWHERE),
             "the only port",
             "Name of the Service's port, or the port number of the pods");
-    private static final Key<URI> API_SERVER =
-            Key.optional("server", url("an API server"), "that of the pod's cluster", "URL of the API server");
-    private static final Key<FileRef> API_TOKEN_FILE = Key.optional(
-            TOKEN_FILE.name(),
-            new FileType(),
-            "the service account's, without server",
-            "File with the bearer token. It is read for each request");
-    private static final Key<FileRef> API_CA_FILE = Key.optional(
-            CA_FILE.name(),
-            new FileType(),
-            "the service account's without server, else the system's CAs",
-            CA_FILE.doc());
     private static final Key<Values> KUBERNETES = Key.optional(
             "kubernetes",
             new ShortForm<>(
-                    new Section(List.of(SERVICE, NAMESPACE, PORT_NAME, API_SERVER, API_TOKEN_FILE, API_CA_FILE)),
+                    new Section(List.of(
+                            SERVICE,
+                            NAMESPACE,
+                            PORT_NAME,
+                            RegistrySpec.API_SERVER,
+                            RegistrySpec.API_TOKEN_FILE,
+                            RegistrySpec.API_CA_FILE)),
                     SERVICE),
             "none",
             "The EndpointSlices of a Kubernetes Service");
@@ -162,16 +153,12 @@ final class DiscoverySpec {
         return text("the name of " + what, 255, "[A-Za-z0-9_][A-Za-z0-9._:-]*");
     }
 
-    private static ScalarType<URI> url(String whose) {
-        return AlarmSpec.address(whose).expanding(Variables.Scope.ANYWHERE);
-    }
-
     private static String port(String text) throws Refused {
         String expected = "a name such as http, or a number 1..65535";
         if (text.matches("[0-9]+")) {
             return Integer.toString(Scalars.whole(text, 1, 65_535, expected));
         }
-        if (text.length() > 63 || !text.matches(LABEL)) {
+        if (text.length() > 63 || !text.matches(RegistrySpec.LABEL)) {
             throw new Refused("not a port", expected);
         }
         return text;
@@ -194,10 +181,9 @@ final class DiscoverySpec {
                                 + " (expected: one of file, srv, consul, kubernetes, plugin)");
             }
             checkFile(keys.of(FILE), keys, reading);
-            checkServer(keys.of(CONSUL), CONSUL_SERVER, reading);
-            checkServer(keys.of(KUBERNETES), API_SERVER, reading);
-            if (keys.of(KUBERNETES) != null && !keys.of(KUBERNETES).says(API_SERVER) && serverOfPod() == null) {
-                reading.warn(keys.located(KUBERNETES).spot(), SourceConfig.OfKubernetes.NO_SERVER);
+            RegistrySpec.checkServer(keys.of(CONSUL), CONSUL_SERVER, reading);
+            if (keys.of(KUBERNETES) != null) {
+                RegistrySpec.checkApiServer(keys.located(KUBERNETES), reading);
             }
         }
     }
@@ -233,35 +219,6 @@ final class DiscoverySpec {
             }
         } catch (IOException e) {
             reading.warn(discovery.located(FILE).spot(), "cannot use the endpoints: " + e.getMessage());
-        }
-    }
-
-    private static void checkServer(@Nullable Values source, Key<URI> server, Reading reading) {
-        if (source == null) {
-            return;
-        }
-        URI url = source.of(server);
-        if (url != null && url.getRawQuery() != null) {
-            reading.refuse(
-                    source.located(server).spot(), "a query in the URL (expected: none; a token goes into token-file)");
-        }
-        FileRef token = source.of(TOKEN_FILE);
-        if (token != null
-                && url != null
-                && "http".equalsIgnoreCase(url.getScheme())
-                && !url.getHost().matches("localhost|127\\..*|\\[::1]")) {
-            reading.warn(
-                    source.located(TOKEN_FILE).spot(), "the token travels unencrypted (expected: an https:// server)");
-        }
-        try {
-            RegistryClients.token(token == null ? null : token.path());
-        } catch (IOException e) {
-            reading.warn(source.located(TOKEN_FILE).spot(), String.valueOf(e.getMessage()));
-        }
-        try {
-            RegistryClients.trusted(path(source, CA_FILE, null));
-        } catch (IOException e) {
-            reading.warn(source.located(CA_FILE).spot(), String.valueOf(e.getMessage()));
         }
     }
 
@@ -316,8 +273,10 @@ final class DiscoverySpec {
         if (discovery.says(CONSUL)) {
             Values consul = discovery.of(CONSUL);
             return new SourceConfig.OfConsul(
-                    new SourceConfig.Server(
-                            consul.of(CONSUL_SERVER), path(consul, TOKEN_FILE, null), path(consul, CA_FILE, null)),
+                    new RegistryServer(
+                            consul.of(CONSUL_SERVER),
+                            RegistrySpec.path(consul, RegistrySpec.TOKEN_FILE, null),
+                            RegistrySpec.path(consul, RegistrySpec.CA_FILE, null)),
                     consul.of(CONSUL_SERVICE),
                     consul.of(TAG),
                     consul.of(DATACENTER),
@@ -327,40 +286,9 @@ final class DiscoverySpec {
         return kubernetes(discovery.of(KUBERNETES), dns);
     }
 
-    /** The service account's token goes only to the pod's own API server. */
     private static SourceConfig kubernetes(Values keys, NamePolicy dns) {
-        boolean inPod = !keys.says(API_SERVER);
-        URI url = inPod ? serverOfPod() : keys.of(API_SERVER);
-        SourceConfig.Server server = url == null
-                ? null
-                : new SourceConfig.Server(
-                        url,
-                        path(keys, TOKEN_FILE, inPod ? SERVICE_ACCOUNT.resolve("token") : null),
-                        path(keys, CA_FILE, inPod ? SERVICE_ACCOUNT.resolve("ca.crt") : null));
-        String namespace = keys.says(NAMESPACE) ? keys.of(NAMESPACE) : inPod ? namespaceOfPod() : "default";
+        RegistryServer server = RegistrySpec.apiServer(keys);
+        String namespace = keys.says(NAMESPACE) ? keys.of(NAMESPACE) : RegistrySpec.namespaceOfPod(keys, "default");
         return new SourceConfig.OfKubernetes(server, namespace, keys.of(SERVICE), keys.of(PORT_NAME), dns.families());
-    }
-
-    private static @Nullable Path path(Values keys, Key<FileRef> key, @Nullable Path otherwise) {
-        FileRef file = keys.of(key);
-        return file == null ? otherwise : file.path();
-    }
-
-    private static @Nullable URI serverOfPod() {
-        String host = System.getenv("KUBERNETES_SERVICE_HOST");
-        InetSocketAddress address = host == null
-                ? null
-                : Instance.address((host.contains(":") ? "[" + host + "]" : host) + ":"
-                        + System.getenv().getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
-        return address == null ? null : URI.create("https://" + Instance.text(address));
-    }
-
-    private static String namespaceOfPod() {
-        try {
-            String name = Files.readString(SERVICE_ACCOUNT.resolve("namespace")).strip();
-            return name.matches(LABEL) ? name : "default";
-        } catch (IOException noPod) {
-            return "default";
-        }
     }
 }

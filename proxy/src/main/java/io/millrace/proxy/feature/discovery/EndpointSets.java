@@ -104,6 +104,11 @@ final class EndpointSets {
 
     /** The pool with these endpoints beside its listed ones, which win. Its listed zones come first. */
     static PoolConfig addTo(PoolConfig pool, DiscoveryConfig.PoolDiscovery settings, List<Instance> set) {
+        return addTo(pool, settings.zones(), settings.via(), set);
+    }
+
+    static PoolConfig addTo(
+            PoolConfig pool, Map<String, DiscoveryConfig.ListedZone> listedZones, ViaConfig via, List<Instance> set) {
         Set<InetSocketAddress> listed = pool.zones().stream()
                 .flatMap(zone -> zone.endpoints().stream())
                 .map(EndpointConfig::address)
@@ -114,15 +119,14 @@ final class EndpointSets {
         List<ZoneConfig> zones = new ArrayList<>();
         for (ZoneConfig zone : pool.zones()) {
             List<Instance> found = Objects.requireNonNullElse(byZone.remove(zone.name()), List.of());
-            DiscoveryConfig.ListedZone said =
-                    Objects.requireNonNull(settings.zones().get(zone.name()));
+            DiscoveryConfig.ListedZone said = Objects.requireNonNull(listedZones.get(zone.name()));
             int tier = said.setsTier() || found.isEmpty()
                     ? zone.tier()
                     : found.get(0).tier();
             zones.add(zone(zone.name(), tier, zone.endpoints(), found, said.state(), zone.via()));
         }
-        byZone.forEach((name, found) ->
-                zones.add(zone(name, found.get(0).tier(), List.of(), found, AdminState.READY, settings.via())));
+        byZone.forEach(
+                (name, found) -> zones.add(zone(name, found.get(0).tier(), List.of(), found, AdminState.READY, via)));
         if (zones.size() > 1) {
             zones.removeIf(zone -> zone.name().equals(PoolSpec.DEFAULT_ZONE)
                     && zone.endpoints().isEmpty());

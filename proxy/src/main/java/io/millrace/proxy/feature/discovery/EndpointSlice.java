@@ -25,8 +25,16 @@ record EndpointSlice(
 
     /** @param wantedPort a name or a number; null for the only port */
     static EndpointSlice of(JsonNode slice, @Nullable String wantedPort) {
+        return of(slice, wantedPort, port(slice.path("ports"), wantedPort));
+    }
+
+    /** For a name that may be empty or look like a number. */
+    static EndpointSlice ofNamedPort(JsonNode slice, String name) {
+        return of(slice, name, namedPort(slice.path("ports"), name));
+    }
+
+    private static EndpointSlice of(JsonNode slice, @Nullable String wantedPort, int port) {
         String type = slice.path("addressType").asText();
-        int port = port(slice.path("ports"), wantedPort);
         if (port == 0 && !slice.path("endpoints").isEmpty()) {
             List<String> ports = slice.path("ports")
                     .valueStream()
@@ -62,6 +70,10 @@ record EndpointSlice(
         if (wanted.matches("[0-9]+")) {
             return Integer.parseInt(wanted);
         }
+        return namedPort(ports, wanted);
+    }
+
+    private static int namedPort(JsonNode ports, String wanted) {
         return ports.valueStream()
                 .filter(each -> each.path("name").asText().equals(wanted))
                 .mapToInt(each -> each.path("port").asInt())

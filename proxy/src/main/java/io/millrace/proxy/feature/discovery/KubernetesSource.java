@@ -1,127 +1,72 @@
 package io.millrace.proxy.feature.discovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the EndpointSlices of a Service, and then watches them. Every list replaces all that was known. */
 @NullMarked
-final class KubernetesSource implements EndpointSource {
-    private static final int GONE = 410;
+final class KubernetesSource implements EndpointSource, KubernetesWatch.Sink {
+
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Between two requests, so that a server that ends each at once causes no busy loop. */
-    private static final long SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
     private final SourceConfig.OfKubernetes config;
-    private final SourceConfig.Server server;
-    private final long watchSeconds;
-    private final RegistryClients clients;
+    private final KubernetesWatch watch;
     private final Map<String, EndpointSlice> slices = new HashMap<>();
 
-    /** Where the next watch goes on; null if a list is needed. */
-    private @Nullable String version;
+    /** Null after the slices have changed. */
+    private @Nullable List<Instance> instances;
 
-    private volatile @Nullable JsonResponse watch;
-    private List<Instance> instances = List.of();
     private int held;
-    private long askedNanos;
 
     KubernetesSource(
-            SourceConfig.OfKubernetes config, SourceConfig.Server server, Duration watchTime, RegistryClients clients) {
+            SourceConfig.OfKubernetes config, RegistryServer server, Duration watchTime, RegistryClients clients) {
         this.config = config;
-        this.server = server;
-        this.watchSeconds = Math.max(1, watchTime.toSeconds());
-        this.clients = clients;
+        String target = "/apis/discovery.k8s.io/v1/namespaces/" + config.namespace() + "/endpointslices?labelSelector="
+                + RegistryClients.encode("kubernetes.io/service-name=" + config.service());
+        this.watch = new KubernetesWatch(clients, server, target, LIST_TIMEOUT, watchTime, this);
     }
 
     @Override
     public List<Instance> next() throws IOException, InterruptedException {
+        watch.next();
         try {
-            if (version == null || !awaitEvent(version)) {
-                list();
+            if (instances == null) {
+                instances = EndpointSlice.merge(slices.values(), config.families());
             }
             return instances;
-        } catch (IOException | RuntimeException e) {
-            reset();
+        } catch (IOException e) {
+            watch.reset();
             throw e;
         }
     }
 
     @Override
     public long pauseNanos() {
-        return watch == null ? askedNanos + SPACING_NANOS - NanoClock.now() : 0;
+        return watch.pauseNanos();
     }
 
-    private JsonResponse request(String query, Duration timeout) throws IOException, InterruptedException {
-        askedNanos = NanoClock.now();
-        String target = "/apis/discovery.k8s.io/v1/namespaces/" + config.namespace() + "/endpointslices?labelSelector="
-                + RegistryClients.encode("kubernetes.io/service-name=" + config.service());
-        return clients.get(server, target + query, "Authorization: Bearer ", timeout);
+    @Override
+    public void beginList() {
+        slices.clear();
+        held = 0;
+        instances = null;
     }
 
-    private void list() throws IOException, InterruptedException {
-        reset();
-        try (JsonResponse response = request("", LIST_TIMEOUT)) {
-            String listed = response.readList(this::put).path("resourceVersion").asText("");
-            JsonResponse.require(!listed.isEmpty());
-            instances = EndpointSlice.merge(slices.values(), config.families());
-            version = listed;
-        }
+    @Override
+    public void remove(JsonNode object) throws IOException {
+        held -= weightOf(slices.remove(name(object)));
+        instances = null;
     }
 
-    /**
-     * Returns false if the server no longer has the changes since {@code since}. A watch that ends in time confirms the
-     * set.
-     */
-    private boolean awaitEvent(String since) throws IOException, InterruptedException {
-        try {
-            if (watch == null) {
-                watch = request(
-                        "&watch=true&allowWatchBookmarks=true&timeoutSeconds=" + watchSeconds + "&resourceVersion="
-                                + RegistryClients.encode(since),
-                        RegistryClients.timeoutFor(Duration.ofSeconds(watchSeconds)));
-            }
-            JsonNode event = watch.next();
-            if (event == null) {
-                watch.close();
-                watch = null;
-            } else {
-                apply(event.path("type").asText(), event.path("object"));
-            }
-            return true;
-        } catch (RegistryClients.StatusException e) {
-            if (e.status() != GONE) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    private void apply(String type, JsonNode object) throws IOException {
-        switch (type) {
-            case "ADDED", "MODIFIED" -> put(object);
-            case "DELETED" -> held -= weightOf(slices.remove(name(object)));
-            case "BOOKMARK" -> {}
-            case "ERROR" ->
-                throw new RegistryClients.StatusException(
-                        object.path("code").asInt(), object.path("message").asText());
-            default -> JsonResponse.require(false);
-        }
-        version = object.at("/metadata/resourceVersion").asText(version);
-        if (!type.equals("BOOKMARK")) {
-            instances = EndpointSlice.merge(slices.values(), config.families());
-        }
-    }
-
-    private void put(JsonNode object) throws IOException {
+    @Override
+    public void put(JsonNode object) throws IOException {
+        instances = null;
         EndpointSlice slice = EndpointSlice.of(object, config.port());
         held += weightOf(slice) - weightOf(slices.put(name(object), slice));
         // Two families of the largest set, and their slices.
@@ -141,18 +86,6 @@ final class KubernetesSource implements EndpointSource {
 
     @Override
     public void close() {
-        JsonResponse open = watch;
-        if (open != null) {
-            open.close();
-        }
-    }
-
-    /** Forgets the slices, so that the next call lists them. */
-    private void reset() {
-        close();
-        watch = null;
-        version = null;
-        slices.clear();
-        held = 0;
+        watch.close();
     }
 }

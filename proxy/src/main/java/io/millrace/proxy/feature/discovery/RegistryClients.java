@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.discovery;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.healthcheck.http.OutgoingRequest;
 import io.millrace.healthcheck.http.OutgoingResponse;
@@ -8,25 +9,33 @@ import io.millrace.proxy.config.value.SecretFileType;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of all sources, with their current token and CA files. Threading: any thread. */
 @NullMarked
-final class RegistryClients {
+public final class RegistryClients {
+    static final String BEARER = "Authorization: Bearer ";
+
+    /** etcd stores up to 1.5 MiB, and JSON may spell each byte with six. */
+    static final int MAX_KUBERNETES_BYTES = 10 << 20;
+
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_OBJECT_BYTES = 4 << 20;
     private static final int MAX_TOKEN_KIBIBYTES = 16;
     private static final int MAX_CA_KIBIBYTES = 1024;
     private static final int MAX_ERROR_BYTES = 4096;
     private static final int MAX_ERROR_CHARACTERS = 300;
 
-    /** A response with another status than 200. */
-    static final class StatusException extends IOException {
+    /** A response that reports no success. */
+    public static final class StatusException extends IOException {
         private final int status;
 
         StatusException(int status, String message) {
@@ -43,14 +52,14 @@ final class RegistryClients {
             this.status = status;
         }
 
-        int status() {
+        public int status() {
             return status;
         }
     }
 
     private final OutgoingHttp http;
 
-    RegistryClients(OutgoingHttp http) {
+    public RegistryClients(OutgoingHttp http) {
         this.http = http;
     }
 
@@ -94,10 +103,36 @@ final class RegistryClients {
      * @param tokenHeader the name of the header, a colon, and what stands before the token
      * @param timeout for the whole response
      */
-    JsonResponse get(SourceConfig.Server server, String target, String tokenHeader, Duration timeout)
+    JsonResponse get(RegistryServer server, String target, String tokenHeader, Duration timeout)
+            throws IOException, InterruptedException {
+        return send(server, HttpRequest.newBuilder(), target, tokenHeader, timeout, MAX_OBJECT_BYTES);
+    }
+
+    /** Reads or changes one Kubernetes object, and returns it. A PATCH is a JSON merge patch. */
+    public JsonNode callKubernetes(RegistryServer server, String method, String target, @Nullable JsonNode body)
+            throws IOException, InterruptedException {
+        HttpRequest.Builder message = HttpRequest.newBuilder()
+                .method(method, HttpRequest.BodyPublishers.ofString(body == null ? "" : body.toString()))
+                .header("User-Agent", "millrace")
+                .header("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json");
+        try (JsonResponse response = send(server, message, target, BEARER, CALL_TIMEOUT, MAX_KUBERNETES_BYTES)) {
+            JsonNode object = response.next();
+            // Reading to the end keeps the connection.
+            JsonResponse.require(object != null && response.next() == null);
+            return Objects.requireNonNull(object);
+        }
+    }
+
+    JsonResponse send(
+            RegistryServer server,
+            HttpRequest.Builder method,
+            String target,
+            String tokenHeader,
+            Duration timeout,
+            int maxObjectBytes)
             throws IOException, InterruptedException {
         String base = server.url().toString().replaceFirst("/+$", "");
-        OutgoingRequest request = http.request(URI.create(base + target), timeout, MAX_OBJECT_BYTES)
+        OutgoingRequest request = http.request(method.uri(URI.create(base + target)), timeout, maxObjectBytes)
                 .trusting(trusted(server.caFile()))
                 .header("Accept", "application/json");
         String token = token(server.tokenFile());
@@ -111,7 +146,7 @@ final class RegistryClients {
         } catch (IOException e) {
             throw new IOException("cannot reach " + base + ": " + e.getMessage(), e);
         }
-        if (response.status() == 200) {
+        if (response.status() == 200 || response.status() == 201) {
             return new JsonResponse(response);
         }
         try (response) {

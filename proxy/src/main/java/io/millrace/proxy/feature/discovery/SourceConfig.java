@@ -6,7 +6,6 @@ import io.millrace.proxy.feature.plugin.NodePlugins;
 import io.millrace.proxy.feature.plugin.PluginUse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +27,7 @@ sealed interface SourceConfig {
         } else if (this instanceof OfConsul consul) {
             more = consul.server().url() + " " + consul.zoneKey() + " " + consul.port();
         } else if (this instanceof OfKubernetes kubernetes) {
-            Server server = kubernetes.server();
+            RegistryServer server = kubernetes.server();
             more = (server == null ? "" : server.url()) + " "
                     + kubernetes.families().name();
         } else if (this instanceof OfPlugin plugin) {
@@ -50,10 +49,6 @@ sealed interface SourceConfig {
     default boolean mayReplay() {
         return this instanceof OfConsul || this instanceof OfSrv;
     }
-
-    /** An HTTP API. The files are read for each request. */
-    record Server(
-            URI url, @Nullable Path tokenFile, @Nullable Path caFile) {}
 
     /** A YAML or JSON file. */
     record OfFile(Path file) implements SourceConfig {
@@ -106,7 +101,7 @@ sealed interface SourceConfig {
 
     /** A Consul service. A {@code port} replaces the registered ones. */
     record OfConsul(
-            Server server,
+            RegistryServer server,
             String service,
             @Nullable String tag,
             @Nullable String datacenter,
@@ -132,14 +127,12 @@ sealed interface SourceConfig {
      * @param port a name or a number; null for the only one
      */
     record OfKubernetes(
-            @Nullable Server server,
+            @Nullable RegistryServer server,
             String namespace,
             String service,
             @Nullable String port,
             NamePolicy.Families families)
             implements SourceConfig {
-        static final String NO_SERVER =
-                "this process is not in a Kubernetes pod (expected: server, token-file and ca-file)";
 
         @Override
         public String describe() {
@@ -150,7 +143,7 @@ sealed interface SourceConfig {
         public EndpointSource open(Duration confirmEvery, RegistryClients clients, NodePlugins plugins) {
             return server == null
                     ? () -> {
-                        throw new IOException(NO_SERVER);
+                        throw new IOException(RegistrySpec.NO_SERVER);
                     }
                     : new KubernetesSource(this, server, confirmEvery, clients);
         }

@@ -61,7 +61,7 @@ final class ConfigFileTest {
         assertThat(problems(empty))
                 .containsExactly(
                         empty
-                                + ": is empty (expected: keys node, log, admin, limits, dns, listeners, pools, alarms, cluster, reload, links, plugins, gtm, demand-report, ha, metrics, tracing, cache, buffering, acme, networks, bandwidth-groups, include)");
+                                + ": is empty (expected: keys node, log, admin, limits, dns, listeners, pools, alarms, cluster, reload, links, plugins, kubernetes, gtm, demand-report, ha, metrics, tracing, cache, buffering, acme, networks, bandwidth-groups, include)");
     }
 
     @Test

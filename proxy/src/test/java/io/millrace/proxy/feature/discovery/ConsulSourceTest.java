@@ -27,7 +27,7 @@ class ConsulSourceTest {
 
     private EndpointSource source(Path token) {
         return new SourceConfig.OfConsul(
-                        new SourceConfig.Server(agent.url(), token, null), "pay", "v 2&", "east", "zone", null)
+                        new RegistryServer(agent.url(), token, null), "pay", "v 2&", "east", "zone", null)
                 .open(Duration.ofSeconds(10), new RegistryClients(new OutgoingHttp()), null);
     }
 

@@ -45,7 +45,7 @@ class DiscoverySpecTest {
     void theServiceAccountsTokenGoesToNoOtherServer() {
         assertThat(((SourceConfig.OfKubernetes) source("{ kubernetes: { service: a, server: 'https://k.test' } }"))
                         .server())
-                .isEqualTo(new SourceConfig.Server(URI.create("https://k.test"), null, null));
+                .isEqualTo(new RegistryServer(URI.create("https://k.test"), null, null));
     }
 
     @ParameterizedTest

@@ -29,8 +29,7 @@ class KubernetesSourceTest {
 
     private EndpointSource source(String port, NamePolicy.Families families) throws IOException {
         Path token = Files.writeString(directory.resolve("token"), "first\n");
-        return new SourceConfig.OfKubernetes(
-                        new SourceConfig.Server(api.url(), token, null), "prod", "shop", port, families)
+        return new SourceConfig.OfKubernetes(new RegistryServer(api.url(), token, null), "prod", "shop", port, families)
                 .open(Duration.ofSeconds(10), new RegistryClients(new OutgoingHttp()), null);
     }
 
@@ -180,14 +179,14 @@ class KubernetesSourceTest {
     void aSilentResponseEndsAtItsDeadline() throws Exception {
         api.fallSilent("{'type':");
         try (JsonResponse response = new RegistryClients(new OutgoingHttp())
-                .get(new SourceConfig.Server(api.url(), null, null), "/", "A:", Duration.ofSeconds(2))) {
+                .get(new RegistryServer(api.url(), null, null), "/", "A:", Duration.ofSeconds(2))) {
             assertThatThrownBy(response::next).hasMessage("timed out");
         }
     }
 
     @Test
     void aHugeObjectIsRefused() {
-        list("1", "{'x':'" + "a".repeat(5 << 20) + "'}");
-        assertThatThrownBy(() -> source().next()).hasMessageContaining("larger than 4 MiB");
+        list("1", "{'x':'" + "a".repeat(11 << 20) + "'}");
+        assertThatThrownBy(() -> source().next()).hasMessageContaining("larger than 10 MiB");
     }
 }

@@ -16,7 +16,7 @@ final class ReplacedSetsTest {
 
     private static String consul(int port) {
         return new SourceConfig.OfConsul(
-                        new SourceConfig.Server(URI.create("http://127.0.0.1:8500"), null, null),
+                        new RegistryServer(URI.create("http://127.0.0.1:8500"), null, null),
                         "pay",
                         null,
                         null,

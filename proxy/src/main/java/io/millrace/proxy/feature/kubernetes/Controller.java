@@ -1,0 +1,252 @@
+package io.millrace.proxy.feature.kubernetes;
+
+import io.millrace.healthcheck.thread.OnDemandThread;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.NodePart;
+import io.millrace.proxy.feature.discovery.RegistryClients;
+import io.millrace.proxy.feature.discovery.RegistryServer;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
+import io.millrace.proxy.feature.kubernetes.api.Watches;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
+import io.millrace.proxy.feature.kubernetes.model.Machine;
+import io.millrace.proxy.feature.kubernetes.status.ApiCalls;
+import io.millrace.proxy.feature.kubernetes.status.StatusWriter;
+import io.millrace.proxy.net.loop.NanoClock;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows one API server: it applies the changes of the objects to the node, and has their status written.
+ *
+ * <p>Threading: {@link #translate} and its commit run under the node's lock; all else on any thread.
+ */
+@NullMarked
+final class Controller implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
+    private static final Duration FIRST_LISTS = Duration.ofSeconds(20);
+
+    /** Objects that are applied together arrive within this time. */
+    private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** Between two updates, so that a flood of changes leaves CPU time for the traffic. */
+    private static final long SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long RECHECK_SECONDS = 5;
+    private static final int MAX_WARNINGS = 100;
+
+    private final NodeContext node;
+    private final KubernetesConfig settings;
+    private final ObjectStore store = new ObjectStore(Runtime.getRuntime().maxMemory() / 3);
+    private final ScheduledExecutorService thread = OnDemandThread.named("millrace-kubernetes");
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final LongAdder updates = new LongAdder();
+    private final ApiCalls api;
+    private final Watches watches;
+    private @Nullable Inputs inputs;
+    private volatile Set<InetAddress> localAddresses = Set.of();
+    private volatile @Nullable StatusWriter writer;
+    private volatile List<String> warnings = List.of();
+    private volatile boolean applied;
+
+    private volatile @Nullable String failure;
+    private volatile long lastUpdateNanos = NanoClock.now();
+
+    /** The listeners of Gateways that could not be opened since the last {@link #recheck}. */
+    private volatile List<ListenerConfig> unbound = List.of();
+
+    Controller(NodeContext node, KubernetesConfig settings, RegistryServer server) {
+        RegistryClients clients = new RegistryClients(node.http());
+        this.node = node;
+        this.settings = settings;
+        this.api = (method, path, body) -> clients.callKubernetes(server, method, path, body);
+        this.watches = new Watches(clients, server, store, this::onChange, this::onEvent);
+    }
+
+    /** Starts to watch, and waits a while for the first lists. Returns why they are missing; null if they have arrived. */
+    @Nullable
+    String start() {
+        readLocalAddresses();
+        var unused = thread.scheduleWithFixedDelay(this::recheck, RECHECK_SECONDS, RECHECK_SECONDS, TimeUnit.SECONDS);
+        try {
+            watches.start(FIRST_LISTS);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+        return watches.listed() ? null : watches.problem();
+    }
+
+    /** Whether it has the API server and the Lease of these settings. */
+    boolean suits(KubernetesConfig next) {
+        return Objects.equals(settings.server(), next.server())
+                && settings.className().equals(next.className())
+                && settings.namespace().equals(next.namespace());
+    }
+
+    /** A port that cannot be bound fails only the Gateway that asks for it. */
+    @SuppressWarnings("ReferenceEquality") // Each reading of the file starts afresh.
+    NodePart.Prepared<Config> translate(Config file) {
+        Inputs current = inputs != null && inputs.file() == file ? inputs : new Inputs(store, file);
+        boolean listed = watches.listed();
+        Map<List<InetSocketAddress>, String> problems = new HashMap<>();
+        List<ListenerConfig> failing = probe(unbound, problems);
+        Translation first = current.run(
+                new Machine(localAddresses, Map.copyOf(problems)), listed ? Translation::of : Translation::waiting);
+        List<ListenerConfig> listeners = first.config().listeners();
+        Translation result =
+                failing.addAll(probe(listeners.subList(file.listeners().size(), listeners.size()), problems))
+                        ? current.run(new Machine(localAddresses, problems), Translation::of)
+                        : first;
+        unbound = failing;
+        return new NodePart.Prepared<>(
+                result.config(),
+                () -> {
+                    inputs = current;
+                    commit(result, listed);
+                },
+                () -> {});
+    }
+
+    /** Returns the listeners that cannot be opened, and adds the reasons to {@code problems}. */
+    private List<ListenerConfig> probe(List<ListenerConfig> listeners, Map<List<InetSocketAddress>, String> problems) {
+        List<ListenerConfig> failing = new ArrayList<>();
+        for (ListenerConfig listener : listeners) {
+            String problem = node.bindProblem(listener);
+            if (problem != null) {
+                problems.put(listener.binds(), problem);
+                failing.add(listener.with(List.of(), null));
+            }
+        }
+        return failing;
+    }
+
+    private void commit(Translation result, boolean listed) {
+        List<String> next = result.allWarnings().limit(MAX_WARNINGS).toList();
+        next.stream().filter(text -> !warnings.contains(text)).forEach(text -> LOG.warn("kubernetes: {}", text));
+        warnings = next;
+        applied = listed;
+        failure = null;
+        updates.increment();
+        StatusWriter running = writer;
+        if (running == null) {
+            running = new StatusWriter(
+                    api, store, settings, result.config().node().name(), () -> problem() == null && !node.stopping());
+            writer = running;
+        }
+        running.report(result.reports());
+    }
+
+    private void onChange() {
+        if (watches.listed() && scheduled.compareAndSet(false, true)) {
+            var unused = thread.schedule(this::apply, COLLECT_NANOS, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void onEvent() {
+        StatusWriter running = writer;
+        if (running != null) {
+            running.wake();
+        }
+    }
+
+    private void apply() {
+        long waitNanos = lastUpdateNanos + SPACING_NANOS - NanoClock.now();
+        if (waitNanos > 0) {
+            var unused = thread.schedule(this::apply, waitNanos, TimeUnit.NANOSECONDS);
+            return;
+        }
+        scheduled.set(false);
+        try {
+            node.refreshConfig();
+        } catch (ConfigChangeException | RuntimeException | VirtualMachineError e) {
+            String text = "cannot apply the objects: " + (e instanceof ConfigChangeException ? e.getMessage() : e);
+            if (!text.equals(failure) && !thread.isShutdown()) {
+                LOG.error("kubernetes: {}", text, e instanceof ConfigChangeException ? null : e);
+            }
+            failure = text;
+        }
+        lastUpdateNanos = NanoClock.now();
+    }
+
+    /** Nothing announces that a port has become free, or that the machine has another address. */
+    private void recheck() {
+        if (readLocalAddresses() || failure != null || !unbound.isEmpty()) {
+            unbound = List.of();
+            onChange();
+        }
+    }
+
+    /** Returns whether they have changed. */
+    private boolean readLocalAddresses() {
+        Set<InetAddress> before = localAddresses;
+        try {
+            localAddresses = NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .collect(Collectors.toSet());
+        } catch (SocketException e) {
+            LOG.debug("kubernetes: cannot list the local addresses", e);
+        }
+        return !before.equals(localAddresses);
+    }
+
+    /** Whether the first lists are in the active configuration. */
+    boolean applied() {
+        return applied;
+    }
+
+    /** Why the configuration may be out of date; null if it is current. */
+    @Nullable
+    String problem() {
+        return failure != null ? failure : watches.problem();
+    }
+
+    KubernetesReport report() {
+        StatusWriter running = writer;
+        Stream<String> ignored = store.ignored().stream()
+                .map(key -> key + ": ignored, because the objects of its namespace take too much memory");
+        return new KubernetesReport(
+                settings.className(),
+                applied,
+                running != null && running.isLeader(),
+                Stream.of(ObjectKind.values()).mapToInt(store::count).sum(),
+                updates.sum(),
+                problem(),
+                running == null ? null : running.problem(),
+                Stream.concat(ignored, warnings.stream()).limit(MAX_WARNINGS).toList());
+    }
+
+    /** The thread is not interrupted, because it may be applying a change. */
+    @Override
+    public void close() {
+        thread.shutdown();
+        watches.close();
+        StatusWriter running = writer;
+        if (running != null) {
+            running.close();
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.millrace.proxy.feature.kubernetes;
+
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.feature.kubernetes.gateway.GatewayTranslation;
+import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The configuration that a file and the objects of a cluster make together. {@link #of} is a pure function.
+ *
+ * @param reports one for each object with a status or warnings
+ * @param warnings those that concern no object
+ */
+@NullMarked
+record Translation(Config config, List<Contribution> reports, List<String> warnings) {
+
+    static Translation of(Inputs inputs) {
+        GatewayTranslation gateways = GatewayTranslation.of(inputs);
+        ConfigAssembly assembly = new ConfigAssembly(inputs);
+        assembly.addDefaultCertificate();
+        gateways.contributions().forEach(assembly::add);
+        return assembly.finish(gateways.listeners());
+    }
+
+    /** Before the first lists, nobody knows whether a route exists, so the response is 503 and not 404. */
+    static Translation waiting(Inputs inputs) {
+        ConfigAssembly assembly = new ConfigAssembly(inputs);
+        inputs.settings().ingress().listeners().forEach((listener, form) -> {
+            try {
+                RouteConfig route =
+                        Fragments.route(Map.of("name", "kubernetes.waiting", "respond", Map.of("status", 503)), form);
+                assembly.addRoute(new Contribution.RankedRoute(listener, route, 0));
+            } catch (Fragments.InvalidException bug) {
+                throw new IllegalStateException(bug);
+            }
+        });
+        return assembly.finish(List.of());
+    }
+
+    /** One printable line for each warning. */
+    Stream<String> allWarnings() {
+        return Stream.concat(
+                        warnings.stream(),
+                        reports.stream()
+                                .filter(report -> !report.warnings().isEmpty())
+                                .flatMap(report ->
+                                        report.warnings().stream().map(text -> report.object() + ": " + text)))
+                .map(Refused::printable);
+    }
+}

@@ -1,0 +1,90 @@
+package io.millrace.proxy.feature.kubernetes.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.config.value.JsonMappers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of one object that can affect traffic. It keeps its identity until that part changes. It is held as JSON text,
+ * which takes far less memory than a tree. Immutable.
+ */
+@NullMarked
+public final class ApiObject {
+
+    /** The order in which conflicts are won. */
+    public static final Comparator<ApiObject> OLDEST_FIRST = Comparator.<ApiObject, String>comparing(
+                    object -> object.seniority)
+            .thenComparing(object -> object.key.kind());
+
+    private final ObjectKey key;
+    private final String uid;
+    private final long generation;
+    private final String seniority;
+    private final String group;
+    private final String json;
+
+    ApiObject(ObjectKey key, JsonNode whole, @Nullable ApiObject before) {
+        JsonNode metadata = whole.path("metadata");
+        this.key = key;
+        this.uid = metadata.path("uid").asText();
+        this.generation = metadata.path("generation").asLong();
+        this.seniority = metadata.path("creationTimestamp").asText() + key.namespace() + "/" + key.name();
+        this.group = key.kind() == ObjectKind.ENDPOINT_SLICE
+                ? key.namespace() + "/"
+                        + metadata.path("labels")
+                                .path("kubernetes.io/service-name")
+                                .asText()
+                : key.namespace();
+        this.json = RelevantFields.of(key.kind(), whole, before).toString();
+    }
+
+    public ObjectKey key() {
+        return key;
+    }
+
+    public String uid() {
+        return uid;
+    }
+
+    public long generation() {
+        return generation;
+    }
+
+    /** Parses a new tree, which has the fields that {@link RelevantFields} keeps. */
+    public JsonNode json() {
+        return parse(json);
+    }
+
+    /** Parses what this process has written. */
+    public static JsonNode parse(String json) {
+        try {
+            return JsonMappers.SHARED.readTree(json);
+        } catch (IOException bug) {
+            throw new UncheckedIOException(bug);
+        }
+    }
+
+    String group() {
+        return group;
+    }
+
+    int size() {
+        return json.length();
+    }
+
+    boolean isSameAs(ApiObject other) {
+        return uid.equals(other.uid)
+                && generation == other.generation
+                && group.equals(other.group)
+                && json.equals(other.json);
+    }
+
+    @Override
+    public String toString() {
+        return key.toString();
+    }
+}

@@ -1,0 +1,62 @@
+package io.millrace.proxy.feature.kubernetes.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.jspecify.annotations.NullMarked;
+
+/** The kinds of objects that are watched. */
+@NullMarked
+public enum ObjectKind {
+    NAMESPACE("Namespace", "", "v1", "namespaces"),
+    SERVICE("Service", "", "v1", "services"),
+    SECRET("Secret", "", "v1", "secrets"),
+    ENDPOINT_SLICE("EndpointSlice", "discovery.k8s.io", "v1", "endpointslices"),
+    INGRESS_CLASS("IngressClass", "networking.k8s.io", "v1", "ingressclasses"),
+    INGRESS("Ingress", "networking.k8s.io", "v1", "ingresses"),
+    GATEWAY_CLASS("GatewayClass", ObjectKind.GATEWAY_GROUP, "v1", "gatewayclasses"),
+    GATEWAY("Gateway", ObjectKind.GATEWAY_GROUP, "v1", "gateways"),
+    HTTP_ROUTE("HTTPRoute", ObjectKind.GATEWAY_GROUP, "v1", "httproutes"),
+    GRPC_ROUTE("GRPCRoute", ObjectKind.GATEWAY_GROUP, "v1", "grpcroutes"),
+    TLS_ROUTE("TLSRoute", ObjectKind.GATEWAY_GROUP, "v1", "tlsroutes"),
+    /** Older CRDs serve only this version, and current ones serve it beside v1. */
+    REFERENCE_GRANT("ReferenceGrant", ObjectKind.GATEWAY_GROUP, "v1beta1", "referencegrants");
+
+    public static final String GATEWAY_GROUP = "gateway.networking.k8s.io";
+
+    private final String title;
+    private final String group;
+    private final String version;
+    private final String resource;
+
+    ObjectKind(String title, String group, String version, String resource) {
+        this.title = title;
+        this.group = group;
+        this.version = version;
+        this.resource = resource;
+    }
+
+    /** As in the {@code kind} of an object. */
+    public String title() {
+        return title;
+    }
+
+    public String apiVersion() {
+        return group.isEmpty() ? version : group + "/" + version;
+    }
+
+    /** Whether a reference names this kind. Its group and kind default to these. */
+    public boolean isNamedBy(JsonNode reference) {
+        return reference.path("group").asText(group).equals(group)
+                && reference.path("kind").asText(title).equals(title);
+    }
+
+    /** Whether a cluster may lack its CRD. */
+    boolean isOptional() {
+        return group.equals(GATEWAY_GROUP);
+    }
+
+    /** The path of its objects in one namespace, or with an empty name in all. */
+    public String path(String namespace) {
+        return (group.isEmpty() ? "/api/" : "/apis/") + apiVersion()
+                + (namespace.isEmpty() ? "" : "/namespaces/" + namespace) + "/" + resource;
+    }
+}

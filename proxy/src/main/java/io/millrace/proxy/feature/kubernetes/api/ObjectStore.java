@@ -1,0 +1,126 @@
+package io.millrace.proxy.feature.kubernetes.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The watched objects, within a limit on their size. Threading: any thread; holding its lock gives one consistent view. */
+@NullMarked
+public final class ObjectStore {
+
+    /**
+     * An object as the API server last sent it.
+     *
+     * @param status as JSON; empty unless this controller may write it
+     */
+    public record Stored(ApiObject object, String resourceVersion, String status) {
+        private long bytes() {
+            return OVERHEAD_BYTES + object.size() + status.length();
+        }
+    }
+
+    /** Without a name, all objects of the kind. */
+    private record Group(ObjectKind kind, @Nullable String name) {}
+
+    private static final long OVERHEAD_BYTES = 700;
+    private static final int MAX_IGNORED = 1000;
+
+    private final Map<ObjectKey, Stored> byKey = new HashMap<>();
+    private final Map<Group, Set<ApiObject>> groups = new HashMap<>();
+    private final Set<ObjectKey> ignored = new LinkedHashSet<>();
+    private final Map<ObjectKind, Long> revisions = new EnumMap<>(ObjectKind.class);
+    private final NamespaceQuota quota;
+
+    public ObjectStore(long maxBytes) {
+        quota = new NamespaceQuota(maxBytes);
+    }
+
+    /** Adds or replaces an object. One that does not fit counts as deleted, because its old version may allow too much. */
+    public synchronized void put(ObjectKind kind, JsonNode whole) {
+        ObjectKey key = ObjectKey.of(kind, whole);
+        Stored before = byKey.get(key);
+        ApiObject object = new ApiObject(key, whole, before == null ? null : before.object());
+        boolean same = before != null && before.object().isSameAs(object);
+        String status = kind.isOptional() || kind == ObjectKind.INGRESS
+                ? whole.path("status").toString()
+                : "";
+        Stored next = new Stored(
+                before != null && same ? before.object() : object,
+                whole.at("/metadata/resourceVersion").asText(),
+                status);
+        if (!quota.take(key.namespace(), next.bytes() - (before == null ? 0 : before.bytes()))) {
+            remove(key);
+            if (ignored.size() < MAX_IGNORED) {
+                ignored.add(key);
+            }
+            return;
+        }
+        ignored.remove(key);
+        byKey.put(key, next);
+        if (!same) {
+            if (before != null) {
+                unlist(before.object());
+            }
+            groupsOf(object)
+                    .forEach(group -> groups.computeIfAbsent(group, unused -> new TreeSet<>(ApiObject.OLDEST_FIRST))
+                            .add(object));
+            revisions.merge(kind, 1L, Long::sum);
+        }
+    }
+
+    public synchronized void remove(ObjectKey key) {
+        ignored.remove(key);
+        Stored before = byKey.remove(key);
+        if (before != null) {
+            quota.take(key.namespace(), -before.bytes());
+            unlist(before.object());
+            revisions.merge(key.kind(), 1L, Long::sum);
+        }
+    }
+
+    private void unlist(ApiObject object) {
+        for (Group group : groupsOf(object)) {
+            groups.computeIfPresent(
+                    group, (unused, members) -> members.remove(object) && members.isEmpty() ? null : members);
+        }
+    }
+
+    private static List<Group> groupsOf(ApiObject object) {
+        return List.of(
+                new Group(object.key().kind(), null), new Group(object.key().kind(), object.group()));
+    }
+
+    public synchronized @Nullable Stored get(ObjectKey key) {
+        return byKey.get(key);
+    }
+
+    /**
+     * Returns objects, oldest first.
+     *
+     * @param group a namespace, or for EndpointSlices {@code NAMESPACE/SERVICE}; null for all
+     */
+    public synchronized List<ApiObject> list(ObjectKind kind, @Nullable String group) {
+        return List.copyOf(groups.getOrDefault(new Group(kind, group), Set.of()));
+    }
+
+    public synchronized int count(ObjectKind kind) {
+        return groups.getOrDefault(new Group(kind, null), Set.of()).size();
+    }
+
+    /** Rises with each change of such an object that can affect traffic. */
+    public synchronized long revision(ObjectKind kind) {
+        return revisions.getOrDefault(kind, 0L);
+    }
+
+    /** The first of the objects that did not fit. */
+    public synchronized List<ObjectKey> ignored() {
+        return List.copyOf(ignored);
+    }
+}

@@ -1,0 +1,78 @@
+package io.millrace.proxy.feature.kubernetes.api;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.proxy.config.value.JsonMappers;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Drops the fields of an object that cannot affect traffic. They then cost no memory, and their changes no work. */
+@NullMarked
+final class RelevantFields {
+
+    private RelevantFields() {}
+
+    static JsonNode of(ObjectKind kind, JsonNode whole, @Nullable ApiObject before) {
+        return switch (kind) {
+            case NAMESPACE -> copy(whole, "/metadata/labels");
+            case SECRET -> copy(whole, "/data/tls.crt", "/data/tls.key", "/data/auth");
+            case SERVICE ->
+                withAnnotations(
+                        whole,
+                        "millrace.io/",
+                        copy(
+                                whole,
+                                "/spec/type",
+                                "/spec/ports",
+                                "/spec/clusterIPs",
+                                "/spec/externalIPs",
+                                "/status/loadBalancer/ingress"));
+            case ENDPOINT_SLICE -> slice(whole, before);
+            case INGRESS, INGRESS_CLASS -> withAnnotations(whole, "ingress", copy(whole, "/spec"));
+            case GATEWAY -> copy(whole, "/spec", "/status/addresses");
+            case GATEWAY_CLASS, HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE, REFERENCE_GRANT -> copy(whole, "/spec");
+        };
+    }
+
+    private static ObjectNode copy(JsonNode whole, String... pointers) {
+        ObjectNode kept = JsonMappers.SHARED.createObjectNode();
+        for (String text : pointers) {
+            JsonPointer pointer = JsonPointer.compile(text);
+            JsonNode value = whole.at(pointer);
+            if (!value.isMissingNode()) {
+                kept.withObject(pointer.head()).set(pointer.last().getMatchingProperty(), value);
+            }
+        }
+        return kept;
+    }
+
+    private static ObjectNode withAnnotations(JsonNode whole, String partOfName, ObjectNode kept) {
+        whole.at("/metadata/annotations").forEachEntry((name, value) -> {
+            if (name.contains(partOfName)) {
+                kept.withObject("/metadata/annotations").set(name, value);
+            }
+        });
+        return kept;
+    }
+
+    /** A pod that is not ready stays only if it was there before: one that is still starting must not weaken its zone. */
+    private static ObjectNode slice(JsonNode whole, @Nullable ApiObject before) {
+        Set<JsonNode> known =
+                before == null ? Set.of() : new HashSet<>(before.json().findValues("addresses"));
+        ObjectNode kept = copy(whole, "/addressType", "/ports");
+        ArrayNode endpoints = kept.putArray("endpoints");
+        for (JsonNode endpoint : whole.path("endpoints")) {
+            JsonNode conditions = endpoint.path("conditions");
+            if (conditions.path("ready").asBoolean(true)
+                    || conditions.path("serving").asBoolean()
+                    || known.contains(endpoint.path("addresses"))) {
+                endpoints.add(copy(endpoint, "/addresses", "/conditions", "/zone"));
+            }
+        }
+        return kept;
+    }
+}

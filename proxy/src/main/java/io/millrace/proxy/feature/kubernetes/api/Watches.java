@@ -1,0 +1,200 @@
+package io.millrace.proxy.feature.kubernetes.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.healthcheck.thread.Backoff;
+import io.millrace.healthcheck.thread.OnDemandThread;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.feature.discovery.KubernetesWatch;
+import io.millrace.proxy.feature.discovery.RegistryClients;
+import io.millrace.proxy.feature.discovery.RegistryServer;
+import io.millrace.proxy.net.loop.Seeds;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a store current, with one watch and one thread for each kind. A failed watch leaves the objects as they were. */
+@NullMarked
+public final class Watches implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
+    private static final int NOT_FOUND = 404;
+    private static final Duration LIST_TIMEOUT = Duration.ofSeconds(90);
+
+    /** A server that has gone silent is noticed when a watch does not end after this time. */
+    private static final Duration WATCH_TIME = Duration.ofSeconds(30);
+
+    private static final Backoff BACKOFF = new Backoff(TimeUnit.MILLISECONDS.toNanos(250), TimeUnit.SECONDS.toNanos(4));
+
+    /** An API server that is starting may not know its CRDs yet, so objects are dropped only after this many responses. */
+    private static final int MISSES_UNTIL_REMOVED = 10;
+
+    private static final String WITHOUT_UNUSED_SECRETS =
+            "?fieldSelector=type!%3Dhelm.sh/release.v1,type!%3Dkubernetes.io/service-account-token";
+
+    private final ObjectStore store;
+    private final Runnable onChange;
+    private final Runnable onEvent;
+    private final List<OfKind> all;
+    private final CountDownLatch firstAttempts = new CountDownLatch(ObjectKind.values().length);
+
+    /**
+     * Both callbacks run on the thread of a watch.
+     *
+     * @param onChange called after a change that can affect traffic, and after a first list
+     * @param onEvent called after any change, such as that of a status
+     */
+    public Watches(
+            RegistryClients clients, RegistryServer server, ObjectStore store, Runnable onChange, Runnable onEvent) {
+        this.store = store;
+        this.onChange = onChange;
+        this.onEvent = onEvent;
+        this.all = Stream.of(ObjectKind.values())
+                .map(kind -> new OfKind(kind, clients, server))
+                .toList();
+    }
+
+    /** Starts, and waits until each first list has arrived or failed. */
+    public void start(Duration patience) throws InterruptedException {
+        all.forEach(each -> each.thread.execute(each::poll));
+        var unused = firstAttempts.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Whether each kind has been listed once. */
+    public boolean listed() {
+        return all.stream().allMatch(each -> each.listed);
+    }
+
+    /** Why the store may be out of date; null if it is current. */
+    public @Nullable String problem() {
+        return all.stream()
+                .map(each -> each.problem)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(listed() ? null : "waiting for the first lists from the API server");
+    }
+
+    @Override
+    public void close() {
+        for (OfKind each : all) {
+            each.thread.shutdownNow();
+            each.watch.close();
+        }
+    }
+
+    private final class OfKind implements KubernetesWatch.Sink {
+        final ScheduledExecutorService thread;
+        final KubernetesWatch watch;
+        volatile boolean listed;
+        volatile @Nullable String problem;
+
+        private final ObjectKind kind;
+        private final RandomGenerator random = new SplittableRandom(Seeds.next());
+
+        /** During a list, the objects that it has not had yet. */
+        private Set<ObjectKey> unseen = new HashSet<>();
+
+        private boolean attempted;
+        private boolean listing;
+        private int failures;
+        private int misses;
+
+        OfKind(ObjectKind kind, RegistryClients clients, RegistryServer server) {
+            this.kind = kind;
+            this.thread = OnDemandThread.named("millrace-kubernetes-" + kind.title());
+            this.watch = new KubernetesWatch(
+                    clients,
+                    server,
+                    kind.path("") + (kind == ObjectKind.SECRET ? WITHOUT_UNUSED_SECRETS : ""),
+                    LIST_TIMEOUT,
+                    WATCH_TIME,
+                    this);
+        }
+
+        void poll() {
+            long revision = store.revision(kind);
+            boolean wasListed = listed;
+            long pauseNanos;
+            try {
+                listing = false;
+                watch.next();
+                // A server that lists but refuses to watch must get the back-off too.
+                failures = listing ? failures : 0;
+                misses = 0;
+                problem = null;
+                pauseNanos = watch.pauseNanos();
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+                return;
+            } catch (IOException | RuntimeException | VirtualMachineError e) {
+                onFailure(e);
+                pauseNanos = BACKOFF.nanos(++failures, random);
+            }
+            if (!attempted) {
+                attempted = true;
+                firstAttempts.countDown();
+            }
+            (revision != store.revision(kind) || wasListed != listed ? onChange : onEvent).run();
+            var unused = thread.schedule(this::poll, pauseNanos, TimeUnit.NANOSECONDS);
+        }
+
+        private void onFailure(Throwable failure) {
+            boolean noCrd = kind.isOptional()
+                    && failure instanceof RegistryClients.StatusException e
+                    && e.status() == NOT_FOUND;
+            if (noCrd && (store.count(kind) == 0 || ++misses >= MISSES_UNTIL_REMOVED)) {
+                beginList();
+                endList();
+                problem = null;
+                return;
+            }
+            String text = "cannot watch " + kind.title() + " objects: "
+                    + Refused.printable(
+                            String.valueOf(failure instanceof IOException ? failure.getMessage() : failure));
+            // A lost server fails all kinds, and needs one line.
+            if (!thread.isShutdown() && all.stream().allMatch(each -> each.problem == null)) {
+                LOG.warn("kubernetes: {}", text);
+            }
+            problem = text;
+        }
+
+        @Override
+        public void beginList() {
+            listing = true;
+            store.list(kind, null).forEach(object -> unseen.add(object.key()));
+            store.ignored().stream().filter(key -> key.kind() == kind).forEach(unseen::add);
+        }
+
+        @Override
+        public void put(JsonNode object) {
+            unseen.remove(ObjectKey.of(kind, object));
+            store.put(kind, object);
+        }
+
+        @Override
+        public void remove(JsonNode object) {
+            store.remove(ObjectKey.of(kind, object));
+        }
+
+        @Override
+        public void endList() {
+            synchronized (store) {
+                unseen.forEach(store::remove);
+            }
+            unseen = new HashSet<>();
+            listed = true;
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.millrace.proxy.feature.kubernetes.gateway;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.healthcheck.probe.UnixAddress;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.feature.kubernetes.api.ApiObject;
+import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
+import io.millrace.proxy.feature.kubernetes.model.OwnSockets;
+import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Gives addresses and ports to Gateways, oldest first. Two Gateways never share a socket. */
+@NullMarked
+final class GatewaySockets {
+
+    private static final int MAX_LISTENERS = 1000;
+
+    private final Inputs inputs;
+    private final Map<ObjectKey, InetAddress> addresses = new HashMap<>();
+    private final Set<InetAddress> free;
+    private final Set<Integer> takenPorts = new HashSet<>();
+    private final NamespaceQuota quota = new NamespaceQuota(MAX_LISTENERS);
+    private final List<ListenerConfig> opened = new ArrayList<>();
+
+    /** A Gateway keeps the address in its status, so all nodes agree on it, also after a restart. */
+    GatewaySockets(Inputs inputs, List<ApiObject> gateways) {
+        this.inputs = inputs;
+        this.free = new LinkedHashSet<>(inputs.settings().addresses());
+        gateways.forEach(gateway -> assign(gateway, parsed(values(gateway.json().at("/status/addresses")))));
+        gateways.forEach(gateway -> assign(gateway, parsed(requested(gateway))));
+        gateways.forEach(gateway -> assign(gateway, free));
+    }
+
+    private void assign(ApiObject gateway, Collection<InetAddress> candidates) {
+        List<String> requested = requested(gateway);
+        List<InetAddress> wanted = parsed(requested);
+        if (!addresses.containsKey(gateway.key())) {
+            candidates.stream()
+                    .filter(address ->
+                            free.contains(address) && (requested.isEmpty() || wanted.equals(List.of(address))))
+                    .findFirst()
+                    .ifPresent(address -> {
+                        free.remove(address);
+                        addresses.put(gateway.key(), address);
+                    });
+        }
+    }
+
+    private static List<String> requested(ApiObject gateway) {
+        return values(gateway.json().at("/spec/addresses"));
+    }
+
+    private static List<String> values(JsonNode list) {
+        return list.findValuesAsText("value").stream()
+                .filter(value -> !value.isEmpty())
+                .toList();
+    }
+
+    private static List<InetAddress> parsed(List<String> texts) {
+        return texts.stream()
+                .map(IpLiteral::parseOrNull)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Where clients reach a Gateway. */
+    List<String> addressesOf(ObjectKey gateway) {
+        return inputs.settings().addresses().isEmpty()
+                ? inputs.get(new PublishedAddresses())
+                : Stream.ofNullable(addresses.get(gateway)).map(IpLiteral::text).toList();
+    }
+
+    /** The condition Programmed, as far as the address decides it. */
+    StatusCondition checkAddress(ApiObject gateway) {
+        List<String> requested = requested(gateway);
+        if (inputs.settings().addresses().isEmpty()
+                ? addressesOf(gateway.key()).containsAll(requested)
+                : addresses.containsKey(gateway.key())) {
+            return StatusCondition.met(StatusCondition.PROGRAMMED);
+        }
+        return requested.isEmpty()
+                ? StatusCondition.failed(
+                        StatusCondition.PROGRAMMED, "AddressNotAssigned", "all of kubernetes.addresses are in use")
+                : StatusCondition.failed(
+                        StatusCondition.PROGRAMMED,
+                        "AddressNotUsable",
+                        "cannot use spec.addresses (expected: one free address of kubernetes.addresses, or without that key those of publish-service)");
+    }
+
+    /** Serves or refuses the accepted listeners that a Gateway has on one port. */
+    void bind(ObjectKey gateway, int port, List<GatewayListener> listeners) {
+        if (listeners.stream().map(GatewayListener::protocol).distinct().count() > 1) {
+            listeners.forEach(GatewayListener::refuseProtocolConflict);
+            return;
+        }
+        String problem = tryBind(gateway, port, listeners);
+        if (problem != null) {
+            listeners.forEach(
+                    listener -> listener.refuse("PortUnavailable", "cannot use port " + port + ": " + problem));
+        }
+    }
+
+    /** Returns why the port cannot be had; null on success. */
+    private @Nullable String tryBind(ObjectKey gateway, int port, List<GatewayListener> listeners) {
+        Protocol protocol = listeners.get(0).protocol();
+        InetAddress own = addresses.get(gateway);
+        ListenerConfig shared = inputs.ingressListeners().stream()
+                .filter(each -> each.binds().stream()
+                        .anyMatch(bind -> bind.getPort() == port && (own == null || own.equals(bind.getAddress()))))
+                .findFirst()
+                .orElse(null);
+        if (shared == null ? isReserved(own, port) : shared.protocol() != protocol) {
+            return "the configuration file uses it";
+        }
+        if (own == null && !takenPorts.add(port)) {
+            return "an older Gateway has it (expected: another port, or kubernetes.addresses)";
+        }
+        if (shared != null) {
+            listeners.forEach(listener -> listener.serveOn(shared.name()));
+            return null;
+        }
+        List<InetSocketAddress> binds = (own == null ? nodeAddresses() : List.of(own))
+                .stream().map(address -> new InetSocketAddress(address, port)).toList();
+        String problem = inputs.machine().bindProblems().get(binds);
+        if (problem != null || listeners.stream().noneMatch(GatewayListener::isUsable)) {
+            return problem;
+        }
+        if (!quota.take(gateway.namespace(), 1)) {
+            return "Gateways have opened too many ports";
+        }
+        String name = ObjectNames.of(gateway, port);
+        opened.add(Fragments.listener(name, binds, protocol, inputs.settings().listenerDefaults()));
+        listeners.forEach(listener -> listener.serveOn(name));
+        return null;
+    }
+
+    private boolean isReserved(@Nullable InetAddress own, int port) {
+        return OwnSockets.ofFile(
+                        inputs.file(), inputs.settings().ingress().listeners().keySet())
+                .stream()
+                .anyMatch(bind -> bind.getPort() == port
+                        && (own == null || bind.getAddress().isAnyLocalAddress() || own.equals(bind.getAddress())));
+    }
+
+    /** Those of the first Ingress listener, or else all IPv4 addresses. */
+    private List<InetAddress> nodeAddresses() {
+        List<InetAddress> ofIngress = inputs.ingressListeners().stream()
+                .limit(1)
+                .flatMap(listener -> listener.binds().stream())
+                .filter(bind -> !UnixAddress.isUnix(bind))
+                .map(InetSocketAddress::getAddress)
+                .distinct()
+                .toList();
+        return ofIngress.isEmpty() ? List.of(IpLiteral.ofBytes(new byte[4])) : ofIngress;
+    }
+
+    /** The listeners that the Gateways add to the node. */
+    List<ListenerConfig> opened() {
+        return List.copyOf(opened);
+    }
+}

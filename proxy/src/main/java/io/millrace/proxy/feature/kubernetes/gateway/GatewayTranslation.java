@@ -1,0 +1,45 @@
+package io.millrace.proxy.feature.kubernetes.gateway;
+
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.feature.kubernetes.api.ApiObject;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the objects of the Gateway API add to a node.
+ *
+ * @param listeners those that Gateways open, without routes or certificates
+ * @param contributions of the class, its Gateways, and then the routes, oldest first
+ */
+@NullMarked
+public record GatewayTranslation(List<ListenerConfig> listeners, List<Contribution> contributions) {
+
+    public static GatewayTranslation of(Inputs inputs) {
+        List<ApiObject> routes = new ArrayList<>();
+        Stream.of(ObjectKind.HTTP_ROUTE, ObjectKind.GRPC_ROUTE, ObjectKind.TLS_ROUTE)
+                .forEach(kind -> routes.addAll(inputs.all(kind)));
+        routes.sort(ApiObject.OLDEST_FIRST);
+        List<Contribution> ofRoutes = new ArrayList<>();
+        Map<AttachmentPoint, Integer> attached = new HashMap<>();
+        for (ApiObject route : routes) {
+            RouteTranslator.Translated translated = inputs.get(new RouteTranslator.Translate(route));
+            ofRoutes.add(translated.contribution());
+            translated.attached().forEach(point -> attached.merge(point, 1, Integer::sum));
+        }
+        Gateways gateways = inputs.get(new Gateways.FindAll());
+        List<Contribution> all =
+                new ArrayList<>(Stream.ofNullable(gateways.ofClass()).toList());
+        gateways.byKey()
+                .values()
+                .forEach(gateway -> all.add(gateway.contribution(point -> attached.getOrDefault(point, 0))));
+        all.addAll(ofRoutes);
+        return new GatewayTranslation(gateways.listeners(), all);
+    }
+}

@@ -1,0 +1,53 @@
+package io.millrace.proxy.feature.kubernetes.gateway;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.proxy.feature.kubernetes.model.DesiredStatus;
+import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The status of a route. Entries keep their order, so that two controllers do not rewrite it in turns.
+ *
+ * @param parents the conditions for each parentRef that names one of our Gateways
+ * @param foreign the parentRefs that name Gateways of other classes. Another Millrace may serve those, under the same controller name
+ */
+@NullMarked
+record RouteStatus(long generation, Map<JsonNode, List<StatusCondition>> parents, Set<JsonNode> foreign)
+        implements DesiredStatus {
+
+    @Override
+    public Map<String, Object> over(JsonNode current, String now) {
+        Map<JsonNode, List<StatusCondition>> left = new LinkedHashMap<>(parents);
+        List<Object> entries = new ArrayList<>();
+        for (JsonNode entry : current.path("parents")) {
+            JsonNode reference = entry.path("parentRef");
+            if (!entry.path("controllerName").asText().equals(KubernetesConfig.CONTROLLER)
+                    || foreign.contains(reference)) {
+                entries.add(entry);
+            } else if (left.containsKey(reference)) {
+                entries.add(entry(reference, Objects.requireNonNull(left.remove(reference)), entry, now));
+            }
+        }
+        left.forEach(
+                (reference, conditions) -> entries.add(entry(reference, conditions, MissingNode.getInstance(), now)));
+        return Map.of("parents", entries);
+    }
+
+    private Map<String, Object> entry(
+            JsonNode reference, List<StatusCondition> conditions, JsonNode before, String now) {
+        return Map.of(
+                "parentRef",
+                reference,
+                "controllerName",
+                KubernetesConfig.CONTROLLER,
+                "conditions",
+                StatusCondition.merge(conditions, before.path("conditions"), generation, now));
+    }
+}

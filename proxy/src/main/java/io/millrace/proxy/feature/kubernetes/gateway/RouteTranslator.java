@@ -1,0 +1,214 @@
+package io.millrace.proxy.feature.kubernetes.gateway;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.feature.kubernetes.api.ApiObject;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** Attaches one HTTPRoute, GRPCRoute or TLSRoute to the listeners of its Gateways, and translates its rules. */
+@NullMarked
+final class RouteTranslator {
+
+    /** What a route adds, and the listeners that count it as attached. */
+    record Translated(Contribution contribution, List<AttachmentPoint> attached) {}
+
+    record Translate(ApiObject route) implements Inputs.Query<Translated> {
+        @Override
+        public Translated compute(Inputs inputs) {
+            try {
+                return new RouteTranslator(inputs, route).translate();
+            } catch (RuntimeException bug) {
+                return new Translated(Contribution.failed(route, bug), List.of());
+            }
+        }
+    }
+
+    /** One host on one listener. */
+    private record Target(AttachmentPoint point, String host) {}
+
+    private static final int MAX_ROUTES = 4096;
+
+    private final Inputs inputs;
+    private final ApiObject route;
+    private final ObjectKey key;
+    private final JsonNode spec;
+    private final RuleBackends backends;
+    private final Set<Target> targets = new LinkedHashSet<>();
+    private final List<Contribution.RankedRoute> routes = new ArrayList<>();
+    private final Map<String, Integer> routesByListener = new HashMap<>();
+    private final Map<Integer, String> invalidRules = new TreeMap<>();
+
+    private RouteTranslator(Inputs inputs, ApiObject route) {
+        this.inputs = inputs;
+        this.route = route;
+        this.key = route.key();
+        this.spec = route.json().path("spec");
+        this.backends = new RuleBackends(inputs, key);
+    }
+
+    private Translated translate() {
+        Map<JsonNode, StatusCondition> attachments = new LinkedHashMap<>();
+        Set<JsonNode> foreign = new HashSet<>();
+        spec.path("parentRefs")
+                .valueStream()
+                .filter(ObjectKind.GATEWAY::isNamedBy)
+                .forEach(reference -> {
+                    Gateways.Parent parent =
+                            inputs.get(new Gateways.FindParent(key.resolve(ObjectKind.GATEWAY, reference)));
+                    if (!parent.listeners().isEmpty()) {
+                        attachments.put(reference, attach(reference, parent.listeners()));
+                    } else if (parent.exists()) {
+                        foreign.add(reference);
+                    }
+                });
+        StatusCondition ofRules =
+                attachments.isEmpty() ? StatusCondition.met(StatusCondition.ACCEPTED) : translateRules();
+        Map<JsonNode, List<StatusCondition>> parents = new LinkedHashMap<>();
+        attachments.forEach((reference, attachment) ->
+                parents.put(reference, conditions(attachment.holds() ? ofRules : attachment)));
+        var status = new RouteStatus(route.generation(), parents, Set.copyOf(foreign));
+        List<String> warnings =
+                parents.values().stream().flatMap(StatusCondition::warnings).toList();
+        return new Translated(
+                new Contribution(
+                        route, routes, List.of(), routes.isEmpty() ? List.of() : backends.pools, status, warnings),
+                ofRules.holds() ? targets.stream().map(Target::point).distinct().toList() : List.of());
+    }
+
+    private StatusCondition attach(JsonNode reference, List<AttachmentPoint> listeners) {
+        String none = "no listener of " + listeners.get(0).gateway();
+        List<AttachmentPoint> named =
+                listeners.stream().filter(each -> each.isNamedBy(reference)).toList();
+        if (named.isEmpty()) {
+            return refused("NoMatchingParent", none + " has this sectionName and port");
+        }
+        List<AttachmentPoint> allowing =
+                named.stream().filter(each -> each.allows(key, inputs)).toList();
+        if (allowing.isEmpty()) {
+            return refused("NotAllowedByListeners", none + " allows this kind of route from this namespace");
+        }
+        List<Target> found = allowing.stream()
+                .flatMap(point ->
+                        point.intersect(spec.path("hostnames")).stream().map(host -> new Target(point, host)))
+                .toList();
+        targets.addAll(found);
+        return found.isEmpty()
+                ? refused("NoMatchingListenerHostname", none + " has one of these host names")
+                : StatusCondition.met(StatusCondition.ACCEPTED);
+    }
+
+    private static StatusCondition refused(String reason, String message) {
+        return StatusCondition.failed(StatusCondition.ACCEPTED, reason, message);
+    }
+
+    private List<StatusCondition> conditions(StatusCondition accepted) {
+        StatusCondition resolved = StatusCondition.ofReferences(backends.unresolved);
+        return accepted.holds() && !invalidRules.isEmpty()
+                ? List.of(
+                        accepted,
+                        resolved,
+                        new StatusCondition(
+                                StatusCondition.PARTIALLY_INVALID,
+                                true,
+                                "UnsupportedValue",
+                                "Dropped Rule: " + ruleProblems()))
+                : List.of(accepted, resolved);
+    }
+
+    private String ruleProblems() {
+        return invalidRules.entrySet().stream()
+                .map(each -> "rules[" + each.getKey() + "]: " + each.getValue())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Returns the condition Accepted, as far as the rules decide it. */
+    private StatusCondition translateRules() {
+        JsonNode rules = spec.path("rules");
+        if (rules.valueStream().mapToLong(rule -> matches(rule).size()).sum() * targets.size() > MAX_ROUTES) {
+            return refused(
+                    "UnsupportedValue",
+                    "too many combinations of listener, host and match (expected: at most " + MAX_ROUTES + ")");
+        }
+        for (int index = 0; index < rules.size(); index++) {
+            if (targets.isEmpty()) {
+                // ResolvedRefs is reported for a route that is not attached, too.
+                policies(index, 0);
+            }
+            for (Target target : targets) {
+                Map<String, Object> policies = policies(index, target.point().port());
+                for (JsonNode match : matches(rules.get(index))) {
+                    if (!addRoute(index, target, match, policies)) {
+                        addRoute(index, target, match, backends.refusal());
+                    }
+                }
+            }
+        }
+        return !rules.isEmpty() && invalidRules.size() == rules.size()
+                ? refused("UnsupportedValue", ruleProblems())
+                : StatusCondition.met(StatusCondition.ACCEPTED);
+    }
+
+    private static List<JsonNode> matches(JsonNode rule) {
+        return rule.path("matches").isEmpty()
+                ? List.of(MissingNode.getInstance())
+                : rule.path("matches").valueStream().toList();
+    }
+
+    private Map<String, Object> policies(int rule, int port) {
+        try {
+            return RulePolicies.of(spec.path("rules").get(rule), port, backends);
+        } catch (Fragments.InvalidException e) {
+            invalidRules.putIfAbsent(rule, e.getMessage());
+            return backends.refusal();
+        }
+    }
+
+    /** Returns false if the match or the policies are not valid. */
+    private boolean addRoute(int rule, Target target, JsonNode entry, Map<String, Object> policies) {
+        String listener = target.point().served();
+        List<String> narrower = target.point().narrower();
+        if (listener == null || narrower.stream().anyMatch(other -> AttachmentPoint.covers(other, target.host()))) {
+            return true;
+        }
+        try {
+            RuleMatch match = RuleMatch.of(key.kind(), entry);
+            Map<String, Object> conditions = new HashMap<>(match.keys());
+            conditions.put("host", target.host());
+            List<String> excluded = narrower.stream()
+                    .filter(other -> AttachmentPoint.covers(target.host(), other))
+                    .toList();
+            if (!excluded.isEmpty()) {
+                conditions.put("not", Map.of("host", excluded));
+            }
+            Map<String, Object> keys = new HashMap<>(policies);
+            keys.put("match", conditions);
+            keys.put("name", ObjectNames.of(key, routesByListener.getOrDefault(listener, 0)));
+            RouteConfig built = Fragments.route(
+                    keys, inputs.settings().ingress().listeners().getOrDefault(listener, PathForm.NORMALIZED));
+            routes.add(Contribution.RankedRoute.of(listener, built, key.kind(), match.rank()));
+            routesByListener.merge(listener, 1, Integer::sum);
+            return true;
+        } catch (Fragments.InvalidException e) {
+            invalidRules.putIfAbsent(rule, e.getMessage());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.millrace.proxy.feature.kubernetes.gateway;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.ServicePool;
+import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Resolves the backendRefs of one route, and collects its pools and what could not be resolved. */
+@NullMarked
+final class RuleBackends {
+
+    private static final int MAX_WEIGHT = 1_000_000;
+
+    final List<ServicePool> pools = new ArrayList<>();
+    final List<UnresolvedException> unresolved = new ArrayList<>();
+
+    private final Inputs inputs;
+    private final ObjectKey route;
+
+    RuleBackends(Inputs inputs, ObjectKey route) {
+        this.inputs = inputs;
+        this.route = route;
+    }
+
+    /** The name of the pool; null if the reference is not valid. */
+    @Nullable
+    String pool(JsonNode reference) throws Fragments.InvalidException {
+        if (!reference.path("filters").isEmpty()) {
+            throw new Fragments.InvalidException(
+                    "filters of a backendRef are not supported (expected: filters of the rule)");
+        }
+        try {
+            if (!ObjectKind.SERVICE.isNamedBy(reference)) {
+                throw new UnresolvedException(
+                        "InvalidKind",
+                        "unsupported kind of backend " + reference.path("kind") + " (expected: Service)");
+            }
+            ServicePool pool = ServicePool.resolve(
+                    inputs,
+                    route,
+                    route.resolve(ObjectKind.SERVICE, reference),
+                    reference.path("port"),
+                    route.kind() == ObjectKind.GRPC_ROUTE ? ServicePool.HTTP2 : Map.of());
+            pools.add(pool);
+            return pool.name();
+        } catch (UnresolvedException e) {
+            unresolved.add(e);
+            return null;
+        }
+    }
+
+    /** The action of a rule. The share of an invalid backend gets an error, and so does a rule without backends. */
+    Map<String, Object> action(JsonNode references) throws Fragments.InvalidException {
+        Map<Map.Entry<String, Object>, Integer> weights = new LinkedHashMap<>();
+        for (JsonNode reference : references) {
+            String pool = pool(reference);
+            weights.merge(
+                    pool == null ? error() : Map.entry("pool", pool),
+                    reference.path("weight").asInt(1),
+                    Integer::sum);
+        }
+        weights.values().removeIf(weight -> weight == 0);
+        if (weights.isEmpty()) {
+            weights.put(error(), 1);
+        }
+        if (weights.size() == 1 && !weights.containsKey(error())) {
+            return Map.ofEntries(weights.keySet().iterator().next());
+        }
+        double scale = Math.min(1, (double) MAX_WEIGHT / Collections.max(weights.values()));
+        List<Object> shares = new ArrayList<>();
+        weights.forEach((target, weight) ->
+                shares.add(Map.ofEntries(target, Map.entry("weight", Math.max(1, Math.round(weight * scale))))));
+        return Map.of("split", shares);
+    }
+
+    /** The action of a rule that cannot be served. Its requests must not reach another rule, which may lack its filters. */
+    Map<String, Object> refusal() {
+        return route.kind() == ObjectKind.TLS_ROUTE
+                ? Map.of("split", List.of(Map.ofEntries(error())))
+                : Map.of("respond", Map.ofEntries(error()));
+    }
+
+    /** gRPC clients read 503 as UNAVAILABLE. */
+    private Map.Entry<String, Object> error() {
+        return Map.entry("status", route.kind() == ObjectKind.GRPC_ROUTE ? 503 : 500);
+    }
+}

@@ -1,0 +1,190 @@
+package io.millrace.proxy.feature.kubernetes.gateway;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.config.value.EditableHeaders;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/** Translates the filters, timeouts and backends of a rule into the keys of a route. */
+@NullMarked
+final class RulePolicies {
+
+    private static final Set<String> FIELDS = Set.of("name", "matches", "filters", "backendRefs", "timeouts");
+    private static final Pattern DURATION_PART = Pattern.compile("([0-9]{1,5})(ms|h|m|s)");
+    private static final long MAX_TIMEOUT_MILLIS = TimeUnit.HOURS.toMillis(24);
+    private static final Map<String, String> CORS_LISTS = Map.of(
+            "allowOrigins",
+            "origins",
+            "allowMethods",
+            "methods",
+            "allowHeaders",
+            "headers",
+            "exposeHeaders",
+            "expose-headers");
+
+    private RulePolicies() {}
+
+    /** The port is that of the Gateway's listener. */
+    static Map<String, Object> of(JsonNode rule, int port, RuleBackends backends) throws Fragments.InvalidException {
+        int poolsBefore = backends.pools.size();
+        Map<String, Object> action = backends.action(rule.path("backendRefs"));
+        boolean forwards = backends.pools.size() > poolsBefore;
+        for (Map.Entry<String, JsonNode> field : rule.properties()) {
+            if (!FIELDS.contains(field.getKey())) {
+                throw new Fragments.InvalidException(field.getKey() + " is not supported");
+            }
+        }
+        Map<String, Object> keys = new HashMap<>();
+        for (JsonNode filter : rule.path("filters")) {
+            String type = filter.path("type").asText();
+            switch (type) {
+                case "RequestHeaderModifier" ->
+                    add(keys, "request-headers", headerEdits(filter.path("requestHeaderModifier")));
+                case "ResponseHeaderModifier" ->
+                    add(keys, "response-headers", headerEdits(filter.path("responseHeaderModifier")));
+                case "RequestRedirect" -> add(keys, "redirect", redirect(filter.path("requestRedirect"), port));
+                case "URLRewrite" -> add(keys, "rewrite", rewrite(filter.path("urlRewrite")));
+                case "RequestMirror" -> add(keys, "mirror", mirror(filter.path("requestMirror"), backends));
+                case "CORS" -> add(keys, "cors", cors(filter.path("cors")));
+                default -> throw new Fragments.InvalidException("the filter " + type + " is not supported");
+            }
+        }
+        if (!forwards) {
+            keys.remove("mirror");
+        }
+        if (!keys.containsKey("redirect")) {
+            add(keys, "timeouts", timeouts(rule.path("timeouts")));
+            keys.putAll(action);
+        }
+        return keys;
+    }
+
+    private static void add(Map<String, Object> keys, String policy, Map<String, Object> settings)
+            throws Fragments.InvalidException {
+        if (!settings.isEmpty() && keys.put(policy, settings) != null) {
+            throw new Fragments.InvalidException("a second " + policy + " filter is not supported");
+        }
+    }
+
+    private static Map<String, Object> headerEdits(JsonNode filter) {
+        Map<String, Object> edits = new HashMap<>();
+        for (String operation : List.of("set", "add")) {
+            Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            filter.path(operation)
+                    .forEach(each -> headers.putIfAbsent(
+                            each.path("name").asText(),
+                            Fragments.literal(each.path("value").asText())));
+            edits.put(operation, headers);
+        }
+        // A final asterisk would be a wildcard. Hop-by-hop headers are never passed on.
+        edits.put(
+                "remove",
+                texts(filter.path("remove")).stream()
+                        .filter(name -> !name.endsWith("*") && !EditableHeaders.isFixed(name))
+                        .toList());
+        return edits;
+    }
+
+    private static Map<String, Object> redirect(JsonNode filter, int listenerPort) {
+        Map<String, Object> keys = hostAndPrefix(filter);
+        keys.put("status", filter.path("statusCode").asInt(302));
+        String scheme = filter.path("scheme").asText();
+        keys.put(
+                "port", filter.path("port").asInt(scheme.isEmpty() ? listenerPort : scheme.equals("https") ? 443 : 80));
+        if (!scheme.isEmpty()) {
+            keys.put("scheme", scheme);
+        }
+        path(filter, "replaceFullPath").ifPresent(path -> keys.put("path", path));
+        return keys;
+    }
+
+    private static Map<String, Object> rewrite(JsonNode filter) {
+        Map<String, Object> keys = hostAndPrefix(filter);
+        path(filter, "replaceFullPath").ifPresent(path -> {
+            keys.put("regex", "(?s)^.*");
+            keys.put("to", path.replace("$", "$$").replace("\\", "%5C").replace("?", "%3F"));
+        });
+        return keys;
+    }
+
+    private static Map<String, Object> hostAndPrefix(JsonNode filter) {
+        Map<String, Object> keys = new HashMap<>();
+        if (filter.has("hostname")) {
+            keys.put("host", Fragments.literal(filter.get("hostname").asText()));
+        }
+        // The specification ignores a final slash.
+        path(filter, "replacePrefixMatch").ifPresent(prefix -> keys.put("prefix", prefix.replaceFirst("(?<=.)/$", "")));
+        return keys;
+    }
+
+    private static Optional<String> path(JsonNode filter, String field) {
+        return Optional.ofNullable(filter.path("path").get(field))
+                .map(JsonNode::asText)
+                .map(path -> path.startsWith("/") ? path : "/" + path);
+    }
+
+    /** A mirror without a valid backend is left out. */
+    private static Map<String, Object> mirror(JsonNode filter, RuleBackends backends)
+            throws Fragments.InvalidException {
+        String pool = backends.pool(filter.path("backendRef"));
+        double percent = filter.has("fraction")
+                ? 100.0
+                        * filter.at("/fraction/numerator").asInt()
+                        / filter.at("/fraction/denominator").asInt(100)
+                : filter.path("percent").asInt(100);
+        return pool == null || percent < 0.005
+                ? Map.of()
+                : Map.of("pool", pool, "percent", String.format(Locale.ROOT, "%.2f", percent));
+    }
+
+    private static Map<String, Object> cors(JsonNode filter) {
+        Map<String, Object> keys = new HashMap<>();
+        CORS_LISTS.forEach((field, key) -> keys.put(key, texts(filter.path(field))));
+        keys.put("credentials", filter.path("allowCredentials").asBoolean());
+        keys.put("unsafe-any-origin", true);
+        keys.put("max-age", filter.path("maxAge").asInt(5) + "s");
+        return keys;
+    }
+
+    /** Without retries, both timeouts cover the same exchange. They replace the pool's wait for the response headers. */
+    private static Map<String, Object> timeouts(JsonNode timeouts) {
+        if (timeouts.isEmpty()) {
+            return Map.of();
+        }
+        OptionalLong shortest = timeouts.valueStream()
+                .mapToLong(each -> millis(each.asText()))
+                .filter(millis -> millis > 0)
+                .min();
+        String limit = Math.min(MAX_TIMEOUT_MILLIS, shortest.orElse(MAX_TIMEOUT_MILLIS)) + "ms";
+        return Map.of("request", shortest.isPresent() ? limit : "off", "response-head", limit);
+    }
+
+    /** Of a duration such as 1m30s, whose form the CRD has checked. */
+    private static long millis(String duration) {
+        return DURATION_PART
+                .matcher(duration)
+                .results()
+                .mapToLong(part -> Long.parseLong(part.group(1))
+                        * switch (part.group(2)) {
+                            case "h" -> 3_600_000;
+                            case "m" -> 60_000;
+                            case "s" -> 1000;
+                            default -> 1;
+                        })
+                .sum();
+    }
+
+    private static List<String> texts(JsonNode list) {
+        return list.valueStream().map(JsonNode::asText).toList();
+    }
+}

@@ -1,0 +1,16 @@
+package io.millrace.proxy.feature.kubernetes.model;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a translation knows of this machine.
+ *
+ * @param bindProblems why a listener of a Gateway cannot be opened, by its binds
+ */
+@NullMarked
+public record Machine(Set<InetAddress> addresses, Map<List<InetSocketAddress>, String> bindProblems) {}

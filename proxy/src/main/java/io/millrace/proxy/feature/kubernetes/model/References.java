@@ -1,0 +1,77 @@
+package io.millrace.proxy.feature.kubernetes.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.feature.kubernetes.api.ApiObject;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.net.tls.KeyedChain;
+import io.millrace.proxy.net.tls.keys.MaterialException;
+import java.util.Base64;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The only way from one object to a Service or Secret. It crosses a namespace only with a ReferenceGrant. */
+@NullMarked
+public final class References {
+
+    private record Granted(ObjectKind fromKind, String fromNamespace, ObjectKey to) implements Inputs.Query<Boolean> {
+        @Override
+        public Boolean compute(Inputs inputs) {
+            return inputs.in(ObjectKind.REFERENCE_GRANT, to.namespace()).stream()
+                    .map(grant -> grant.json().path("spec"))
+                    .anyMatch(spec -> spec.path("from").valueStream().anyMatch(this::isSource)
+                            && spec.path("to").valueStream().anyMatch(this::isTarget));
+        }
+
+        private boolean isSource(JsonNode entry) {
+            return fromKind.isNamedBy(entry) && entry.path("namespace").asText().equals(fromNamespace);
+        }
+
+        private boolean isTarget(JsonNode entry) {
+            return to.kind().isNamedBy(entry)
+                    && entry.path("name").asText(to.name()).equals(to.name());
+        }
+    }
+
+    private record Parsed(@Nullable KeyedChain chain, String problem) {}
+
+    private record CertificateOf(ApiObject secret) implements Inputs.Query<Parsed> {
+        @Override
+        public Parsed compute(Inputs inputs) {
+            try {
+                return new Parsed(KeyedChain.parse(data(secret, "tls.crt"), data(secret, "tls.key")), "");
+            } catch (MaterialException e) {
+                return new Parsed(null, secret + " has no usable tls.crt and tls.key: " + e.getMessage());
+            }
+        }
+    }
+
+    private References() {}
+
+    /** The grant is checked first, so that the result does not show what another namespace has. */
+    public static ApiObject follow(Inputs inputs, ObjectKey from, ObjectKey to) throws UnresolvedException {
+        if (!from.namespace().equals(to.namespace()) && !inputs.get(new Granted(from.kind(), from.namespace(), to))) {
+            throw new UnresolvedException("RefNotPermitted", "no ReferenceGrant allows the use of " + to);
+        }
+        ApiObject target = inputs.object(to);
+        if (target == null) {
+            throw new UnresolvedException(
+                    to.kind() == ObjectKind.SECRET ? "InvalidCertificateRef" : "BackendNotFound",
+                    to + " does not exist");
+        }
+        return target;
+    }
+
+    public static KeyedChain certificate(Inputs inputs, ObjectKey from, ObjectKey secret) throws UnresolvedException {
+        Parsed parsed = inputs.get(new CertificateOf(follow(inputs, from, secret)));
+        if (parsed.chain() == null) {
+            throw new UnresolvedException("InvalidCertificateRef", parsed.problem());
+        }
+        return parsed.chain();
+    }
+
+    /** One value of a Secret; empty if it is missing. */
+    public static byte[] data(ApiObject secret, String key) {
+        return Base64.getDecoder().decode(secret.json().path("data").path(key).asText(""));
+    }
+}

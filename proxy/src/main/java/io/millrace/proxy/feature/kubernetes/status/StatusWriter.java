@@ -1,0 +1,114 @@
+package io.millrace.proxy.feature.kubernetes.status;
+
+import io.millrace.healthcheck.thread.OnDemandThread;
+import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
+import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Seeds;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Reports on the objects of the active translation while this node holds the Lease. Threading: any thread. */
+@NullMarked
+public final class StatusWriter implements AutoCloseable {
+
+    /** Collects the events of one change, and bounds the number of passes over all objects. */
+    private static final long DELAY_MILLIS = 100;
+
+    /** After this time a pass gives way to a newer translation. */
+    private static final long PASS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ScheduledExecutorService leaseThread = OnDemandThread.named("millrace-kubernetes-lease");
+    private final ScheduledExecutorService thread = OnDemandThread.named("millrace-kubernetes-status");
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final Lease lease;
+    private final ObjectReports reports;
+    private volatile List<Contribution> wanted = List.of();
+    private volatile @Nullable String problem;
+
+    /** @param eligible whether this node's view is current, so that it may hold the Lease */
+    public StatusWriter(
+            ApiCalls api, ObjectStore store, KubernetesConfig settings, String node, BooleanSupplier eligible) {
+        this.lease = new Lease(
+                api,
+                settings.namespace(),
+                "millrace-" + settings.className(),
+                node + "_" + Long.toHexString(Seeds.next()),
+                NanoClock::now);
+        this.reports = new ObjectReports(api, store);
+        var unused = leaseThread.scheduleWithFixedDelay(
+                () -> elect(eligible.getAsBoolean()), 0, Lease.RENEW_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void elect(boolean eligible) {
+        boolean held = lease.isHeld();
+        if (eligible) {
+            lease.renew();
+        } else {
+            lease.release();
+        }
+        if (!held || problem != null) {
+            wake();
+        }
+    }
+
+    public void report(List<Contribution> contributions) {
+        wanted = contributions;
+        wake();
+    }
+
+    /** Compares the objects again, because one of them may have another status now. */
+    public void wake() {
+        if (lease.isHeld() && scheduled.compareAndSet(false, true)) {
+            var unused = thread.schedule(this::write, DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void write() {
+        scheduled.set(false);
+        long beganNanos = NanoClock.now();
+        String refusal = null;
+        try {
+            for (Contribution each : wanted) {
+                long nowNanos = NanoClock.now();
+                if (!lease.isHeld() || (scheduled.get() && nowNanos - beganNanos > PASS_NANOS)) {
+                    return;
+                }
+                String own = reports.write(each, nowNanos);
+                refusal = refusal == null ? own : refusal;
+            }
+            problem = refusal;
+        } catch (IOException | RuntimeException e) {
+            problem = "cannot write status: " + e.getMessage();
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    public boolean isLeader() {
+        return lease.isHeld();
+    }
+
+    /** Why status or Events are not written; null if nothing is wrong. */
+    public @Nullable String problem() {
+        return lease.problem() != null || !lease.isHeld() ? lease.problem() : problem;
+    }
+
+    /** Waits a few seconds at most for the release of the Lease. */
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        if (lease.isHeld()) {
+            leaseThread.execute(lease::release);
+            OnDemandThread.finish(leaseThread);
+        }
+        leaseThread.shutdownNow();
+    }
+}

@@ -1,0 +1,90 @@
+package io.millrace.proxy.feature.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.Machine;
+import io.millrace.proxy.feature.kubernetes.status.ApiCalls;
+import io.millrace.proxy.testing.TestNode;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Translates objects without a node or a server. */
+public final class TestCluster {
+
+    private static final Machine MACHINE = new Machine(Set.of(IpLiteral.parseOrNull("10.9.9.9")), Map.of());
+
+    private final ObjectStore store = new ObjectStore(1 << 26);
+    private final Map<ObjectKey, Integer> ages = new HashMap<>();
+    private final Inputs inputs;
+
+    /** The file has the Ingress listeners web and secure on ports 80 and 443, and these further keys in {@code kubernetes}. */
+    public TestCluster(String keys) {
+        inputs = new Inputs(store, TestNode.config(1, """
+                admin: { bind: "127.0.0.1:9900" }
+                listeners: [ { name: web, bind: ":80", protocol: http }, { name: secure, bind: ":443", protocol: https } ]
+                pools: [ { name: shop.internal.80, endpoints: 10.0.0.1:80 } ]
+                kubernetes: { server: "http://127.0.0.1:1", ingress: { listeners: [ web, secure ] }, %s }
+                """.formatted(keys)));
+    }
+
+    public TestCluster apply(String... manifests) {
+        for (String manifest : manifests) {
+            ObjectNode object = Manifests.parse(manifest);
+            ObjectKey key = Manifests.keyOf(object);
+            ages.putIfAbsent(key, ages.size());
+            object.withObject("/metadata")
+                    .put(
+                            "creationTimestamp",
+                            Instant.ofEpochSecond(ages.get(key)).toString());
+            store.put(key.kind(), object);
+        }
+        return this;
+    }
+
+    public void delete(String manifest) {
+        store.remove(Manifests.keyOf(Manifests.parse(manifest)));
+    }
+
+    Translation translate() {
+        return inputs.run(MACHINE, Translation::of);
+    }
+
+    Translation translateAfresh() {
+        return new Inputs(store, inputs.file()).run(MACHINE, Translation::of);
+    }
+
+    public Config config() {
+        return translate().config();
+    }
+
+    public ListenerConfig listener(String name) {
+        return config().listeners().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public List<String> warnings() {
+        return translate().allWarnings().toList();
+    }
+
+    /** What would be written over the status in this manifest. */
+    public JsonNode status(String manifest) {
+        JsonNode object = Manifests.parse(manifest);
+        return ApiCalls.json(translate().reports().stream()
+                .filter(each -> each.object().key().equals(Manifests.keyOf(object)))
+                .findFirst()
+                .orElseThrow()
+                .status()
+                .over(object.path("status"), "now"));
+    }
+}
