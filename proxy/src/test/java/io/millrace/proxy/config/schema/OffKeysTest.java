@@ -73,6 +73,7 @@ final class OffKeysTest {
             "body",
             "certificates",
             "claim",
+            "class",
             "command",
             "datacenter",
             "else",

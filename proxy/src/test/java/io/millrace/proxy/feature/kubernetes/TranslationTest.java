@@ -143,7 +143,7 @@ class TranslationTest {
                 "timeouts: { request: 1m30s, backendRequest: 0s }|timeouts",
                 "filters: [ { type: CORS, cors: { allowOrigins: [ '*' ], allowCredentials: true, maxAge: 2000000000 } } ]|cors",
                 TO_APP
-                        + ", filters: [ { type: RequestMirror, requestMirror: { backendRef: { name: app, port: 80 }, fraction: { numerator: 1, denominator: 3 } } } ]|33.33",
+                        + ", filters: [ { type: RequestMirror, requestMirror: { backendRef: { name: b, port: 80 }, fraction: { numerator: 1, denominator: 3 } } } ]|33.33",
                 "filters: [ { type: URLRewrite, urlRewrite: { path: { replaceFullPath: /$1 } } } ]|/$$1",
                 "filters: [ { type: RequestRedirect, requestRedirect: { scheme: https, path: { replaceFullPath: /new } } } ]|/new",
                 "backendRefs: [ { name: app, port: 80, weight: 1000000 }, { name: app, port: 80, weight: 1000000 }, { name: b, port: 80, weight: 10 } ]|shop.b.80 weight 5"

@@ -47,7 +47,7 @@ record Excuses(History history) {
                 poolFails(call)
                         || met(call, Kind.WRONG_KEYS, Kind.WRONG_AUDIENCE)
                         || cannotRelearn(call, Site.IDENTITY, Kind.WRONG_KEYS);
-            case CART, RELAY -> poolFails(call);
+            case CART, STOCK, RELAY -> poolFails(call);
             case LIMITED -> false;
         };
     }

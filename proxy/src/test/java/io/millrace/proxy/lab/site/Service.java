@@ -10,6 +10,8 @@ enum Service {
     ACCOUNT,
     /** Uploads, with a cookie for affinity. */
     CART,
+    /** An Ingress on the same listener. */
+    STOCK,
     /** HTTP through the TCP listener. */
     RELAY,
     /** A local response behind the cluster's rate limit. */

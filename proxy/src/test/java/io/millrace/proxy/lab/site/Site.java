@@ -42,6 +42,7 @@ final class Site implements Closeable {
     final List<SiteNode> nodes = new ArrayList<>();
     private final Deque<Closeable> started = new ArrayDeque<>();
     private Pebble ca;
+    private SiteIngresses ingresses;
     private ConsulAgent registry;
     private ForwardedClients forwarded;
 
@@ -51,6 +52,8 @@ final class Site implements Closeable {
         started.push(ca::close);
         registry = new ConsulAgent(directory);
         started.push(registry::close);
+        ingresses = new SiteIngresses();
+        started.push(ingresses);
         link(CA, loopback(14001), loopback(14000));
         link(REGISTRY, loopback(8501), loopback(8500));
         link(IDENTITY, loopback(9000), serve("/keys", this::sendKeys));
@@ -77,6 +80,10 @@ final class Site implements Closeable {
             node.start();
         }
         nodes.forEach(SiteNode::awaitServing);
+    }
+
+    SiteIngresses ingresses() {
+        return ingresses;
     }
 
     Pebble ca() {

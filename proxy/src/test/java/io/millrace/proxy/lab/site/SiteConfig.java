@@ -17,6 +17,15 @@ final class SiteConfig {
               tls: { certificate: member.pem, key: member.key, ca: ca.pem }
               overrides: shared
             acme: { directory: "https://127.0.0.1:14001/dir", ca-file: ca.pem, email: ops@example.test, accept-terms: true }
+            kubernetes:
+              server: "http://127.0.0.1:6443"
+              ingress: { listeners: web }
+              pool-defaults:
+                overload: on
+                timeouts: { response-head: 4s }
+                health-check: { type: http, path: /health, interval: 1s, longest-interval: 2s }
+                ejection: { base-time: 3s, longest-time: 3s }
+                failover: { hold-down: 2s, ramp-step: 50%, ramp-interval: 1s, slow-start: 2s }
             listeners:
               - { name: plain, bind: "$ADDRESS:80", protocol: http, redirect: { scheme: https } }
               - { name: relay, bind: "$ADDRESS:7000", protocol: tcp, pool: relay }
@@ -25,6 +34,7 @@ final class SiteConfig {
                 bind: "$ADDRESS:443"
                 protocol: https
                 http3: on
+                route-order: file
                 buffering: on
                 cors: { origins: [ "https://*.example.test" ], credentials: true }
                 filters: [ { name: stamp, threads: 4 } ]

@@ -93,6 +93,7 @@ final class SiteRun {
     private void withTraffic(History.Step step) throws Exception {
         browsing = true;
         List<Future<Void>> running = new ArrayList<>();
+        running.add(site.threads.start(() -> site.ingresses().change(() -> browsing)));
         users.forEach(user -> running.add(site.threads.start(() -> user.browse(() -> browsing))));
         site.nodes.forEach(node -> running.add(site.threads.start(() -> watchStatus(node))));
         site.nodes.forEach(node ->

@@ -107,7 +107,7 @@ final class User {
         cookie = response.headers().getOrDefault("set-cookie", cookie).split(";", 2)[0];
         String expected = switch (service) {
             case PAGES -> Backend.body(path);
-            case ACCOUNT, CART, RELAY -> Backend.privateBody(name, nonce, upload);
+            case ACCOUNT, CART, STOCK, RELAY -> Backend.privateBody(name, nonce, upload);
             case LIMITED -> "admitted";
         };
         if (response.status() == 200 && !response.body().equals(expected)) {
