@@ -9,6 +9,7 @@ import io.millrace.healthcheck.schedule.VerdictChange;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -115,6 +116,16 @@ public final class LinkAwareChecker {
         observer.onChecks(multi);
         // The caller reads the verdicts next, so changes need no report.
         multi.values().forEach(check -> check.decide(null, nanoClock.getAsLong()));
+    }
+
+    /** As {@link Checker#update}. Returns false, and does nothing, if any check runs over links. */
+    public boolean tryUpdate(Map<Check, Health> wanted, Collection<Check> removed) {
+        boolean plain = multi.isEmpty()
+                && wanted.keySet().stream().allMatch(check -> check.links().isEmpty());
+        if (plain) {
+            checker.update(wanted, removed);
+        }
+        return plain;
     }
 
     public void startAtOnce(Check check, int rank) {

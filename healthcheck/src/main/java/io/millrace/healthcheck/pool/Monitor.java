@@ -108,7 +108,7 @@ public final class Monitor {
 
     /**
      * Replaces the set of pools. Members keep their state by pool and name. Each pool's consumer has its first routing before
-     * this returns, and then one whenever it changes.
+     * this returns, and then one whenever it changes. A pool that is the same object as in the last call is left as it is.
      *
      * <p>Threading: waits for the loop, so not from a loop that the consumers wait for.
      * <br>Errors: {@link IllegalArgumentException} for two pools of one name, {@link IllegalStateException} after
@@ -125,7 +125,7 @@ public final class Monitor {
             Watch.refuseDoubles(pools);
             links.plan(linkPlans, zones);
             long nowNanos = nanoClock.getAsLong();
-            watch.apply(pools, nowNanos);
+            watch.apply(pools, !linkPlans.isEmpty() || !zones.isEmpty(), nowNanos);
             forgetUnusedChecks();
             scheduleTick(nowNanos);
             return null;
@@ -363,7 +363,7 @@ public final class Monitor {
             onLoop(() -> {
                 stopped = true;
                 links.plan(List.of(), List.of());
-                watch.apply(List.of(), nanoClock.getAsLong());
+                watch.apply(List.of(), false, nanoClock.getAsLong());
                 stopTicking();
                 return null;
             });

@@ -534,6 +534,11 @@ public final class PoolHealth {
                 || futile.watching();
     }
 
+    /** Whether it needs more than a slow tick. */
+    boolean busy() {
+        return news || due || pending();
+    }
+
     /** How long until {@link #tick}, or a decision, has something to do. */
     long nextTickInNanos(long nowNanos) {
         long tickNanos =

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,9 @@ final class Watch {
     /** Of more members, so many quick ticks look at all. */
     private static final int TICKS_PER_ROUND = (int) (Monitor.SLOW_TICK_NANOS / Monitor.QUICK_TICK_NANOS);
 
+    /** Of more pools, a tick or a decision goes through the busy ones only. */
+    static final int FEW_POOLS = 200;
+
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 
     private final Journal journal;
@@ -47,9 +51,17 @@ final class Watch {
     private InjectedFailure drill;
     private Map<String, PoolMemory> inherited = Map.of();
     private boolean returning;
-    private Map<String, Entry> entries = new LinkedHashMap<>();
-    private Map<Check, List<Ref>> byCheck = Map.of();
-    private Map<Traffic, Ref> byTraffic = Map.of();
+    private boolean hadLinks;
+    private final Map<String, Entry> entries = new LinkedHashMap<>();
+    private List<Entry> inOrder = List.of();
+    private final Map<Check, List<Ref>> byCheck = new LinkedHashMap<>();
+    private final Map<Traffic, Ref> byTraffic = new IdentityHashMap<>();
+
+    /** Of many pools, those with news or with something under way. The others are visited in turn. */
+    private final Set<Entry> busy = new LinkedHashSet<>();
+
+    private long visitedNanos;
+    private int nextVisited;
     private List<Ref> all = List.of();
     private int nextLookedAt;
 
@@ -64,6 +76,7 @@ final class Watch {
         private WatchedPool watched;
         private PoolHealth pool;
         private Routing told;
+        private List<Ref> refs = List.of();
 
         long[] picks() {
             Supplier<long[]> picks = watched.picksByTier();
@@ -103,8 +116,9 @@ final class Watch {
         this.seeds = new SplittableRandom(seed);
     }
 
-    void apply(List<WatchedPool> pools, long nowNanos) {
-        apply(pools, List.of(), nowNanos);
+    void apply(List<WatchedPool> pools, boolean links, long nowNanos) {
+        apply(pools, List.of(), links || hadLinks || !inherited.isEmpty(), nowNanos);
+        hadLinks = links;
         inherit(Map.of());
     }
 
@@ -139,7 +153,7 @@ final class Watch {
     }
 
     private List<PoolPlan> plans() {
-        return entries.values().stream().map(entry -> entry.watched.plan()).toList();
+        return inOrder.stream().map(entry -> entry.watched.plan()).toList();
     }
 
     Optional<List<AdminOverride>> preview(List<AdminOverride> next) {
@@ -153,7 +167,8 @@ final class Watch {
 
     void setDrill(InjectedFailure next, long nowNanos) {
         drill = next;
-        for (Entry entry : entries.values()) {
+        busy.addAll(inOrder);
+        for (Entry entry : inOrder) {
             guarded(entry.pool, () -> {
                 entry.pool.drill(drill, nowNanos);
                 entry.tell(entry.pool.decide(nowNanos));
@@ -163,7 +178,7 @@ final class Watch {
 
     void onHold(Consumer<FailbackHold> listener) {
         holdListener = listener;
-        entries.values().forEach(entry -> entry.pool.holds().listen(listener));
+        inOrder.forEach(entry -> entry.pool.holds().listen(listener));
     }
 
     void setHolds(String pool, List<FailbackHold> next, boolean shared, String why, long nowNanos) {
@@ -184,6 +199,9 @@ final class Watch {
         entries.forEach((name, entry) -> {
             if (entry.pool.pause(paused.contains(name), onRecovery.contains(name))) {
                 recovering.add(name);
+            }
+            if (entry.pool.undecided(nowNanos)) {
+                busy.add(entry);
             }
         });
         decide(nowNanos);
@@ -239,33 +257,60 @@ final class Watch {
     }
 
     private void planAnew(String why, long nowNanos) {
-        List<WatchedPool> same =
-                entries.values().stream().map(entry -> entry.watched).toList();
-        apply(same, List.of(Cause.seen(why)), nowNanos);
+        List<WatchedPool> same = inOrder.stream().map(entry -> entry.watched).toList();
+        apply(same, List.of(Cause.seen(why)), true, nowNanos);
     }
 
-    private void apply(List<WatchedPool> pools, List<Cause> why, long nowNanos) {
-        Map<String, Entry> before = entries;
-        entries = new LinkedHashMap<>();
+    /** @param whole whether pools that are the same objects as before are planned again too */
+    private void apply(List<WatchedPool> pools, List<Cause> why, boolean whole, long nowNanos) {
+        List<Entry> before = inOrder;
+        List<Entry> changed = new ArrayList<>();
+        Set<Check> touched = new LinkedHashSet<>();
+        int kept = 0;
+        inOrder = new ArrayList<>(pools.size());
         for (WatchedPool watched : pools) {
             String name = watched.plan().name();
-            Entry known = before.get(name);
-            boolean anew = returning
-                    && known != null
-                    && inherited.containsKey(name)
-                    && !basis(known.watched).equals(basis(watched));
-            entries.put(name, takenOver(anew ? null : before.remove(name), watched, why, nowNanos));
+            Entry known = entries.get(name);
+            Entry entry = known;
+            if (whole || known == null || known.watched != watched) {
+                boolean anew = known == null
+                        || returning
+                                && inherited.containsKey(name)
+                                && !basis(known.watched).equals(basis(watched));
+                if (known != null) {
+                    unindex(known, touched);
+                }
+                entry = takenOver(anew ? null : known, watched, why, nowNanos);
+                entries.put(name, entry);
+                changed.add(entry);
+            }
+            kept += entry == known ? 1 : 0;
+            inOrder.add(entry);
         }
-        before.values().forEach(gone -> gone.pool.end(nowNanos));
-        index();
-        probe(nowNanos);
-        entries.values().forEach(entry -> entry.pool.drill(drill, nowNanos));
-        all.forEach(ref -> ref.pool().lookAtPassOver(ref.member(), nowNanos));
-        entries.values().forEach(entry -> entry.tell(entry.pool.decide(nowNanos)));
+        if (kept < before.size()) {
+            Set<Entry> staying = new HashSet<>(inOrder);
+            before.stream().filter(entry -> !staying.contains(entry)).forEach(gone -> remove(gone, touched, nowNanos));
+        }
+        changed.forEach(entry -> index(entry, touched));
+        all = hasManyPools()
+                ? List.of()
+                : inOrder.stream().flatMap(entry -> entry.refs.stream()).toList();
+        busy.addAll(changed);
+        probe(touched, whole, nowNanos);
+        changed.forEach(entry -> entry.pool.drill(drill, nowNanos));
+        changed.forEach(entry -> entry.refs.forEach(ref -> ref.pool().lookAtPassOver(ref.member(), nowNanos)));
+        changed.forEach(entry -> entry.tell(entry.pool.decide(nowNanos)));
+    }
+
+    private void remove(Entry gone, Set<Check> touched, long nowNanos) {
+        unindex(gone, touched);
+        entries.remove(gone.pool.plan().name(), gone);
+        busy.remove(gone);
+        gone.pool.end(nowNanos);
     }
 
     static void refuseDoubles(List<WatchedPool> pools) {
-        Set<String> names = new HashSet<>();
+        Set<String> names = new HashSet<>(2 * pools.size());
         for (WatchedPool watched : pools) {
             if (!names.add(watched.plan().name())) {
                 throw new IllegalArgumentException("pool: " + watched.plan().name() + " (expected: each name once)");
@@ -298,55 +343,104 @@ final class Watch {
         return entry;
     }
 
-    private void index() {
-        byCheck = new LinkedHashMap<>();
-        byTraffic = new IdentityHashMap<>();
-        all = new ArrayList<>();
-        nextLookedAt = 0;
-        for (Entry entry : entries.values()) {
-            for (Member member : entry.pool.members()) {
-                Ref ref = new Ref(entry.pool, member);
-                all.add(ref);
-                byTraffic.put(member.plan().traffic(), ref);
-                member.plan().traffic().tell(news);
-                Check check = PoolHealth.checkOrNull(member);
-                if (check != null) {
-                    byCheck.computeIfAbsent(check, unseen -> new ArrayList<>(1)).add(ref);
-                }
+    private void index(Entry entry, Set<Check> touched) {
+        entry.refs = entry.pool.members().stream()
+                .map(member -> new Ref(entry.pool, member))
+                .toList();
+        for (Ref ref : entry.refs) {
+            byTraffic.put(ref.member().plan().traffic(), ref);
+            ref.member().plan().traffic().tell(news);
+            Check check = PoolHealth.checkOrNull(ref.member());
+            if (check != null) {
+                byCheck.computeIfAbsent(check, unseen -> new ArrayList<>(1)).add(ref);
+                touched.add(check);
             }
         }
     }
 
-    /** Hands the checks over, each with the worst that its members know, and takes over what others know of them. */
-    private void probe(long nowNanos) {
-        Map<Check, Health> wanted = new LinkedHashMap<>();
-        byCheck.forEach((check, refs) -> wanted.put(
-                check,
-                refs.stream()
-                        .map(ref -> ref.member().health())
-                        .max(Health::compareTo)
-                        .orElse(Health.UNKNOWN)));
-        checker.apply(wanted);
-        byCheck.forEach((check, refs) -> refs.stream()
-                .filter(ref -> ref.pool().plan().firstCheck() != FirstCheck.SPREAD)
-                .mapToInt(ref -> ref.member().plan().tier())
-                .min()
-                .ifPresent(tier -> checker.startAtOnce(check, tier)));
-        byCheck.forEach((check, refs) -> refs.forEach(
-                ref -> ref.pool().inherit(ref.member(), checker.health(check), "known already", nowNanos)));
+    /** Call it before the members get another plan. */
+    private void unindex(Entry entry, Set<Check> touched) {
+        for (Ref ref : entry.refs) {
+            if (byTraffic.get(ref.member().plan().traffic()) == ref) {
+                byTraffic.remove(ref.member().plan().traffic());
+            }
+            Check check = PoolHealth.checkOrNull(ref.member());
+            if (check != null) {
+                byCheck.get(check).remove(ref);
+                touched.add(check);
+            }
+        }
+        entry.refs = List.of();
     }
 
+    /** Hands the checks over, each with the worst that its members know, and takes over what others know of them. */
+    private void probe(Set<Check> touched, boolean whole, long nowNanos) {
+        List<Check> removed =
+                touched.stream().filter(check -> byCheck.get(check).isEmpty()).toList();
+        removed.forEach(byCheck::remove);
+        removed.forEach(touched::remove);
+        if (whole || !checker.tryUpdate(worstKnown(touched), removed)) {
+            touched.addAll(byCheck.keySet());
+            checker.apply(worstKnown(touched));
+        }
+        for (Check check : touched) {
+            List<Ref> refs = refs(check);
+            refs.stream()
+                    .filter(ref -> ref.pool().plan().firstCheck() != FirstCheck.SPREAD)
+                    .mapToInt(ref -> ref.member().plan().tier())
+                    .min()
+                    .ifPresent(tier -> checker.startAtOnce(check, tier));
+            refs.forEach(ref -> ref.pool().inherit(ref.member(), checker.health(check), "known already", nowNanos));
+        }
+    }
+
+    private Map<Check, Health> worstKnown(Set<Check> checks) {
+        Map<Check, Health> worst = new LinkedHashMap<>();
+        checks.forEach(check -> worst.put(
+                check,
+                byCheck.get(check).stream()
+                        .map(ref -> ref.member().health())
+                        .max(Health::compareTo)
+                        .orElseThrow()));
+        return worst;
+    }
+
+    /** The caller may give them news, so their pools count as busy. */
     List<Ref> refs(Check check) {
-        return byCheck.getOrDefault(check, List.of());
+        List<Ref> refs = byCheck.getOrDefault(check, List.of());
+        refs.forEach(this::wake);
+        return refs;
     }
 
     Ref refOrNull(Traffic traffic) {
-        return byTraffic.get(traffic);
+        Ref ref = byTraffic.get(traffic);
+        if (ref != null) {
+            wake(ref);
+        }
+        return ref;
+    }
+
+    private void wake(Ref ref) {
+        if (hasManyPools()) {
+            busy.add(entries.get(ref.pool().plan().name()));
+        }
+    }
+
+    private boolean hasManyPools() {
+        return inOrder.size() > FEW_POOLS;
+    }
+
+    private List<Entry> attended() {
+        return hasManyPools() ? List.copyOf(busy) : inOrder;
     }
 
     boolean failBack(String pool, AdminOverride.Origin origin, long nowNanos) {
         Entry entry = entries.get(pool);
-        return entry != null && entry.pool.failBack(origin, nowNanos);
+        boolean any = entry != null && entry.pool.failBack(origin, nowNanos);
+        if (any) {
+            busy.add(entry);
+        }
+        return any;
     }
 
     void probeDownMembers(String pool) {
@@ -361,14 +455,14 @@ final class Watch {
     }
 
     List<PoolStatus> status(long nowNanos) {
-        return entries.values().stream()
+        return inOrder.stream()
                 .map(entry -> entry.pool.status(checker::statusOrNull, nowNanos))
                 .toList();
     }
 
     /** Decides pools that have news or are due, save those that were decided a moment ago. */
     void decide(long nowNanos) {
-        for (Entry entry : entries.values()) {
+        for (Entry entry : attended()) {
             if (entry.pool.undecided(nowNanos) && entry.pool.mayDecide(nowNanos)) {
                 guarded(entry.pool, () -> entry.tell(entry.pool.decide(nowNanos)));
             }
@@ -393,7 +487,7 @@ final class Watch {
     }
 
     void stalled(long nowNanos) {
-        entries.values().forEach(entry -> entry.pool.stalled(nowNanos));
+        inOrder.forEach(entry -> entry.pool.stalled(nowNanos));
     }
 
     void tick(long nowNanos) {
@@ -401,24 +495,47 @@ final class Watch {
         if (overrides.expire(nowNanos)) {
             planAnew("its time is over", nowNanos);
         }
-        entries.values().forEach(entry -> guarded(entry.pool, () -> entry.pool.tick(nowNanos)));
+        attended().forEach(entry -> guarded(entry.pool, () -> entry.pool.tick(nowNanos)));
+        if (hasManyPools()) {
+            busy.removeIf(entry -> !entry.pool.busy());
+            visitSome(nowNanos);
+            return;
+        }
         int count = all.size() <= FEW ? all.size() : all.size() / TICKS_PER_ROUND + 1;
         for (int i = 0; i < count; i++) {
             nextLookedAt = nextLookedAt + 1 < all.size() ? nextLookedAt + 1 : 0;
-            Ref ref = all.get(nextLookedAt);
-            guarded(ref.pool(), () -> {
-                ref.pool().lookAtPassOver(ref.member(), nowNanos);
-                ref.pool().lookForSilence(ref.member(), nowNanos);
-            });
+            look(all.get(nextLookedAt), nowNanos);
         }
+    }
+
+    /** Gives each pool a turn within a slow tick, however often this is called. */
+    private void visitSome(long nowNanos) {
+        long passedNanos = Math.max(0, Math.min(nowNanos - visitedNanos, Monitor.SLOW_TICK_NANOS));
+        visitedNanos = nowNanos;
+        for (long left = inOrder.size() * passedNanos / Monitor.SLOW_TICK_NANOS; left >= 0; left--) {
+            nextVisited = (nextVisited + 1) % inOrder.size();
+            Entry entry = inOrder.get(nextVisited);
+            guarded(entry.pool, () -> entry.pool.tick(nowNanos));
+            entry.refs.forEach(ref -> look(ref, nowNanos));
+            if (entry.pool.busy()) {
+                busy.add(entry);
+            }
+        }
+    }
+
+    private static void look(Ref ref, long nowNanos) {
+        guarded(ref.pool(), () -> {
+            ref.pool().lookAtPassOver(ref.member(), nowNanos);
+            ref.pool().lookForSilence(ref.member(), nowNanos);
+        });
     }
 
     /** How long until the next tick has something to do. */
     long nextTickInNanos(long nowNanos) {
         long delayNanos = Math.min(
-                all.size() <= FEW ? Monitor.SLOW_TICK_NANOS : Monitor.QUICK_TICK_NANOS,
+                all.size() <= FEW && !hasManyPools() ? Monitor.SLOW_TICK_NANOS : Monitor.QUICK_TICK_NANOS,
                 overrides.nextEndInNanos(nowNanos));
-        for (Entry entry : entries.values()) {
+        for (Entry entry : attended()) {
             delayNanos = Math.min(delayNanos, entry.pool.nextTickInNanos(nowNanos));
         }
         return delayNanos;

@@ -10,9 +10,11 @@ import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -95,7 +97,7 @@ public final class Checker {
     private final OwnTime time;
     private final Flights flights;
     private final DueQueue<CheckRun> starts = new DueQueue<>();
-    private Map<Check, CheckRun> runs = new HashMap<>();
+    private final Map<Check, CheckRun> runs = new HashMap<>();
     private double startsPerTick;
     private ScheduledFuture<?> ticking;
     private boolean idle;
@@ -127,18 +129,22 @@ public final class Checker {
      * @param wanted with what is known already of the target of each, which counts for new ones only; UNKNOWN for nothing
      */
     public void apply(Map<Check, Health> wanted) {
+        update(
+                wanted,
+                runs.keySet().stream()
+                        .filter(check -> !wanted.containsKey(check))
+                        .toList());
+    }
+
+    /** As {@link #apply}, but all checks that it does not name stay. */
+    public void update(Map<Check, Health> wanted, Collection<Check> removed) {
         assert loop.inEventLoop();
         wake();
         if (ticking == null) {
             time.resume(nanoClock.getAsLong());
         }
-        Map<Check, CheckRun> next = new HashMap<>(wanted.size() * 2);
-        wanted.forEach((check, inherited) -> {
-            CheckRun known = runs.remove(check);
-            next.put(check, known != null ? known : begin(check, inherited));
-        });
-        runs.values().forEach(this::end);
-        runs = next;
+        wanted.forEach((check, inherited) -> runs.computeIfAbsent(check, added -> begin(added, inherited)));
+        removed.stream().map(runs::remove).filter(Objects::nonNull).forEach(this::end);
         startsPerTick =
                 runs.values().stream().mapToDouble(CheckRun::startsPerTick).sum();
         tally.checks(runs.size());

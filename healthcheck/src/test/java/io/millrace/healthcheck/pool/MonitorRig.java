@@ -45,6 +45,10 @@ final class MonitorRig {
     private final Map<String, PassOver> passOvers = new HashMap<>();
     private final Map<String, Traffic> traffics = new HashMap<>();
     final List<Transition> measured = new ArrayList<>();
+
+    /** Pools that each {@link #apply} passes on as they are. */
+    final List<WatchedPool> others = new ArrayList<>();
+
     final Monitor monitor;
     long nanos = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(30);
     /** The result of every probe, if it is set. */
@@ -146,7 +150,7 @@ final class MonitorRig {
     /** The last one is where clients go. */
     void apply(PoolPlan... next) {
         plan = next[next.length - 1];
-        List<WatchedPool> pools = new ArrayList<>();
+        List<WatchedPool> pools = new ArrayList<>(others);
         for (PoolPlan each : next) {
             pools.add(new WatchedPool(each, each == plan ? this::take : routing -> {}, picks::clone));
         }

@@ -11,12 +11,14 @@ import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.PassOver;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.OutlierPolicy;
 import io.millrace.healthcheck.outlier.Passage;
+import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.healthcheck.schedule.Check;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -57,6 +60,53 @@ class MonitorTest {
             assertEquals(1, rig.share(0));
         }
         assertEquals(2, rig.transitions(Kind.FAILOVER).size());
+    }
+
+    private static WatchedPool other(String name, Check check, Consumer<Routing> onRouting) {
+        MemberPlan member =
+                new MemberPlan(name, "zone-0", 0, 1, AdminState.READY, check, new PassOver(), new Traffic(1));
+        return new WatchedPool(
+                new PoolPlan(
+                        name, null, MonitorRig.TIERS, Duration.ZERO, null, List.of(member), FirstCheck.AWAIT, true),
+                onRouting,
+                null);
+    }
+
+    @Test
+    void amongManyPoolsAZoneStillFailsOverAtOnceAndFailsBack() {
+        List<Routing> routings = new ArrayList<>();
+        for (int i = 0; i < Watch.FEW_POOLS; i++) {
+            rig.others.add(other("idle" + i, null, routings::add));
+        }
+        rig.apply(rig.twoZones(1, true));
+        rig.apply(rig.twoZones(2, true));
+        assertEquals(Watch.FEW_POOLS, routings.size(), "unchanged pools get no second routing");
+        rig.runWithTraffic(Duration.ofSeconds(5));
+
+        rig.kill(0);
+        rig.runWithTraffic(Duration.ofMillis(5));
+        assertEquals(1, rig.share(1));
+
+        rig.runWithTraffic(Duration.ofSeconds(5));
+        rig.revive(0);
+        rig.runWithTraffic(Duration.ofSeconds(150));
+        assertEquals(1, rig.share(0));
+    }
+
+    @Test
+    void aSharedCheckRunsUntilItsLastPoolIsGone() {
+        rig.others.add(other("shared", MonitorRig.check("a0"), routing -> {}));
+        rig.apply(rig.twoZones(1, true));
+        rig.apply(rig.twoZones(1, false));
+        rig.kill("a0");
+        rig.runWithTraffic(Duration.ofSeconds(10));
+        assertEquals(Health.DOWN, rig.status("shared").health());
+
+        rig.others.clear();
+        rig.apply(rig.twoZones(1, false));
+        int probes = rig.probes();
+        rig.runWithTraffic(Duration.ofSeconds(30));
+        assertEquals(probes, rig.probes());
     }
 
     private static PoolPlan discovered(MemberPlan... members) {

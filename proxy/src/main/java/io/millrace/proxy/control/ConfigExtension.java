@@ -13,4 +13,9 @@ public interface ConfigExtension {
      * time cost the least.
      */
     NodePart.Prepared<Config> extend(Config file) throws ConfigChangeException;
+
+    /** Whether its additions would outlast a reload of this file. For previews. Threading: any thread. */
+    default boolean continuesUnder(Config file) {
+        return true;
+    }
 }

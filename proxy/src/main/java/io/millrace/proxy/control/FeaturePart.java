@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The running part of a {@link Feature}. The node calls these methods in the order in which they stand here; with each reload
  * again, unless a method says that it is called once.
  *
- * <p>A part may also implement {@link TraceSource}, {@link OverrideReview}, {@link RollbackPart},
+ * <p>A part may also implement {@link ConfigExtension}, {@link TraceSource}, {@link OverrideReview}, {@link RollbackPart},
  * {@link UpgradePart} or {@link Handover.Steps}.
  */
 @NullMarked
@@ -44,6 +44,12 @@ public interface FeaturePart extends NodePart<Void> {
 
     @Override
     default Prepared<Void> prepare(Config next) throws ConfigChangeException {
+        return Prepared.onCommit(() -> {});
+    }
+
+    /** Needed only by a part that follows the listeners, routes or pools of the configuration. */
+    @Override
+    default Prepared<Void> refresh(Config next) throws ConfigChangeException {
         return Prepared.onCommit(() -> {});
     }
 

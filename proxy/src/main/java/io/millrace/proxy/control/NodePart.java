@@ -35,6 +35,12 @@ public interface NodePart<T> extends AutoCloseable {
      */
     Prepared<T> prepare(Config next) throws ConfigChangeException;
 
+    /**
+     * As {@link #prepare}, when only what a {@link ConfigExtension} adds has changed. It reads no file again, so that a
+     * broken one cannot block the change.
+     */
+    Prepared<T> refresh(Config next) throws ConfigChangeException;
+
     /** Releases everything. Also called after a failed start, when nothing was committed. */
     @Override
     void close();

@@ -11,18 +11,30 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One start or reload, as a transaction over the parts of a node. Closing it without a commit is the rollback.
+ * One start, reload or refresh, as a transaction over the parts of a node. Closing it without a commit is the rollback.
  *
  * <p>Threading: one thread.
  */
 @NullMarked
 final class ConfigChange implements AutoCloseable {
 
+    private final Config file;
+    private final boolean refresh;
     private Config next;
     private final Deque<NodePart.Prepared<?>> pending = new ArrayDeque<>();
 
-    ConfigChange(Config next) {
-        this.next = next;
+    ConfigChange(Config file, boolean refresh) {
+        this.file = file;
+        this.refresh = refresh;
+        this.next = file;
+    }
+
+    Config file() {
+        return file;
+    }
+
+    boolean isRefresh() {
+        return refresh;
     }
 
     Config next() {
@@ -39,12 +51,12 @@ final class ConfigChange implements AutoCloseable {
     }
 
     void add(NodePart<?> part) throws ConfigChangeException {
-        pending.addLast(part.prepare(next));
+        pending.addLast(refresh ? part.refresh(next) : part.prepare(next));
     }
 
     /** Adds a part whose value other parts need. */
     <T> T prepare(NodePart<T> part) throws ConfigChangeException {
-        NodePart.Prepared<T> prepared = part.prepare(next);
+        NodePart.Prepared<T> prepared = refresh ? part.refresh(next) : part.prepare(next);
         pending.addLast(prepared);
         return Objects.requireNonNull(prepared.value());
     }

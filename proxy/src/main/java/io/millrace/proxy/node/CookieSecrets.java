@@ -6,8 +6,10 @@ import io.millrace.proxy.config.CookieConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.keys.Loading;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The secrets of cookies that a configuration names. Threading: any. */
 public final class CookieSecrets {
@@ -21,9 +23,16 @@ public final class CookieSecrets {
      */
     public static Map<String, Secrets> load(Config config, Loading loading) {
         CookieClashes.warn(config, loading);
+        return load(config, new HashMap<>(), loading);
+    }
+
+    /** Reads only the files that {@code byFile} lacks, and adds them to it. */
+    static Map<String, Secrets> load(Config config, Map<Path, Secrets> byFile, Loading loading) {
         Map<String, Secrets> byPool = new HashMap<>();
+        Function<FileRef, Secrets> read =
+                file -> byFile.computeIfAbsent(file.path(), path -> Secrets.loadOrNull(file, loading));
         FileRef defaultFile = config.node().cookieSecretFile();
-        Secrets byDefault = defaultFile == null ? null : Secrets.loadOrNull(defaultFile, loading);
+        Secrets byDefault = defaultFile == null ? null : read.apply(defaultFile);
         for (PoolConfig pool : config.pools()) {
             CookieConfig cookie =
                     pool.affinity() == null ? null : pool.affinity().cookie();
@@ -38,7 +47,7 @@ public final class CookieSecrets {
                                 + cookie.name()
                                 + ", and gives clients of the others another endpoint (expected: a secret-file, the same on all nodes)");
             }
-            Secrets secrets = file == null ? byDefault : Secrets.loadOrNull(file, loading);
+            Secrets secrets = file == null ? byDefault : read.apply(file);
             if (cookie != null && secrets != null) {
                 byPool.put(pool.name(), secrets);
             }

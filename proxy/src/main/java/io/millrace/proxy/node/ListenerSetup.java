@@ -13,6 +13,7 @@ import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.UdpConfig;
 import io.millrace.proxy.control.TraceSource;
+import io.millrace.proxy.node.CompiledRoutes.Reuse;
 import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.client.Networks;
@@ -29,12 +30,24 @@ import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.listener.ProxyHeaderRule;
 import io.millrace.proxy.traffic.listener.ServerNames;
 import io.millrace.proxy.traffic.policy.ConnectionAction;
+import io.millrace.proxy.traffic.policy.PolicyScope;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
-/** What each listener does, as of one configuration. Threading: immutable. */
-record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
+/** What each listener does, as of one configuration. Threading: the thread that applies it. */
+record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteCompilers compilers, boolean reload) {
 
-    ListenerSettings of(ListenerConfig listener) {
+    Snapshot snapshot() {
+        compilers.retain(config);
+        return new Snapshot(
+                config,
+                pools,
+                tls,
+                told,
+                config.listeners().stream().collect(Collectors.toUnmodifiableMap(ListenerConfig::name, this::of)));
+    }
+
+    private ListenerSettings of(ListenerConfig listener) {
         if (listener.protocol() == Protocol.UDP) {
             return new ListenerSettings.Udp(udp(listener));
         }
@@ -75,28 +88,34 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told) {
     private ServerNames namesOrNull(ListenerConfig listener) {
         boolean byName = listener.protocol() == Protocol.TLS || listener.protocol() == Protocol.TLS_PASSTHROUGH;
         return byName
-                ? new ServerNames(RouteTables.of(listener, told.files(), route -> target(listener, route)))
+                ? new ServerNames(compilers
+                        .tls(listener, told)
+                        .update(
+                                listener,
+                                pools,
+                                reload ? Reuse.NONE : Reuse.ALL,
+                                (route, scope) -> target(listener, route, scope)))
                 : null;
     }
 
-    private ServerNames.Target target(ListenerConfig listener, RouteConfig route) {
+    private ServerNames.Target target(ListenerConfig listener, RouteConfig route, PolicyScope scope) {
         String label = route.label();
         Pool only = route.pool() == null ? null : pools.named(route.pool());
         return new ServerNames.Target(
                 label,
                 told.tallies().of(listener, label),
                 route.action() instanceof ConnectionAction action
-                        ? action.compile(pools::named, told.tallies().scope(listener, label))
+                        ? action.compile(pools::named, scope)
                         : client -> only);
     }
 
     private HttpSettings http(ListenerConfig listener) {
         HttpTimeouts timeouts = listener.timeouts();
         ListenerLimits limits = listener.limits();
-        PlanCompiler plans = new PlanCompiler(config, listener, pools, told);
+        PlanCompiler plans = compilers.http(listener, pools, told);
         return new HttpSettings(
-                RouteTables.of(listener, told.files(), plans::compile),
-                plans.unrouted(),
+                plans.update(config, listener, pools, told.tallies(), reload),
+                plans.unrouted(told.tallies()),
                 RouteTables.headRules(listener),
                 new ForwardedPolicy(listener.forwarded()),
                 timeouts.requestHead().toNanos(),

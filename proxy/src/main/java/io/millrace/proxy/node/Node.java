@@ -3,14 +3,10 @@ package io.millrace.proxy.node;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.name.HostNames;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.backend.pool.Pools;
-import io.millrace.proxy.backend.session.Departures;
-import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.NodeConfig;
-import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.ConfigExtension;
 import io.millrace.proxy.control.FeaturePart;
@@ -36,7 +32,6 @@ import io.millrace.proxy.node.metrics.ClusterMeters;
 import io.millrace.proxy.node.metrics.MemoryMetrics;
 import io.millrace.proxy.node.metrics.NodeMeters;
 import io.millrace.proxy.node.metrics.ProcessMeters;
-import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.node.problems.ProblemWatch;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
@@ -88,18 +83,8 @@ public final class Node {
     private final NodeSessions sessions;
     private final NodeMeters nodeMeters;
     private final ProblemWatch problems;
-    /** Set once, as soon as the rest of the node is constructed. */
-    private NodeFeatures features;
-
-    /** Set once, when the state directory is open. */
-    private GeneratedSecret cookieSecret;
-
-    private Config fileConfig;
-    private volatile Snapshot snapshot;
-    private volatile InForce inForce;
-
-    /** Those of the snapshot, with addresses in place of host names. */
-    private List<PoolConfig> poolsInForce = List.of();
+    private final NodeFeatures features;
+    private final ActiveConfig active;
 
     /** Null for a node without a cluster. */
     private volatile NodeCluster cluster;
@@ -107,7 +92,8 @@ public final class Node {
     private volatile Recovery recovery;
 
     private volatile Stage stage = Stage.STARTING;
-    private boolean stopped;
+    private boolean configured;
+    private volatile boolean stopped;
     private boolean handedOver;
 
     /** How far a node is in its life. */
@@ -120,9 +106,8 @@ public final class Node {
         STOPPING
     }
 
-    private Node(Config config, Transport.Choice transport, Inheritance inheritance) {
+    private Node(Config config, Transport.Choice transport, Inheritance inheritance, Path file, List<?> supplied) {
         this.inheritance = inheritance;
-        fileConfig = config;
         NodeConfig node = config.node();
         int count = memoryLimits.workers(node, Runtime.getRuntime().availableProcessors());
         descriptorLimit = Descriptors.limit();
@@ -132,16 +117,15 @@ public final class Node {
         health =
                 new NodeHealth(workers.all(), transport.transport(), Seeds.next(), Descriptors.probes(freeDescriptors));
         workers.watchFrom(health.wire().loop());
-        hostNames = new HostNames(health, () -> this.snapshot.pools().all(), Seeds.next(), this::refreshEndpoints);
+        hostNames = new HostNames(health, () -> snapshot().pools().all(), Seeds.next(), this::refreshEndpoints);
         decisions = new NodeDecisions(config, health);
         tls = new NodeTls(next -> Stream.concat(
-                        health.fromFiles(next).stream(),
-                        this.features.collect(part -> part.watchedFiles(next)).stream())
+                        health.fromFiles(next).stream(), features().collect(part -> part.watchedFiles(next)).stream())
                 .toList());
-        logs = new NodeLogs(count, next -> this.features.collect(part -> part.logs(next)));
-        listeners = new NodeListeners(workers, admission, () -> this.snapshot.settingsByListener(), inheritance);
+        logs = new NodeLogs(count, next -> features().collect(part -> part.logs(next)));
+        listeners = new NodeListeners(workers, admission, () -> snapshot().settingsByListener(), inheritance);
         connections = new ConnectionTransfer(
-                workers, new ConnectionAdopter(workers, admission, () -> this.inForce, () -> this.snapshot)::adopt);
+                workers, new ConnectionAdopter(workers, admission, this::inForce, this::snapshot)::adopt);
         sessions = new NodeSessions(node.name(), count);
         problems = new ProblemWatch(health);
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());
@@ -149,13 +133,8 @@ public final class Node {
         nodeMeters.add(metrics -> MemoryMetrics.add(metrics, workers.memory()));
         nodeMeters.add(sessions::addMeters);
         nodeMeters.add(metrics -> NodeMeters.addState(metrics, decisions));
-        snapshot = new Snapshot(
-                config,
-                Pools.none(count, Seeds.next()),
-                TlsSetup.NONE,
-                new Told(Map.of(), RouteTallies.NONE, List.of(), files),
-                Map.of());
-        inForce = new InForce(config, List.of(), List.of());
+        features = new NodeFeatures(this, file, supplied, logs, Descriptors.probes(freeDescriptors));
+        active = new ActiveConfig(this, config, features, listeners, logs, nodeMeters, files);
     }
 
     /** Starts with a checked configuration. Errors: {@link NodeStartException}, and nothing runs. */
@@ -185,9 +164,8 @@ public final class Node {
             throw new NodeStartException("only the epoll transport can take over sockets"
                     + " (expected: node.transport auto or epoll); restart the node instead");
         }
-        Node node = new Node(config, transport, inheritance);
-        node.features = new NodeFeatures(node, file, supplied, node.logs, Descriptors.probes(node.freeDescriptors));
-        try (ConfigChange change = new ConfigChange(config)) {
+        Node node = new Node(config, transport, inheritance, file, supplied);
+        try (ConfigChange change = new ConfigChange(config, false)) {
             node.features.start();
             node.nodeMeters.addFeatures(node.features.all());
             synchronized (node) {
@@ -195,12 +173,13 @@ public final class Node {
             }
             NodeTls.Material material = change.prepare(node.tls);
             Map<String, AccessLog> accessLogs = change.prepare(node.logs);
+            node.active.begin(change.next(), material.tls());
             node.openState();
             if (!inheritance.waiting()) {
                 node.listeners.checkAddresses(config);
             }
             node.joinCluster(config, material.tls(), waits);
-            node.apply(change, material, accessLogs);
+            node.applyFirst(change, material, accessLogs);
         } catch (ConfigChangeException e) {
             node.closeParts();
             throw new NodeStartException(e);
@@ -252,34 +231,45 @@ public final class Node {
             throw new NodeReloadException("this process has handed over to its successor; try again");
         }
         long beganNanos = NanoClock.now();
-        Config before = fileConfig;
-        try (ConfigChange change = new ConfigChange(next)) {
-            change.extend(features.parts(ConfigExtension.class));
-            apply(change, change.prepare(tls), change.prepare(logs));
-            fileConfig = next;
+        Config before = active.sources().file();
+        try {
+            active.change(next, false);
         } catch (ConfigChangeException e) {
             throw new NodeReloadException(e);
         }
         problems.onReload();
         LifecycleLog.reloaded(before, next, NanoClock.now() - beganNanos);
-        NodeCluster.reload(cluster, next, snapshot.tls().cluster());
+        NodeCluster.reload(cluster, next, snapshot().tls().cluster());
     }
 
-    synchronized void refreshConfig() throws ConfigChangeException {
-        if (stopped || handedOver) {
+    void refreshConfig() throws ConfigChangeException {
+        // A stop holds the lock for its whole grace time.
+        if (stopped) {
             return;
         }
-        if (stage == Stage.STARTING) {
-            throw new ConfigChangeException("the node is starting");
+        synchronized (this) {
+            try {
+                while (!configured && !stopped) {
+                    wait();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new ConfigChangeException("interrupted while the node was starting");
+            }
+            if (!stopped && !handedOver) {
+                active.change(active.sources().file(), true);
+            }
         }
-        try (ConfigChange change = new ConfigChange(fileConfig)) {
-            change.extend(features.parts(ConfigExtension.class));
-            apply(change, change.prepare(tls), change.prepare(logs));
-        }
+    }
+
+    /** What a reload of this file would run, if the extensions added the same as now. Threading: any thread. */
+    public Config forecast(Config file) {
+        boolean extended = features.parts(ConfigExtension.class).stream().anyMatch(each -> each.continuesUnder(file));
+        return extended ? active.sources().addTo(file) : file;
     }
 
     synchronized String bindProblem(ListenerConfig listener) {
-        return listeners.bindProblem(listener, fileConfig.virtualAddresses());
+        return listeners.bindProblem(listener, inForce().config().virtualAddresses());
     }
 
     /** Reads the files of all certificates in force again, as a reload does; for one that was refused. */
@@ -289,99 +279,35 @@ public final class Node {
         }
     }
 
-    /** Prepares the remaining parts, then switches to the new configuration. Only a start can fail after that. */
-    private synchronized void apply(ConfigChange change, NodeTls.Material material, Map<String, AccessLog> accessLogs)
+    private synchronized void applyFirst(
+            ConfigChange change, NodeTls.Material material, Map<String, AccessLog> accessLogs)
             throws ConfigChangeException {
         // The kernel accepts clients as soon as a port is bound, and they would not try another node.
-        boolean bindsLast = stage == Stage.STARTING && !inheritance.waiting();
-        if (!bindsLast) {
-            change.add(listeners);
-        }
-        for (FeaturePart part : features.all()) {
-            change.add(part);
-        }
-        // Must stay last: session tables that it drops cannot be restored.
-        Sessions nextSessions = change.prepare(sessions);
+        active.apply(change, material, accessLogs, !inheritance.waiting());
+        configured = true;
+        notifyAll();
+    }
 
-        Config next = change.next();
-        cookieSecret.storeIfUsed(next);
-        Snapshot before = snapshot;
-        List<PoolConfig> poolsBefore = poolsInForce;
-        // The first lookup of a name can already raise an alarm.
-        health.applyAlarms(next.alarms());
-        poolsInForce = hostNames.apply(next.names(), features.pools(next));
-        Pools nextPools = before.pools()
-                .next(poolsInForce, next.node().zone(), material.tls().pools(), material.cookieSecrets(), nextSessions);
-        watchHealth(next, nextPools);
+    /** Applies the settings of the node itself. */
+    void applySettings(Config next) {
         admission.limit(Descriptors.connections(next, freeDescriptors));
         workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count()));
         workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));
-        Told told = new Told(accessLogs, before.told().tallies().next(next), features.all(), files);
-        snapshot = Snapshot.of(next, nextPools, material.tls(), told);
         decisions.onConfig(next);
-        change.commit();
-        if (bindsLast) {
-            change.add(listeners);
-            change.commit();
-        }
-        retire(before.pools().missingIn(nextPools));
-        sessions.forget(Departures.between(poolsBefore, next.pools()));
-        publish();
     }
 
-    /** Applies the discovered endpoints and the addresses of host names, as a reload of the same configuration would. */
     synchronized void refreshEndpoints() {
-        if (stopped) {
-            return;
-        }
-        Snapshot before = snapshot;
-        Config config = before.config();
-        List<PoolConfig> next = hostNames.follow(config.names(), features.pools(config));
-        if (next.equals(poolsInForce)) {
-            return;
-        }
-        poolsInForce = next;
-        Pools nextPools =
-                before.pools().next(next, config.node().zone(), before.tls().pools());
-        watchHealth(config, nextPools);
-        snapshot = Snapshot.of(config, nextPools, before.tls(), before.told());
-        listeners.refreshSettings();
-        retire(before.pools().missingIn(nextPools));
-        publish();
-    }
-
-    private void watchHealth(Config config, Pools pools) {
-        features.all().forEach(part -> part.onPools(config, pools));
-        health.apply(pools.all(), config.alarms());
-        if (recovery != null) {
-            recovery.onPools(config, pools.all());
+        if (!stopped) {
+            active.refreshEndpoints();
         }
     }
 
-    /** Makes the metrics and the admin API show the current snapshot. */
-    private void publish() {
-        nodeMeters.update(
-                admission,
-                listeners.byName(),
-                snapshot.pools(),
-                snapshot.told().tallies(),
-                snapshot.tls().fromFiles(),
-                logs.active(),
-                sessions.present(),
-                features.all());
-        Config config = snapshot.config();
-        List<InForce.BoundListener> bound = config.listeners().stream()
-                .map(each ->
-                        new InForce.BoundListener(each, listeners.byName().get(each.name()), addresses(each.name())))
-                .toList();
-        inForce = new InForce(config, bound, List.copyOf(snapshot.pools().all()));
-        problems.configure(inForce, snapshot.told().tallies(), logs.active());
-        meters.changed();
+    private Snapshot snapshot() {
+        return active.snapshot();
     }
 
-    private void retire(List<Endpoint> endpoints) {
-        endpoints.forEach(Endpoint::retire);
-        workers.onEach(worker -> endpoints.forEach(endpoint -> endpoint.closeIdle(worker)));
+    private NodeFeatures features() {
+        return features;
     }
 
     /**
@@ -394,7 +320,7 @@ public final class Node {
 
     /** What runs now. Threading: any thread, and nobody is waited for. */
     public InForce inForce() {
-        return inForce;
+        return active.inForce();
     }
 
     /** Threading: any thread. */
@@ -444,7 +370,7 @@ public final class Node {
     public NodeFigures figures() {
         long nowNanos = NanoClock.now();
         workers.ledger().addUp(nowNanos);
-        return new NodeFigures(snapshot, begunNanos, nowNanos);
+        return new NodeFigures(snapshot(), begunNanos, nowNanos);
     }
 
     /** Unserved clients and failing logs. Threading: any thread. */
@@ -469,7 +395,7 @@ public final class Node {
 
     /** What moves traffic away before a {@link #stop}. */
     public Handover handover() {
-        return new Handover(inForce.config().node(), features.parts(Handover.Steps.class), this::announceStop);
+        return new Handover(inForce().config().node(), features.parts(Handover.Steps.class), this::announceStop);
     }
 
     /** The parts that pass something to a successor, in the order of each step. */
@@ -477,7 +403,7 @@ public final class Node {
         List<UpgradePart> parts = new ArrayList<>(List.of(listeners, connections));
         parts.addAll(features.parts(UpgradePart.class));
         parts.add(new HealthUpgrade(health, hostNames));
-        parts.add(new SecretsUpgrade(() -> snapshot));
+        parts.add(new SecretsUpgrade(this::snapshot));
         parts.add(new SessionUpgrade(sessions));
         parts.add(new DecisionUpgrade(decisions.store()));
         if (cluster != null) {
@@ -532,9 +458,8 @@ public final class Node {
             }
             new DecisionUpgrade(decisions.store())
                     .open(inheritance, () -> features.all().forEach(FeaturePart::open));
-            cookieSecret = new GeneratedSecret(decisions.directory(), SecretsUpgrade.cookieSecret(inheritance));
-            Pools none = Pools.none(workers.count(), Seeds.next(), cookieSecret.secret());
-            snapshot = new Snapshot(snapshot.config(), none, snapshot.tls(), snapshot.told(), Map.of());
+            active.signCookiesWith(
+                    new GeneratedSecret(decisions.directory(), SecretsUpgrade.cookieSecret(inheritance)));
         } catch (IOException e) {
             throw new ConfigChangeException(e.getMessage());
         }
@@ -571,15 +496,13 @@ public final class Node {
             return;
         }
 
-        // The admin listener needs its certificate during the wait.
-        snapshot = new Snapshot(config, snapshot.pools(), setup, snapshot.told(), Map.of());
         waits.accept(this);
         cluster.awaitReady(decisions.store());
     }
 
     /** TLS of the listener of the administration; null for none. Threading: any thread. */
     public ServerTls adminTlsOrNull() {
-        return snapshot.tls().admin();
+        return snapshot().tls().admin();
     }
 
     /** The cluster, null when there is none. Threading: any thread. */
@@ -633,12 +556,16 @@ public final class Node {
 
     /** The cluster closes after the workers, so that the peers receive the sessions of the last connections. */
     private void closeParts() {
+        synchronized (this) {
+            stopped = true;
+            notifyAll();
+        }
         if (cluster != null) {
             cluster.stopWatchingLinks();
         }
         features.close();
         listeners.close();
-        retire(snapshot.pools().endpoints());
+        active.close();
         tls.close();
         hostNames.close();
         decisions.close();

@@ -8,6 +8,7 @@ import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * How listeners, pools and endpoints do, as of one moment.
@@ -31,16 +32,16 @@ public final class NodeFigures {
 
     /** Of all its routes, and of what had none. */
     public Figures listener(String name) {
-        return of(snapshot.told().tallies().byName().entrySet().stream()
-                .filter(entry -> entry.getKey().listener().equals(name))
-                .map(Map.Entry::getValue)
-                .toList());
+        return of(List.copyOf(snapshot.told()
+                .tallies()
+                .byListener()
+                .getOrDefault(name, Map.of())
+                .values()));
     }
 
     /** Of its endpoints. */
     public Figures pool(String name) {
-        return of(snapshot.pools().all().stream()
-                .filter(pool -> pool.name().equals(name))
+        return of(Stream.ofNullable(snapshot.pools().namedOrNull(name))
                 .flatMap(pool -> pool.endpoints().stream())
                 .distinct()
                 .map(Endpoint::tally)

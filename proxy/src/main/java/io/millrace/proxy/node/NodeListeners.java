@@ -29,6 +29,7 @@ import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import java.io.DataInput;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     private final Admission admission;
     private final Supplier<Map<String, ListenerSettings>> settings;
     private Map<String, Listener> listeners = Map.of();
-    private Map<BindKey, Binding> bindings = Map.of();
+    private volatile Map<BindKey, Binding> bindings = Map.of();
     private Map<String, BandwidthGroup> bandwidthGroups = Map.of();
 
     /** In an upgrade, the sockets that the successor takes. The others serve until the release. */
@@ -133,8 +134,14 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         try {
             for (int index = 0; index < config.binds().size(); index++) {
                 BindKey key = BindKey.of(config, index);
-                if (!inheritance.waiting()
-                        && !holds(key.datagrams(), key.address().getPort(), List.of())) {
+                InetAddress address = key.address().getAddress();
+                if (bindings.containsKey(key) || inheritance.sockets().bound(key.text()) != null) {
+                    continue;
+                }
+                if (overlapsOwn(key) || inheritance.sockets().overlaps(key.datagrams(), key.address())) {
+                    // A probe of the port would find this node, so only the address is checked.
+                    BoundSocket.checkLocal(config, key.address(), ha.isVirtual(address));
+                } else {
                     checkAddress(key, config, ha);
                 }
             }
@@ -142,6 +149,15 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         } catch (BindException e) {
             return e.getMessage();
         }
+    }
+
+    private boolean overlapsOwn(BindKey key) {
+        return sockets().stream()
+                .filter(socket -> socket.datagrams() == key.datagrams())
+                .map(BoundSocket::bound)
+                .anyMatch(own -> own.getPort() == key.address().getPort()
+                        && (own.getAddress().isAnyLocalAddress()
+                                || key.address().getAddress().isAnyLocalAddress()));
     }
 
     private static void checkAddress(BindKey key, ListenerConfig config, VirtualAddresses ha) throws BindException {
@@ -166,13 +182,22 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     @Override
     public Prepared<Map<String, Listener>> prepare(Config next) throws ConfigChangeException {
         SocketPreflight.check(next, workers.all().get(0).transport());
+        return bind(next, true);
+    }
+
+    @Override
+    public Prepared<Map<String, Listener>> refresh(Config next) throws ConfigChangeException {
+        return bind(next, false);
+    }
+
+    private Prepared<Map<String, Listener>> bind(Config next, boolean reload) throws ConfigChangeException {
         boolean anyPort = next.listeners().stream()
                 .filter(ListenerConfig::http3)
                 .flatMap(listener -> listener.binds().stream())
                 .anyMatch(bind -> bind.getPort() == 0);
         for (int attempt = 1; ; attempt++) {
             try {
-                return bindAll(next);
+                return bindAll(next, reload);
             } catch (BindException e) {
                 if (!anyPort || attempt == HTTP3_PORT_ATTEMPTS) {
                     throw new ConfigChangeException(e.getMessage());
@@ -181,7 +206,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         }
     }
 
-    private Prepared<Map<String, Listener>> bindAll(Config next) throws BindException {
+    private Prepared<Map<String, Listener>> bindAll(Config next, boolean reload) throws BindException {
         Map<String, Listener> nextListeners = new LinkedHashMap<>();
         Map<BindKey, Binding> nextBindings = new LinkedHashMap<>();
         List<BoundSocket> opened = new ArrayList<>();
@@ -198,7 +223,11 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                     BindKey key = BindKey.of(config, index);
                     Binding kept = bindings.get(key);
                     if (UnixAddress.isUnix(key.address())) {
-                        nextBindings.put(key, bindUnix(key, owner, config, opened));
+                        nextBindings.put(
+                                key,
+                                reload || kept == null
+                                        ? bindUnix(key, owner, config, opened)
+                                        : new Binding(kept.socket(), owner, config, kept.permissions()));
                         continue;
                     }
                     BoundSocket socket =
@@ -304,7 +333,9 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         });
         bindings = nextBindings;
         admission.onLimitsChanged();
-        drain(connection -> removed.contains(connection.owner().listener()));
+        if (!removed.isEmpty()) {
+            drain(connection -> removed.contains(connection.owner().listener()));
+        }
     }
 
     /** A group that keeps its name keeps its queues and counters. */

@@ -42,6 +42,8 @@ public final class NodeSessions implements NodePart<Sessions> {
     private volatile PoolTables tables;
     private volatile HashSecret secret;
     private HashSecret inherited;
+    private List<TableShape> shapes = List.of();
+    private Sessions seats = Sessions.NONE;
     private volatile Map<String, List<SessionTable>> present = Map.of();
 
     NodeSessions(String node, int workers) {
@@ -78,10 +80,19 @@ public final class NodeSessions implements NodePart<Sessions> {
     @Override
     public Prepared<Sessions> prepare(Config next) throws ConfigChangeException {
         try {
-            return new Prepared<>(apply(next.pools()), () -> {}, () -> {});
+            seats = apply(next.pools());
+            shapes = PoolTables.shapes(next.pools());
+            return new Prepared<>(seats, () -> {}, () -> {});
         } catch (EngineException e) {
             throw new ConfigChangeException(e.getMessage());
         }
+    }
+
+    @Override
+    public Prepared<Sessions> refresh(Config next) throws ConfigChangeException {
+        return PoolTables.shapes(next.pools()).equals(shapes)
+                ? new Prepared<>(seats, () -> {}, () -> {})
+                : prepare(next);
     }
 
     /**

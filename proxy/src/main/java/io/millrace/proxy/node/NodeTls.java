@@ -10,7 +10,9 @@ import io.millrace.proxy.net.tls.ManagedCertificates;
 import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.node.cluster.TicketSharing;
 import io.millrace.sessionsync.shared.NodeReports;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -23,15 +25,15 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class NodeTls implements NodePart<NodeTls.Material> {
 
-    /** The TLS set-up, and the cookie secrets by pool name. */
-    public record Material(TlsSetup tls, Map<String, Secrets> cookieSecrets) {}
+    /** The TLS set-up, and the cookie secrets by pool name and by file. */
+    public record Material(TlsSetup tls, Map<String, Secrets> cookieSecrets, Map<Path, Secrets> secretFiles) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     private final CertificateWatch watch = new CertificateWatch();
     private final ManagedCertificates managed = new ManagedCertificates();
     private final Function<Config, List<FromFiles>> further;
-    private volatile Material material = new Material(TlsSetup.NONE, Map.of());
+    private volatile Material material = new Material(TlsSetup.NONE, Map.of(), Map.of());
     private volatile @Nullable Material fallback;
     private List<FromFiles> watched = List.of();
 
@@ -44,8 +46,9 @@ public final class NodeTls implements NodePart<NodeTls.Material> {
     public Prepared<Material> prepare(Config next) throws ConfigChangeException {
         Loading loading = new Loading();
         TlsSetup tls = TlsSetup.load(next, material.tls(), loading);
-        Map<String, Secrets> secrets = CookieSecrets.load(next, loading);
-        Material read = new Material(tls, secrets);
+        CookieClashes.warn(next, loading);
+        Map<Path, Secrets> files = new HashMap<>();
+        Material read = new Material(tls, CookieSecrets.load(next, files, loading), files);
         if (loading.problems().isEmpty()) {
             return prepared(next, read, loading);
         }
@@ -54,15 +57,53 @@ public final class NodeTls implements NodePart<NodeTls.Material> {
             throw new ConfigChangeException(loading.problems());
         }
         loading.problems().forEach(problem -> loading.warn("rollback uses what was loaded before: " + problem));
-        return prepared(next, kept, loading);
+        // Extensions may have added listeners and pools since.
+        material.secretFiles().forEach(files::putIfAbsent);
+        files.putAll(kept.secretFiles());
+        Prepared<Material> restored = prepared(next, reuse(next, kept.tls().plus(tls), files), loading);
+        Runnable commit = () -> {
+            restored.commit().run();
+            // Only the files that cannot be used may keep their old content: a CRL may have changed.
+            reread();
+        };
+        return new Prepared<>(restored.value(), commit, restored.abort());
+    }
+
+    /** Reads only the files that were never loaded. */
+    private static Material reuse(Config next, TlsSetup known, Map<Path, Secrets> secretFiles)
+            throws ConfigChangeException {
+        Loading loading = new Loading();
+        TlsSetup tls = TlsSetup.load(next, known.sharedWith(next.pools()), loading);
+        Map<Path, Secrets> files = new HashMap<>(secretFiles);
+        Map<String, Secrets> secrets = CookieSecrets.load(next, files, loading);
+        if (!loading.problems().isEmpty()) {
+            throw new ConfigChangeException(loading.problems());
+        }
+        return new Material(tls, secrets, files);
+    }
+
+    @Override
+    public Prepared<Material> refresh(Config next) throws ConfigChangeException {
+        Material loaded = reuse(next, material.tls(), material.secretFiles());
+        return prepared(loaded, () -> {
+            activate(next, loaded);
+            watch.follow(watched);
+        });
     }
 
     private Prepared<Material> prepared(Config next, Material loaded, Loading loading) {
+        return prepared(loaded, () -> {
+            loading.warnings().forEach(LOG::warn);
+            loaded.tls().log(material.tls());
+            activate(next, loaded);
+            reread();
+        });
+    }
+
+    private Prepared<Material> prepared(Material loaded, Runnable commit) {
         managed.attach(loaded.tls().listeners().values());
         return new Prepared<>(
-                loaded,
-                () -> commit(next, loaded, loading),
-                () -> managed.activate(material.tls().listeners()));
+                loaded, commit, () -> managed.activate(material.tls().listeners()));
     }
 
     ManagedCertificates managed() {
@@ -86,16 +127,13 @@ public final class NodeTls implements NodePart<NodeTls.Material> {
         fallback = kept;
     }
 
-    private void commit(Config next, Material loaded, Loading loading) {
+    private void activate(Config next, Material loaded) {
         TlsSetup tls = loaded.tls();
-        loading.warnings().forEach(LOG::warn);
-        tls.log(material.tls());
         tls.serveHostCertificates(next);
         material = loaded;
         managed.activate(tls.listeners());
         watched = new ArrayList<>(tls.fromFiles());
         watched.addAll(further.apply(next));
-        reread();
     }
 
     /** Reads the active certificate files again. */

@@ -1,9 +1,11 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.policy.PolicyConfig.Protection;
@@ -12,6 +14,7 @@ import io.millrace.proxy.config.policy.PolicyKey.Merge;
 import io.millrace.proxy.config.policy.PolicyKey.Phase;
 import io.millrace.proxy.config.spec.PolicySpec;
 import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.node.CompiledRoutes.Reuse;
 import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.traffic.policy.AltSvc;
 import io.millrace.proxy.traffic.policy.FilePresence;
@@ -19,70 +22,113 @@ import io.millrace.proxy.traffic.policy.Forward;
 import io.millrace.proxy.traffic.policy.Hsts;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.PolicyType;
 import io.millrace.proxy.traffic.policy.RequestFilter;
 import io.millrace.proxy.traffic.policy.ResponseFilter;
 import io.millrace.proxy.traffic.policy.RoutePlan;
+import io.millrace.proxy.traffic.route.RouteTable;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles the routes of one HTTP listener into plans. Policies that add to a route's are compiled once and shared. */
+/**
+ * Compiles the routes of one HTTP listener into plans, for one configuration after another. Policies that add to a
+ * route's are compiled once and shared.
+ */
 @NullMarked
 final class PlanCompiler {
 
     private static final Map<Phase, List<PolicyKey<?, ?>>> TYPES_BY_PHASE =
             PolicySpec.TYPES.stream().collect(Collectors.groupingBy(PolicyKey::phase));
 
-    private final ListenerConfig listener;
-    private final Pools pools;
-    private final RouteTallies tallies;
+    /** What all plans of a listener depend on. */
+    private record Basis(
+            Policies policies,
+            List<Pool> pools,
+            RouteOrder order,
+            @Nullable Object hsts,
+            boolean quic,
+            List<RequestFilter> firstFilters,
+            List<ResponseFilter> firstResponseFilters) {}
+
     private final List<FeaturePart> parts;
     private final FilePresence files;
-    private final List<RequestFilter> firstFilters;
-    private final List<ResponseFilter> firstResponseFilters;
-    private final PolicyContext listenerContext;
+    private final CompiledRoutes<RoutePlan> routes;
     private final Map<PolicyKey<?, ?>, PlanBuilder> shared = new HashMap<>();
+    private ListenerConfig listener;
+    private Pools pools;
+    private PolicyScope listenerScope = new PolicyScope();
+    private @Nullable Basis basis;
 
-    PlanCompiler(Config config, ListenerConfig listener, Pools pools, Told told) {
+    PlanCompiler(ListenerConfig listener, Pools pools, Told told) {
         this.listener = listener;
         this.pools = pools;
-        this.tallies = told.tallies();
         this.parts = told.parts();
         this.files = told.files();
-        this.firstFilters = parts.stream()
-                .map(part -> part.firstFilter(config))
-                .filter(Objects::nonNull)
-                .toList();
-        this.firstResponseFilters = parts.stream()
-                .map(part -> part.firstResponseFilter(config))
-                .filter(Objects::nonNull)
-                .toList();
-        this.listenerContext = context(null, tallies.scope(listener));
-        listener.policies().byType().keySet().forEach(type -> share((PolicyType<?, ?>) type));
+        this.routes = new CompiledRoutes<>(files);
+    }
+
+    RouteTable<RoutePlan> update(
+            Config config, ListenerConfig next, Pools nextPools, RouteTallies tallies, boolean reload) {
+        listener = next;
+        pools = nextPools;
+        Basis before = basis;
+        basis = new Basis(
+                next.policies(),
+                next.policies().pools().stream().map(pools::named).toList(),
+                next.routeOrder(),
+                next.tls() == null ? null : next.tls().hsts(),
+                NodeQuic.serves(next),
+                parts.stream()
+                        .map(part -> part.firstFilter(config))
+                        .filter(Objects::nonNull)
+                        .toList(),
+                parts.stream()
+                        .map(part -> part.firstResponseFilter(config))
+                        .filter(Objects::nonNull)
+                        .toList());
+        Reuse reuse = reload ? Reuse.WITHOUT_POLICIES : Reuse.ALL;
+        if (!basis.equals(before) || (reload && !next.policies().byType().isEmpty())) {
+            reuse = Reuse.NONE;
+            listenerScope = listenerScope.next();
+            shared.clear();
+            next.policies().byType().keySet().forEach(type -> share((PolicyType<?, ?>) type));
+        }
+        return routes.update(next, pools, reuse, (route, scope) -> compile(route, scope, tallies));
+    }
+
+    /** Passes the policy counters by route label, which is empty for the listener's own. */
+    void forEachCounters(BiConsumer<String, List<PolicyCounter>> action) {
+        action.accept("", listenerScope.counters());
+        routes.forEachCounters(action);
     }
 
     private PolicyContext context(@Nullable RouteConfig route, PolicyScope scope) {
-        return new PolicyContext(listener.name(), listener.policies(), route, scope, pools::named, parts, files);
+        // Not pools::named, with which a plan could keep all pools of an old configuration alive.
+        return new PolicyContext(
+                listener.name(), listener.policies(), route, scope, name -> pools.named(name), parts, files);
     }
 
     private <C extends PolicyConfig> void share(PolicyType<?, C> type) {
         C config = listener.policies().of(type);
         if (config != null && type.merge() == Merge.ADD) {
-            type.compile(config, listenerContext, shared.computeIfAbsent(type, unused -> new PlanBuilder()));
+            type.compile(
+                    config, context(null, listenerScope), shared.computeIfAbsent(type, unused -> new PlanBuilder()));
         }
     }
 
-    RoutePlan compile(RouteConfig route) {
+    private RoutePlan compile(RouteConfig route, PolicyScope scope, RouteTallies tallies) {
         String label = route.label();
-        PolicyContext context = context(route, tallies.scope(listener, label));
+        PolicyContext context = context(route, scope);
         PlanBuilder plan = compile(EnumSet.allOf(Phase.class), route.policies(), context);
         if (route.pool() != null) {
             plan.action(new Forward(pools.named(route.pool())));
@@ -91,15 +137,19 @@ final class PlanCompiler {
     }
 
     /** The plan for requests that match no route or cannot be parsed. */
-    RoutePlan unrouted() {
-        return compile(EnumSet.of(Phase.GUARD, Phase.CONTENT, Phase.RESPONSE), Policies.NONE, listenerContext)
+    RoutePlan unrouted(RouteTallies tallies) {
+        return compile(
+                        EnumSet.of(Phase.GUARD, Phase.CONTENT, Phase.RESPONSE),
+                        Policies.NONE,
+                        context(null, listenerScope))
                 .build(RouteTallies.UNROUTED, tallies.ofUnrouted(listener));
     }
 
     private PlanBuilder compile(Set<Phase> phases, Policies route, PolicyContext context) {
         PlanBuilder plan = new PlanBuilder();
-        firstFilters.forEach(plan::filterRequests);
-        firstResponseFilters.forEach(plan::filterResponses);
+        Basis common = Objects.requireNonNull(basis);
+        common.firstFilters().forEach(plan::filterRequests);
+        common.firstResponseFilters().forEach(plan::filterResponses);
         for (Phase phase : phases) {
             if (phase == Phase.RESPONSE
                     && listener.tls() != null

@@ -42,42 +42,81 @@ public final class RouteTables {
             FilePresence files,
             Function<RouteConfig, T> compile,
             Function<RouteConfig, @Nullable Predicate<RouteRequest>> conditions) {
-        boolean fileOrder = listener.routeOrder() == RouteOrder.FILE;
-        List<RouteConfig> routes = listener.routes();
-        boolean anyScheme = routes.stream().anyMatch(route -> route.match().scheme() != null);
-        List<Route<T>> entries = new ArrayList<>();
-        for (int position = 0; position < routes.size(); position++) {
-            RouteConfig route = routes.get(position);
+        return of(
+                listener.routeOrder(),
+                listener.routes().stream()
+                        .map(route ->
+                                new Entry<>(listener, route, files, compile.apply(route), conditions.apply(route)))
+                        .toList());
+    }
+
+    static <T> Entry<T> entry(ListenerConfig listener, RouteConfig route, FilePresence files, T target) {
+        return new Entry<>(
+                listener, route, files, target, RequestConditions.of(route.match(), listener.routeOrder(), files));
+    }
+
+    /** What a table needs of one route, whatever its position. */
+    static final class Entry<T> {
+        private final RouteConfig route;
+        private final List<Route<T>> ways = new ArrayList<>(1);
+        private final boolean testsScheme;
+        private final boolean testsHost;
+        private final boolean testsMethod;
+
+        private Entry(
+                ListenerConfig listener,
+                RouteConfig route,
+                FilePresence files,
+                T target,
+                @Nullable Predicate<RouteRequest> condition) {
+            this.route = route;
             MatchConfig match = route.match();
-            T target = compile.apply(route);
-            Predicate<RouteRequest> condition = conditions.apply(route);
+            testsScheme = match.scheme() != null;
+            testsHost = match.withExclusions()
+                    .anyMatch(each ->
+                            !each.hosts().isEmpty() || !each.hostRegexes().isEmpty());
+            testsMethod =
+                    match.withExclusions().anyMatch(each -> !each.methods().isEmpty());
+
+            boolean fileOrder = listener.routeOrder() == RouteOrder.FILE;
             boolean guarded = route.isProtected(listener.policies());
             Predicate<RouteRequest> aliases = aliasCondition(match, guarded, listener.routeOrder(), files);
             Set<Object> checks = route.checks(listener.policies());
             Set<Object> pageChecks = route.pageChecks();
-            int rank = fileOrder ? position : anyScheme && match.scheme() == null ? 1 : 0;
             for (String host : orAny(match.hosts())) {
                 for (Pattern regex : orAny(fileOrder ? List.of() : match.pathRegexes())) {
                     for (String path : orAny(fileOrder ? List.of() : match.paths())) {
-                        entries.add(new Route<>(
-                                host, path, regex, condition, aliases, rank, guarded, checks, pageChecks, target));
+                        ways.add(new Route<>(
+                                host, path, regex, condition, aliases, 0, guarded, checks, pageChecks, target));
                     }
                 }
             }
         }
-        boolean hostConditions = routes.stream()
-                .flatMap(route -> route.match().withExclusions())
-                .anyMatch(match ->
-                        !match.hosts().isEmpty() || !match.hostRegexes().isEmpty());
+
+        RouteConfig route() {
+            return route;
+        }
+    }
+
+    static <T> RouteTable<T> of(RouteOrder order, List<Entry<T>> entries) {
+        boolean fileOrder = order == RouteOrder.FILE;
+        boolean anyScheme = !fileOrder && entries.stream().anyMatch(entry -> entry.testsScheme);
+        boolean anyHost = false;
+        boolean anyMethod = false;
+        List<Route<T>> routes = new ArrayList<>(entries.size());
+        for (int position = 0; position < entries.size(); position++) {
+            Entry<T> entry = entries.get(position);
+            anyHost |= entry.testsHost;
+            anyMethod |= entry.testsMethod;
+            int rank = fileOrder ? position : anyScheme && !entry.testsScheme ? 1 : 0;
+            entry.ways.replaceAll(way -> way.withRank(rank));
+            entry.ways.forEach(routes::add);
+        }
         // All routes have the path form of their listener.
-        PathView form = routes.isEmpty()
+        PathView form = entries.isEmpty()
                 ? PathView.NORMALIZED
-                : TargetConditions.view(routes.get(0).match());
-        boolean upperCaseMethods = fileOrder
-                && routes.stream()
-                        .flatMap(route -> route.match().withExclusions())
-                        .anyMatch(match -> !match.methods().isEmpty());
-        return new RouteTable<>(entries, new RouteRules(fileOrder, form, hostConditions, upperCaseMethods));
+                : TargetConditions.view(entries.get(0).route.match());
+        return new RouteTable<>(routes, new RouteRules(fileOrder, form, anyHost, fileOrder && anyMethod));
     }
 
     private static @Nullable Predicate<RouteRequest> aliasCondition(

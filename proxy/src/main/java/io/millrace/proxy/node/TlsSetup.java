@@ -174,6 +174,28 @@ public record TlsSetup(
         };
     }
 
+    /** This one, in which each new pool has the TLS of another pool with the same settings. */
+    TlsSetup sharedWith(List<PoolConfig> next) {
+        if (pools.isEmpty()) {
+            return this;
+        }
+        Map<Object, ClientTls> bySettings = new HashMap<>();
+        pools.values().forEach(tls -> bySettings.put(tls.plan().config(), tls));
+        Map<String, ClientTls> all = new HashMap<>(pools);
+        next.forEach(pool -> all.computeIfAbsent(
+                pool.name(), added -> bySettings.get(pool.upstream().tls())));
+        return new TlsSetup(listeners, all, admin, cluster);
+    }
+
+    /** This one, with the listeners and pools that only {@code other} has. */
+    TlsSetup plus(TlsSetup other) {
+        Map<String, ServerTls> allListeners = new HashMap<>(other.listeners);
+        allListeners.putAll(listeners);
+        Map<String, ClientTls> allPools = new HashMap<>(other.pools);
+        allPools.putAll(pools);
+        return new TlsSetup(allListeners, allPools, admin, cluster);
+    }
+
     /** Gives the listeners their certificates from memory. Reads no file, and cannot fail. */
     void serveHostCertificates(Config config) {
         for (ListenerConfig listener : config.listeners()) {

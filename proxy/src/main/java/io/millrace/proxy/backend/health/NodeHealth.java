@@ -37,6 +37,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +70,7 @@ public final class NodeHealth implements AutoCloseable {
     private final Alarms alarms;
     private final List<Predicate<Transition>> openProblems = new CopyOnWriteArrayList<>();
     private final Consumer<Path> forgetting = this::forgetTrust;
+    private final Map<Pool, WatchedPool> watched = new IdentityHashMap<>();
     private volatile Standing shown;
     private BiConsumer<Collection<Pool>, List<WatchedPool>> applying;
     private boolean alarmsStopped;
@@ -98,7 +101,7 @@ public final class NodeHealth implements AutoCloseable {
                 alarms.onTransition(event);
             }
         });
-        applying = (pools, watched) -> monitor.apply(watched);
+        applying = (pools, plans) -> monitor.apply(plans);
         openProblems.add(event ->
                 event.kind() == Transition.Kind.CHECK_BLOCKED && blockedChecks().containsKey(event.pool()));
         trackProblems(event -> false);
@@ -114,17 +117,36 @@ public final class NodeHealth implements AutoCloseable {
     public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
         applyAlarms(called);
         network.forgetTrust(null);
-        applying.accept(
-                pools,
-                pools.stream()
-                        .map(pool -> new WatchedPool(
-                                LinkPlans.of(pool),
-                                new RoutingUpdates(pool, workers, () -> monitor.probeDownMembers(pool.name())),
-                                pool::picksByTier,
-                                member -> abandon(pool.endpoints(), member),
-                                pool.samplerOrNull()))
-                        .toList());
-        shown = read();
+        follow(pools);
+    }
+
+    /** As {@link #apply}, without reading files again. */
+    public synchronized void follow(Collection<Pool> pools) {
+        List<WatchedPool> next = new ArrayList<>(pools.size());
+        for (Pool pool : pools) {
+            WatchedPool known = watched.get(pool);
+            next.add(known == null ? watch(pool) : known);
+        }
+        applying.accept(pools, next);
+        if (watched.size() > pools.size()) {
+            watched.keySet().retainAll(new HashSet<>(pools));
+        }
+        shown = Standing.of(List.of(), NanoClock.now() - SHOWN_NANOS);
+        alarms.refreshProblems();
+    }
+
+    private WatchedPool watch(Pool pool) {
+        WatchedPool made = new WatchedPool(
+                LinkPlans.of(pool),
+                new RoutingUpdates(pool, workers, () -> monitor.probeDownMembers(pool.name())),
+                pool::picksByTier,
+                member -> abandon(pool.endpoints(), member),
+                pool.samplerOrNull());
+        // Links can change while the pool stays the same.
+        if (made.plan() == pool.plan()) {
+            watched.put(pool, made);
+        }
+        return made;
     }
 
     /** Replaces only the alarms. */

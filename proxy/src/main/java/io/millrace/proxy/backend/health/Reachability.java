@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,7 @@ public final class Reachability implements Prober {
     private final EventLoop loop;
     private final LongSupplier nanoClock;
     private final Deque<List<Attempt>> attempts = new ArrayDeque<>();
-    private volatile List<Check> witnesses = List.of();
+    private volatile @Nullable Supplier<List<Check>> witnesses;
     private volatile Runnable listener = () -> {};
     private volatile Silence silence = Silence.NEVER;
     private @Nullable Future<?> rounds;
@@ -81,10 +82,10 @@ public final class Reachability implements Prober {
     /**
      * Sets the probes that test the network.
      *
-     * @param probes best first; none to turn the test off
+     * @param probes best first, called on the health loop; null to turn the test off
      * @param onChange is called on the health loop when {@link #silence} has changed, and must not block
      */
-    public void watch(List<Check> probes, Runnable onChange) {
+    public void watch(@Nullable Supplier<List<Check>> probes, Runnable onChange) {
         listener = onChange;
         witnesses = probes;
     }
@@ -105,7 +106,7 @@ public final class Reachability implements Prober {
 
     @Override
     public Attempt start(Probe probe, Target target, Attempt.Listener next) {
-        if (witnesses.isEmpty()) {
+        if (witnesses == null) {
             return network.start(probe, target, next);
         }
         long startedNanos = nanoClock.getAsLong();
@@ -153,7 +154,8 @@ public final class Reachability implements Prober {
     }
 
     private void probeRound() {
-        List<Check> all = witnesses;
+        Supplier<List<Check>> source = witnesses;
+        List<Check> all = source == null ? List.of() : source.get();
         if (all.isEmpty()) {
             endSearch(nanoClock.getAsLong());
             return;

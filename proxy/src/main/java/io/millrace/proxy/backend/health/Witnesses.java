@@ -14,12 +14,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the probes with which {@link Reachability} tests the node's network: one for each endpoint on another machine. */
 @NullMarked
@@ -31,18 +35,35 @@ public final class Witnesses {
     /** Whether any of them answers for certain while it is healthy. A UDP endpoint may ignore a TCP connect. */
     private boolean certain;
 
+    private @Nullable List<Check> chosen;
+
     private Witnesses(Predicate<InetAddress> isLocal) {
         this.isLocal = isLocal;
     }
 
-    /** The probes, mixed so that the first few find a zone or a machine that has survived. */
-    public static List<Check> of(
+    /**
+     * The probes, mixed so that the first few find a zone or a machine that has survived; null if none is certain to
+     * respond. They are chosen on demand, because pools change far more often than the network is in doubt.
+     */
+    public static @Nullable Supplier<List<Check>> of(
             Config config, Collection<Pool> pools, Map<String, List<Check>> further, Predicate<InetAddress> isLocal) {
         Set<String> udpPools = config.udpPools();
         Witnesses all = new Witnesses(isLocal);
-        pools.forEach(pool -> all.add(pool, udpPools.contains(pool.name())));
+        Iterator<Pool> remaining = pools.iterator();
+        Consumer<Pool> add = pool -> all.add(pool, udpPools.contains(pool.name()));
         further.forEach(all::add);
-        return all.certain ? all.interleaved() : List.of();
+        while (!all.certain && remaining.hasNext()) {
+            add.accept(remaining.next());
+        }
+        return !all.certain
+                ? null
+                : () -> {
+                    if (all.chosen == null) {
+                        remaining.forEachRemaining(add);
+                        all.chosen = all.interleaved();
+                    }
+                    return all.chosen;
+                };
     }
 
     private void add(Pool pool, boolean udp) {

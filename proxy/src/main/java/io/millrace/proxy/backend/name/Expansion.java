@@ -37,11 +37,13 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
         Map<String, Set<String>> poolsByName = new HashMap<>();
         for (PoolConfig pool : pools) {
             for (ZoneConfig zone : pool.zones()) {
-                zone.endpoints().stream()
-                        .filter(Expansion::named)
-                        .forEach(endpoint -> poolsByName
+                for (EndpointConfig endpoint : zone.endpoints()) {
+                    if (named(endpoint)) {
+                        poolsByName
                                 .computeIfAbsent(endpoint.hostName(), none -> new TreeSet<>())
-                                .add(pool.name()));
+                                .add(pool.name());
+                    }
+                }
             }
         }
         return Map.copyOf(poolsByName);

@@ -183,7 +183,8 @@ public final class HostNames implements AutoCloseable {
 
     /** The pools with the addresses that are known now. */
     private synchronized List<PoolConfig> expanded(List<PoolConfig> pools) {
-        Expansion expansion = Expansion.of(pools, names.known());
+        Expansion expansion =
+                poolsByName.isEmpty() ? new Expansion(pools, List.of()) : Expansion.of(pools, names.known());
         expansion.complaints().stream()
                 .filter(complaint -> !complaints.contains(complaint))
                 .limit(MAX_LINES)

@@ -16,12 +16,16 @@ import io.millrace.proxy.net.tls.CheckMaterial;
 import io.millrace.proxy.net.tls.ClientTls;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * All pools of one configuration. Those of the next configuration take over the endpoints that stay, with all that is
@@ -34,7 +38,8 @@ public final class Pools {
     private final int workers;
     private final SplittableRandom seeds;
     private final Map<String, Pool> byName;
-    private final Map<Endpoint.Identity, Endpoint> endpoints;
+    private final List<Pool> created;
+    private final Set<Pool> retired;
     private final Map<String, Secrets> secrets;
 
     /** Of those pools whose configuration names none. */
@@ -46,14 +51,16 @@ public final class Pools {
             int workers,
             SplittableRandom seeds,
             Map<String, Pool> byName,
-            Map<Endpoint.Identity, Endpoint> endpoints,
+            List<Pool> created,
+            Set<Pool> retired,
             Map<String, Secrets> secrets,
             Secrets ownSecrets,
             Sessions sessions) {
         this.workers = workers;
         this.seeds = seeds;
         this.byName = byName;
-        this.endpoints = endpoints;
+        this.created = created;
+        this.retired = retired;
         this.secrets = secrets;
         this.ownSecrets = ownSecrets;
         this.sessions = sessions;
@@ -71,7 +78,15 @@ public final class Pools {
 
     /** The same with a given secret for the cookies of pools that name none. */
     public static Pools none(int workers, long seed, Secrets ownSecrets) {
-        return new Pools(workers, new SplittableRandom(seed), Map.of(), Map.of(), Map.of(), ownSecrets, Sessions.NONE);
+        return new Pools(
+                workers,
+                new SplittableRandom(seed),
+                Map.of(),
+                List.of(),
+                Set.of(),
+                Map.of(),
+                ownSecrets,
+                Sessions.NONE);
     }
 
     public Secrets ownSecrets() {
@@ -101,24 +116,53 @@ public final class Pools {
             Map<String, ClientTls> tls,
             Map<String, Secrets> nextSecrets,
             Sessions nextSessions) {
-        Map<String, Pool> pools = new LinkedHashMap<>();
-        Map<Endpoint.Identity, Endpoint> kept = new HashMap<>();
-        boolean sameClients = nextSecrets == secrets && nextSessions == sessions;
+        Map<String, Pool> pools = new LinkedHashMap<>(2 * configs.size());
+        List<Pool> made = new ArrayList<>();
+        Set<Pool> gone = new HashSet<>();
         for (PoolConfig config : configs) {
             Pool before = byName.get(config.name());
             ClientTls tlsOfPool = tls.get(config.name());
             if (before != null
-                    && (sameClients || config.affinity() == null)
+                    && hasSameClients(config, nextSecrets, nextSessions)
                     && before.isMadeOf(config, localZone, tlsOfPool)) {
-                before.endpoints().forEach(endpoint -> kept.put(endpoint.identity(), endpoint));
                 pools.put(config.name(), before);
             } else {
-                Function<List<Endpoint>, Affinity> affinity =
-                        endpoints -> affinityOrNull(config, endpoints, nextSecrets, nextSessions);
-                pools.put(config.name(), next(config, localZone, tlsOfPool, affinity, kept));
+                Pool pool = next(
+                        config,
+                        localZone,
+                        tlsOfPool,
+                        members -> affinityOrNull(config, members, nextSecrets, nextSessions));
+                pools.put(config.name(), pool);
+                made.add(pool);
+                Stream.ofNullable(before).forEach(gone::add);
             }
         }
-        return new Pools(workers, seeds, pools, kept, nextSecrets, ownSecrets, nextSessions);
+        if (pools.size() - made.size() + gone.size() < byName.size()) {
+            all().stream().filter(pool -> !pools.containsKey(pool.name())).forEach(gone::add);
+        }
+        return new Pools(workers, seeds, pools, made, gone, nextSecrets, ownSecrets, nextSessions);
+    }
+
+    private boolean hasSameClients(PoolConfig pool, Map<String, Secrets> nextSecrets, Sessions nextSessions) {
+        return pool.affinity() == null
+                || (pool.affinity().table() == null
+                        ? nextSecrets.get(pool.name()) == secrets.get(pool.name())
+                        : nextSessions == sessions);
+    }
+
+    /** The pools that are new or have changed since the previous configuration. */
+    public List<Pool> created() {
+        return created;
+    }
+
+    /** The pools of the previous configuration that were removed or replaced. */
+    public Set<Pool> retired() {
+        return retired;
+    }
+
+    /** Whether these pools of the previous configuration are all still in use. */
+    public boolean hasAll(List<Pool> previous) {
+        return retired.isEmpty() || Collections.disjoint(retired, previous);
     }
 
     private Affinity affinityOrNull(
@@ -134,22 +178,20 @@ public final class Pools {
         return new CookieAffinity(config, ofPool, endpoints);
     }
 
-    private Pool next(
-            PoolConfig config,
-            String localZone,
-            ClientTls tls,
-            Function<List<Endpoint>, Affinity> affinity,
-            Map<Endpoint.Identity, Endpoint> kept) {
+    private Pool next(PoolConfig config, String localZone, ClientTls tls, Function<List<Endpoint>, Affinity> affinity) {
+        Pool before = byName.get(config.name());
+        Map<Endpoint.Identity, Endpoint> known = new HashMap<>();
+        if (before != null) {
+            before.endpoints().forEach(endpoint -> known.put(endpoint.identity(), endpoint));
+        }
         List<Endpoint> members = new ArrayList<>();
         List<MemberPlan> plans = new ArrayList<>();
         Map<String, Endpoint> byPlace = new HashMap<>();
         for (ZoneConfig zone : config.zones()) {
             for (EndpointConfig each : zone.endpoints()) {
-                Endpoint found = endpoint(identity(config, zone, each));
-                Endpoint endpoint = byPlace.computeIfAbsent(found.nameInPool(), name -> {
-                    kept.put(found.identity(), found);
-                    return found;
-                });
+                Endpoint found =
+                        known.computeIfAbsent(identity(config, zone, each), added -> new Endpoint(added, workers));
+                Endpoint endpoint = byPlace.computeIfAbsent(found.nameInPool(), name -> found);
                 members.add(endpoint);
                 plans.add(plan(config, zone, each, endpoint, tls));
             }
@@ -163,7 +205,6 @@ public final class Pools {
                 plans,
                 firstCheck(config.balance()),
                 config.discovered());
-        Pool before = byName.get(config.name());
         PoolCounters counters = before == null ? new PoolCounters(workers) : before.counters();
         Pool pool = new Pool(config, tls, affinity.apply(members), counters, plan, members, workers, seeds.nextLong());
         if (before != null) {
@@ -179,11 +220,6 @@ public final class Pools {
     private static Endpoint.Identity identity(PoolConfig pool, ZoneConfig zone, EndpointConfig endpoint) {
         Endpoint.Way way = new Endpoint.Way(pool.upstream(), endpoint.serverName(), endpoint.localhost());
         return new Endpoint.Identity(pool.name(), zone.name(), endpoint.address(), way);
-    }
-
-    private Endpoint endpoint(Endpoint.Identity identity) {
-        Endpoint existing = endpoints.get(identity);
-        return existing != null ? existing : new Endpoint(identity, workers);
     }
 
     private static MemberPlan plan(
@@ -203,9 +239,9 @@ public final class Pools {
                 config.reportedDown());
     }
 
-    /** The endpoints of this object that {@code next} no longer has. */
+    /** The endpoints of this object that its successor {@code next} no longer has. */
     public List<Endpoint> missingIn(Pools next) {
-        List<Endpoint> missing = new ArrayList<>(endpoints.values());
+        List<Endpoint> missing = new ArrayList<>(endpoints(next.retired));
         missing.removeIf(endpoint -> {
             Pool pool = next.byName.get(endpoint.identity().pool());
             return pool != null && pool.has(endpoint);
@@ -215,7 +251,14 @@ public final class Pools {
 
     /** The endpoints of all pools. */
     public List<Endpoint> endpoints() {
-        return List.copyOf(endpoints.values());
+        return endpoints(all());
+    }
+
+    private static List<Endpoint> endpoints(Collection<Pool> pools) {
+        return pools.stream()
+                .flatMap(pool -> pool.endpoints().stream())
+                .distinct()
+                .toList();
     }
 
     /** Errors: {@link IllegalStateException} for a name that the checked configuration cannot hold. */

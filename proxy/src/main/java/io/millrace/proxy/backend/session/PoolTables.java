@@ -49,7 +49,10 @@ public final class PoolTables {
 
     /** The shapes of all tables that pools have. */
     public static List<TableShape> shapes(Collection<PoolConfig> pools) {
-        return pools.stream().flatMap(pool -> shapes(pool).stream()).toList();
+        return pools.stream()
+                .filter(pool -> pool.affinity() != null)
+                .flatMap(pool -> shapes(pool).stream())
+                .toList();
     }
 
     private static List<TableShape> shapes(PoolConfig pool) {

@@ -138,10 +138,21 @@ final class NodeCache implements FeaturePart, UpgradePart, RollbackPart {
     }
 
     @Override
+    public Prepared<Void> refresh(Config next) {
+        return prepare(next, RouteIds.of(next));
+    }
+
+    @Override
     public Prepared<Void> prepare(Config next) {
         Map<String, CachedRoute> nextRoutes = RouteIds.of(next);
         if (!nextRoutes.isEmpty()) {
             warnIfLowered(next);
+        }
+        return prepare(next, nextRoutes);
+    }
+
+    private Prepared<Void> prepare(Config next, Map<String, CachedRoute> nextRoutes) {
+        if (!nextRoutes.isEmpty()) {
             createStore(sizeBytes(next));
         }
         return Prepared.onCommit(store == null ? () -> {} : () -> commit(next, nextRoutes));

@@ -321,6 +321,13 @@ public final class Drills {
         });
     }
 
+    /** A drill goes on when a controller removes its targets, which may return at any time. */
+    void onRefresh(Config next) {
+        records.locked(() -> {
+            config = next;
+        });
+    }
+
     private static List<String> targets(Drill drill, Config config) {
         return drill.plan().fail().stream()
                 .filter(new DrillNames(config, List.of(), List.of())::has)

@@ -122,6 +122,11 @@ final class NodeDrillReports implements FeaturePart, RecoveryPart, UpgradePart {
     }
 
     @Override
+    public Prepared<Void> refresh(Config next) {
+        return Prepared.onCommit(() -> drills.onRefresh(next));
+    }
+
+    @Override
     public Prepared<Void> prepare(Config next) {
         return Prepared.onCommit(() -> commit(next));
     }

@@ -100,9 +100,10 @@ public final class LinkHealth {
     /** Hands the pools to the monitor, together with their links. */
     void apply(Collection<Pool> pools, List<WatchedPool> watched) {
         List<Link> next = registry.all();
-        List<ZonePlan> zones = pools.stream().flatMap(LinkPlans::zonesOf).toList();
+        Collection<Pool> linked = next.isEmpty() ? List.of() : pools;
+        List<ZonePlan> zones = linked.stream().flatMap(LinkPlans::zonesOf).toList();
         Map<EndpointLinks, Endpoint.Identity> identities = new HashMap<>();
-        for (Pool pool : pools) {
+        for (Pool pool : linked) {
             for (Endpoint endpoint : pool.endpoints()) {
                 if (endpoint.linksOrNull() != null) {
                     identities.put(endpoint.linksOrNull(), endpoint.identity());

@@ -73,7 +73,7 @@ public final class NodeLinks implements FeaturePart, UpgradePart {
     @Override
     public void onPools(Config config, Pools pools) {
         links.configure(LinksFeature.linksOf(config));
-        for (Pool pool : pools.all()) {
+        for (Pool pool : LinksFeature.linksOf(config).isEmpty() ? pools.created() : pools.all()) {
             Map<String, ViaConfig> viaByZone =
                     pool.config().zones().stream().collect(Collectors.toMap(ZoneConfig::name, ZoneConfig::via));
             for (Endpoint endpoint : pool.endpoints()) {

@@ -41,10 +41,22 @@ final class LimitMemory {
     /** Oldest first. */
     private final Map<Server, Absent> absent = new LinkedHashMap<>();
 
-    private Map<Server, LearnedLimit> present = Map.of();
+    private final Map<Server, LearnedLimit> present = new HashMap<>();
 
     /** Call it before workers use the pools. */
-    synchronized void follow(Collection<Pool> pools, long nowNanos) {
+    synchronized void follow(Collection<Pool> retired, Collection<Pool> created, long nowNanos) {
+        Map<Server, LearnedLimit> next = limits(created);
+        limits(retired).forEach((server, limit) -> {
+            present.remove(server);
+            if (!limit.equals(next.get(server))) {
+                remember(server, limit.state(nowNanos), nowNanos);
+            }
+        });
+        present.putAll(next);
+        restore(next, nowNanos);
+    }
+
+    private static Map<Server, LearnedLimit> limits(Collection<Pool> pools) {
         Map<Server, LearnedLimit> next = new HashMap<>();
         for (Pool pool : pools) {
             if (pool.config().connections().overload() != null) {
@@ -53,13 +65,7 @@ final class LimitMemory {
                 }
             }
         }
-        present.forEach((server, limit) -> {
-            if (!limit.equals(next.get(server))) {
-                remember(server, limit.state(nowNanos), nowNanos);
-            }
-        });
-        present = next;
-        restorePresent(nowNanos);
+        return next;
     }
 
     synchronized List<Saved> save(long nowNanos) {
@@ -71,7 +77,7 @@ final class LimitMemory {
     /** Takes the limits of a predecessor, also for endpoints that are discovered later. */
     synchronized void inherit(List<Saved> limits, long nowNanos) {
         limits.forEach(saved -> remember(saved.server(), saved.state(), nowNanos));
-        restorePresent(nowNanos);
+        restore(present, nowNanos);
     }
 
     private void remember(Server server, LimitState state, long nowNanos) {
@@ -83,9 +89,9 @@ final class LimitMemory {
         }
     }
 
-    private void restorePresent(long nowNanos) {
+    private void restore(Map<Server, LearnedLimit> limits, long nowNanos) {
         absent.values().removeIf(each -> nowNanos - each.sinceNanos() > KEEP_NANOS);
-        present.forEach((server, limit) -> {
+        limits.forEach((server, limit) -> {
             Absent returned = absent.remove(server);
             if (returned != null) {
                 limit.restore(returned.stateAt(nowNanos), nowNanos);

@@ -37,7 +37,7 @@ final class OverloadPart implements FeaturePart, UpgradePart {
 
     @Override
     public void onPools(Config config, Pools pools) {
-        memory.follow(pools.all(), NanoClock.now());
+        memory.follow(pools.retired(), pools.created(), NanoClock.now());
     }
 
     @Override

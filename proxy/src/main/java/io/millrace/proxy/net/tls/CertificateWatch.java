@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +56,14 @@ public final class CertificateWatch implements AutoCloseable {
      * like; the rest has just been read.
      */
     public synchronized void watch(Collection<FromFiles> next) {
-        watched.keySet().retainAll(next);
+        watched.keySet().retainAll(new HashSet<>(next));
         watched.forEach((tls, files) -> readAgain(tls, files, files.stampsNow()));
+        follow(next);
+    }
+
+    /** As {@link #watch}, without reading anything again. */
+    public synchronized void follow(Collection<FromFiles> next) {
+        watched.keySet().retainAll(new HashSet<>(next));
         for (FromFiles tls : next) {
             if (!watched.containsKey(tls)) {
                 watched.put(tls, new WatchedFiles(tls.stamps()));

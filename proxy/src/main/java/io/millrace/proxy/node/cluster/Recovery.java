@@ -177,6 +177,13 @@ public final class Recovery {
         }
     }
 
+    /** Has pools that arrive after the start continue the failbacks of the peers. Call it after {@link #onPools}. */
+    public void onLatePools(Collection<Pool> added) {
+        if (!added.isEmpty()) {
+            store.guarded(() -> restarts.takeOver(added));
+        }
+    }
+
     /** The pools continue the failbacks of a predecessor process, and not those of the peers. Call it before {@link #onPools}. */
     public void inheritFailbacks() {
         inheritsFailbacks = true;

@@ -9,7 +9,8 @@ import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.Collection;
-import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The metrics of all endpoints. They are kept in tables, because a node may have thousands of endpoints. */
@@ -30,12 +31,10 @@ final class EndpointMetrics {
 
     /** Shows the endpoints of these pools from now on. */
     void update(Collection<Pool> pools) {
-        List<Endpoint> endpoints = pools.stream()
-                .flatMap(pool -> pool.endpoints().stream())
-                .distinct()
-                .toList();
+        Supplier<Stream<Endpoint>> endpoints =
+                () -> pools.stream().flatMap(pool -> pool.endpoints().stream()).distinct();
         all.setRows(endpoints);
-        http2.setRows(endpoints.stream().filter(Endpoint::maySpeakHttp2).toList());
+        http2.setRows(() -> endpoints.get().filter(Endpoint::maySpeakHttp2));
     }
 
     static Tags tags(Endpoint endpoint) {

@@ -11,7 +11,6 @@ import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.TlsCounters;
-import io.millrace.proxy.traffic.policy.PolicyCounter;
 
 /** What happens between clients and listeners, as meters. */
 final class ListenerMeters {
@@ -213,16 +212,6 @@ final class ListenerMeters {
                         "Datagrams dropped",
                         tags.and("reason", label(reason)),
                         count));
-    }
-
-    static void addPolicy(Registration meters, RouteTallies.Name name, PolicyCounter counter) {
-        meters.counter(
-                "millrace.policy.actions",
-                "Requests that a policy acted on, by outcome; the route is empty for a listener's policy",
-                Tags.of("listener", name.listener(), "route", name.route())
-                        .and("policy", counter.policy(), "outcome", counter.outcome()),
-                counter,
-                PolicyCounter::count);
     }
 
     static Tags statusTag(int group) {

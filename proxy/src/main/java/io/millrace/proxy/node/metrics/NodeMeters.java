@@ -1,7 +1,6 @@
 package io.millrace.proxy.node.metrics;
 
 import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.healthcheck.name.NameCounters;
 import io.millrace.proxy.backend.health.NodeHealth;
@@ -13,6 +12,7 @@ import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.net.tls.CertificateWatch;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.keys.Lifetime;
+import io.millrace.proxy.stats.metrics.MeterTable;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import io.millrace.proxy.traffic.listener.Admission;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The counters of the data path as meters. The data path adds to its own counters; they are read only when somebody asks.
@@ -33,13 +34,14 @@ import java.util.function.Consumer;
  */
 public final class NodeMeters {
 
-    private final MeterRegistry registry;
+    private final TableRegistry registry;
     private final NodeHealth decided;
     private final HealthMeters health;
     private final EndpointMetrics endpoints;
     private final PoolMeters pools;
     private final OverloadMetrics overload;
     private final RouteMetrics routes;
+    private final MeterTable<ServedHost> hostCertificates = new MeterTable<>(ServedHost::tags);
     private final HostNames hostNames;
     private final CertificateWatch certificates;
     private final Map<Object, List<Meter>> metersOf = new HashMap<>();
@@ -54,6 +56,11 @@ public final class NodeMeters {
         this.routes = new RouteMetrics(registry);
         this.hostNames = hostNames;
         this.certificates = certificates;
+        hostCertificates.gauge(
+                "millrace.tls.certificate.left.seconds",
+                "Time until the certificate or CRL expires; negative once it has expired",
+                each -> each.listener().tls().secondsLeft(each.host()));
+        registry.add(hostCertificates);
     }
 
     /**
@@ -65,6 +72,7 @@ public final class NodeMeters {
             Map<String, Listener> listeners,
             Pools active,
             RouteTallies tallies,
+            List<RouteTallies.PolicyCounters> policies,
             List<FromFiles> tls,
             Collection<LineSink> logs,
             Map<String, List<SessionTable>> sessions,
@@ -78,17 +86,17 @@ public final class NodeMeters {
         want(wanted, hostNames, this::addHostNames);
         want(wanted, certificates, this::addCertificates);
         tls.forEach(files -> wanted.put(files, meters -> addLifetimes(meters, files)));
+        hostCertificates.setRows(() -> tls.stream().flatMap(ServedHost::of));
         logs.forEach(log -> want(wanted, log, meters -> addLog(meters, log)));
         listeners.values().forEach(listener -> want(wanted, listener, meters -> ListenerMeters.add(meters, listener)));
         listeners.values().stream()
                 .map(Listener::bandwidthGroupOrNull)
                 .filter(Objects::nonNull)
                 .forEach(group -> want(wanted, group, meters -> BandwidthMetrics.add(meters, group)));
-        routes.update(tallies, listener -> listeners.get(listener).protocol().speaksHttp());
-        tallies.scopes()
-                .forEach((name, scope) -> scope.counters()
-                        .forEach(counter ->
-                                want(wanted, counter, meters -> ListenerMeters.addPolicy(meters, name, counter))));
+        routes.update(
+                tallies,
+                policies,
+                listener -> listeners.get(listener).protocol().speaksHttp());
         pools.update(active.all());
         overload.update(active.all());
         endpoints.update(active.all());
@@ -103,6 +111,7 @@ public final class NodeMeters {
             return gone;
         });
         wanted.forEach((key, add) -> metersOf.computeIfAbsent(key, unseen -> registered(add)));
+        registry.changed();
     }
 
     /** Registers what the features have before the first configuration is active. */
@@ -194,16 +203,6 @@ public final class NodeMeters {
                     files,
                     present -> present.lifetimes().get(index).secondsLeft());
         }
-        if (files instanceof FromFiles.OfListener listener) {
-            for (String host : listener.tls().hostPatterns()) {
-                meters.gauge(
-                        "millrace.tls.certificate.left.seconds",
-                        "Time until the certificate or CRL expires; negative once it has expired",
-                        tags.and("certificate", "host:" + host),
-                        listener.tls(),
-                        tls -> tls.secondsLeft(host));
-            }
-        }
     }
 
     private void addHostNames(Registration meters) {
@@ -232,6 +231,18 @@ public final class NodeMeters {
                 "Addresses ignored because a host name had too many",
                 Tags.empty(),
                 counters.addressesLeftOut());
+    }
+
+    private record ServedHost(FromFiles.OfListener listener, String host) {
+        static Stream<ServedHost> of(FromFiles files) {
+            return files instanceof FromFiles.OfListener listener
+                    ? listener.tls().hostPatterns().stream().map(host -> new ServedHost(listener, host))
+                    : Stream.empty();
+        }
+
+        Tags tags() {
+            return Tags.of(listener.owner().kind(), listener.owner().name(), "certificate", "host:" + host);
+        }
     }
 
     private record AlarmNamed(String name) {}

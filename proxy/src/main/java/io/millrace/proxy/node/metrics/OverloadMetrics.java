@@ -8,7 +8,6 @@ import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.stats.metrics.MeterTable;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import java.util.Collection;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
@@ -43,15 +42,12 @@ final class OverloadMetrics {
     }
 
     void update(Collection<Pool> all) {
-        List<Pool> controlled = all.stream()
-                .filter(pool -> pool.config().connections().overload() != null)
-                .toList();
-        pools.setRows(controlled.stream()
-                .map(pool -> new PoolMeters.Row(pool.name(), pool.counters()))
-                .toList());
-        endpoints.setRows(controlled.stream()
+        pools.setRows(() -> all.stream()
+                .filter(Pool::controlsOverload)
+                .map(pool -> new PoolMeters.Row(pool.name(), pool.counters())));
+        endpoints.setRows(() -> all.stream()
+                .filter(Pool::controlsOverload)
                 .flatMap(pool -> pool.endpoints().stream())
-                .distinct()
-                .toList());
+                .distinct());
     }
 }

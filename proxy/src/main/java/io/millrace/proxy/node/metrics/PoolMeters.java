@@ -38,12 +38,10 @@ final class PoolMeters {
 
     /** Shows these pools from now on. */
     void update(Collection<Pool> all) {
-        pools.setRows(
-                all.stream().map(pool -> new Row(pool.name(), pool.counters())).toList());
-        tiers.setRows(all.stream()
+        pools.setRows(() -> all.stream().map(pool -> new Row(pool.name(), pool.counters())));
+        tiers.setRows(() -> all.stream()
                 .flatMap(pool -> pool.plan().members().stream().map(member -> new Tier(pool.name(), member.tier())))
-                .distinct()
-                .toList());
+                .distinct());
     }
 
     private static void addCounters(MeterTable<Row> meters) {

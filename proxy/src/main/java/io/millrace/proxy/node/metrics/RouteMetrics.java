@@ -7,8 +7,11 @@ import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The metrics of all routes. They are kept in tables, because a node may have thousands of routes. */
@@ -18,11 +21,19 @@ final class RouteMetrics {
     private final MeterTable<Row> all = new MeterTable<>(Row::tags);
     private final MeterTable<Row> http = new MeterTable<>(Row::tags);
     private final MeterTable<Row> layer4 = new MeterTable<>(Row::tags);
+    private final MeterTable<PolicyRow> policies = new MeterTable<>(PolicyRow::tags);
 
-    private record Row(RouteTallies.Name name, Tally tally) {
+    private record PolicyRow(String listener, String route, PolicyCounter counter) {
+        Tags tags() {
+            return Tags.of("listener", listener, "route", route)
+                    .and("policy", counter.policy(), "outcome", counter.outcome());
+        }
+    }
+
+    private record Row(String listener, String route, Tally tally) {
 
         Tags tags() {
-            return Tags.of("listener", name.listener(), "route", name.route());
+            return Tags.of("listener", listener, "route", route);
         }
     }
 
@@ -30,6 +41,11 @@ final class RouteMetrics {
         addTraffic(all);
         addRequests(http);
         addConnections(layer4);
+        policies.counter(
+                "millrace.policy.actions",
+                "Requests that a policy acted on, by outcome; the route is empty for a listener's policy",
+                row -> row.counter().count());
+        registry.add(policies);
         registry.add(all);
         registry.add(http);
         registry.add(layer4);
@@ -40,17 +56,15 @@ final class RouteMetrics {
      *
      * @param speaksHttp by the name of a listener
      */
-    void update(RouteTallies tallies, Predicate<String> speaksHttp) {
-        List<Row> rows = tallies.byName().entrySet().stream()
-                .map(entry -> new Row(entry.getKey(), entry.getValue()))
-                .toList();
+    void update(RouteTallies tallies, List<RouteTallies.PolicyCounters> counters, Predicate<String> speaksHttp) {
+        Supplier<Stream<Row>> rows = () -> tallies.byListener().entrySet().stream()
+                .flatMap(listener -> listener.getValue().entrySet().stream()
+                        .map(route -> new Row(listener.getKey(), route.getKey(), route.getValue())));
         all.setRows(rows);
-        http.setRows(rows.stream()
-                .filter(row -> speaksHttp.test(row.name().listener()))
-                .toList());
-        layer4.setRows(rows.stream()
-                .filter(row -> !speaksHttp.test(row.name().listener()))
-                .toList());
+        http.setRows(() -> rows.get().filter(row -> speaksHttp.test(row.listener())));
+        layer4.setRows(() -> rows.get().filter(row -> !speaksHttp.test(row.listener())));
+        policies.setRows(() -> counters.stream()
+                .flatMap(of -> of.counters().stream().map(each -> new PolicyRow(of.listener(), of.route(), each))));
     }
 
     private static void addTraffic(MeterTable<Row> table) {

@@ -22,6 +22,9 @@ class Place {
     final Episode episode;
     volatile @Nullable Mark mark;
 
+    /** The number of the last configuration that had it. */
+    long version;
+
     private final OutcomeCounts counts;
     private final Deque<OutcomeSnapshot> seconds = new ArrayDeque<>(0);
     private OutcomeSnapshot seen = OutcomeSnapshot.NONE;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class PoolPlace extends Place {
 
-    final List<RoutePlace> routes = new ArrayList<>();
+    final List<RoutePlace> routes = new ArrayList<>(1);
 
     /** Whether a TCP or UDP listener uses it. */
     boolean layer4;
@@ -35,6 +35,16 @@ final class PoolPlace extends Place {
     void configure(Pool next, List<EndpointPlace> members) {
         pool = next;
         endpoints = members;
+    }
+
+    boolean isOf(Pool other) {
+        return pool.equals(other);
+    }
+
+    /** Takes it into a configuration, whose routes have yet to be added. */
+    void keep(long next) {
+        version = next;
+        endpoints.forEach(each -> each.version = next);
         routes.clear();
         layer4 = false;
     }

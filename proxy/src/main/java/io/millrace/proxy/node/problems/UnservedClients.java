@@ -12,11 +12,10 @@ import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import io.millrace.proxy.traffic.listener.Listener;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -28,47 +27,57 @@ final class UnservedClients {
     private final Episode node = new Episode(Scope.NODE, 0);
     private final List<ListenerPlace> listeners = new ArrayList<>();
     private final Map<String, PoolPlace> pools = new LinkedHashMap<>();
-    private volatile Map<OutcomeCounts, Place> places = Map.of();
+    private final Map<OutcomeCounts, Place> places = new ConcurrentHashMap<>();
+    private long version;
 
     /** Places that stay keep their history. */
     void configure(InForce active, RouteTallies tallies) {
-        Map<OutcomeCounts, Place> next = new HashMap<>();
-        pools.clear();
-        for (Pool pool : active.pools()) {
-            PoolPlace place = (PoolPlace) keep(next, pool.counters().outcomes(), counts -> new PoolPlace(pool));
-            place.configure(
-                    pool,
-                    pool.endpoints().stream()
-                            .distinct()
-                            .map(each -> (EndpointPlace)
-                                    keep(next, each.tally().outcomes(), counts -> new EndpointPlace(each)))
-                            .toList());
-            pools.put(pool.name(), place);
+        version++;
+        active.pools().forEach(this::configure);
+        if (pools.size() > active.pools().size()) {
+            pools.values().removeIf(place -> place.version != version);
         }
         listeners.clear();
         for (BoundListener bound : active.listeners()) {
             Listener listener = bound.listener();
-            ListenerPlace place =
-                    (ListenerPlace) keep(next, listener.outcomes(), counts -> new ListenerPlace(listener));
+            ListenerPlace place = (ListenerPlace) keep(listener.outcomes(), counts -> new ListenerPlace(listener));
             listeners.add(place);
             place.routes.clear();
             ListenerConfig config = bound.config();
             use(config.pool(), config, null);
             for (RouteConfig route : config.routes()) {
                 OutcomeCounts ofRoute = tallies.of(config, route.label()).outcomes();
-                if (!next.containsKey(ofRoute)) {
-                    RoutePlace part = (RoutePlace) keep(next, ofRoute, counts -> new RoutePlace(route.label(), counts));
+                Place known = places.get(ofRoute);
+                if (known == null || known.version != version) {
+                    RoutePlace part = (RoutePlace) keep(ofRoute, counts -> new RoutePlace(route.label(), counts));
                     place.routes.add(part);
                     route.action().pools().forEach(pool -> use(pool, config, part));
                 }
             }
         }
-        places = next;
+        places.values().removeIf(place -> place.version != version);
     }
 
-    private Place keep(Map<OutcomeCounts, Place> next, OutcomeCounts counts, Function<OutcomeCounts, Place> create) {
-        return next.computeIfAbsent(
-                counts, key -> Objects.requireNonNullElseGet(places.get(key), () -> create.apply(key)));
+    private void configure(Pool pool) {
+        PoolPlace place = pools.get(pool.name());
+        if (place == null || !place.isOf(pool)) {
+            place = (PoolPlace) keep(pool.counters().outcomes(), counts -> new PoolPlace(pool));
+            place.configure(
+                    pool,
+                    pool.endpoints().stream()
+                            .distinct()
+                            .map(each ->
+                                    (EndpointPlace) keep(each.tally().outcomes(), counts -> new EndpointPlace(each)))
+                            .toList());
+            pools.put(pool.name(), place);
+        }
+        place.keep(version);
+    }
+
+    private Place keep(OutcomeCounts counts, Function<OutcomeCounts, Place> create) {
+        Place place = places.computeIfAbsent(counts, create);
+        place.version = version;
+        return place;
     }
 
     private void use(@Nullable String pool, ListenerConfig listener, @Nullable RoutePlace route) {

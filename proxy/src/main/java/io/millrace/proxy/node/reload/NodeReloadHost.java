@@ -102,7 +102,7 @@ final class NodeReloadHost implements ReloadHost {
         public synchronized void save(Config next) {
             Saved kept = saved;
             if (kept != null) {
-                kept.sessions().save(next);
+                kept.sessions().save(node.forecast(next));
             }
         }
 
@@ -124,10 +124,6 @@ final class NodeReloadHost implements ReloadHost {
             }
             forgetFailures.run();
             kept.sessions().restore();
-            if (node.tls().material().equals(kept.tls())) {
-                // Only the files that cannot be used may keep their old content: a CRL may have changed.
-                node.rereadCertificates();
-            }
         }
 
         @Override

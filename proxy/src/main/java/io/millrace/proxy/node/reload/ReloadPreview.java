@@ -85,9 +85,9 @@ public final class ReloadPreview {
         if (!(result instanceof ConfigReader.Valid read)) {
             return PreviewReport.refused(lines(Problems.of((ConfigReader.Invalid) result)));
         }
-        Config next = read.config();
+        Config next = node.forecast(read.config());
         Loading files = new Loading();
-        TlsSetup tls = load(next, files);
+        TlsSetup tls = load(read.config(), files);
         if (!files.problems().isEmpty()) {
             return PreviewReport.refused(lines(files.problems()));
         }
@@ -102,7 +102,7 @@ public final class ReloadPreview {
         active.config().listeners().forEach(listener -> noteUnsampled(listener, next, notes));
         noteCookies(active.pools(), next, notes);
         node.context().parts(RollbackPart.class).forEach(part -> notes.addAll(part.losses(next)));
-        List<TrialResult> trials = new EndpointTrials(node, next, tls, notes).run();
+        List<TrialResult> trials = new EndpointTrials(node, read.config(), tls, notes).run();
         notes.addAll(lines(read.warnings()));
         notes.addAll(files.warnings());
         Map<String, List<SampledRequest>> samples = samples(active);

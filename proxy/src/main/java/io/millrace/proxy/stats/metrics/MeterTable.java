@@ -8,13 +8,16 @@ import io.micrometer.core.instrument.internal.DefaultMeter;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The same meters for each of many objects: a column for each meter and a row for each object.
@@ -26,7 +29,8 @@ import org.jspecify.annotations.NullMarked;
 public final class MeterTable<T> {
     private final Function<T, Tags> labels;
     private final List<Column<T>> columns = new ArrayList<>();
-    private volatile List<Row<T>> rows = List.of();
+    private final AtomicReference<@Nullable Supplier<Stream<T>>> pending = new AtomicReference<>();
+    private List<Row<T>> rows = List.of();
 
     /** One meter of every row. Its id has the labels that it adds to the row's. */
     sealed interface Column<T> {
@@ -79,27 +83,34 @@ public final class MeterTable<T> {
                 new HistogramColumn<>(new Meter.Id(name, Tags.empty(), null, help, Meter.Type.TIMER), tally, phase));
     }
 
-    /** Replaces all rows. The objects' labels must differ, and never change. */
-    public void setRows(Collection<T> subjects) {
-        Map<T, Row<T>> known = new HashMap<>(2 * rows.size());
-        rows.forEach(row -> known.put(row.subject(), row));
-        rows = subjects.stream()
-                .map(subject ->
-                        known.computeIfAbsent(subject, added -> new Row<>(added, Labels.of(labels.apply(added)))))
-                .toList();
+    /**
+     * Replaces all rows. The next reader calls {@code subjects}, so a change costs nothing until then. The objects'
+     * labels must differ, and never change.
+     */
+    public void setRows(Supplier<Stream<T>> subjects) {
+        pending.set(subjects);
     }
 
     List<Column<T>> columns() {
         return columns;
     }
 
-    List<Row<T>> rows() {
+    synchronized List<Row<T>> rows() {
+        Supplier<Stream<T>> subjects = pending.getAndSet(null);
+        if (subjects != null) {
+            Map<T, Row<T>> known = new HashMap<>(2 * rows.size());
+            rows.forEach(row -> known.put(row.subject(), row));
+            rows = subjects.get()
+                    .map(subject ->
+                            known.computeIfAbsent(subject, added -> new Row<>(added, Labels.of(labels.apply(added)))))
+                    .toList();
+        }
         return rows;
     }
 
     /** Creates a Micrometer meter for every cell. */
     void addMetersTo(List<Meter> meters) {
-        for (Row<T> row : rows) {
+        for (Row<T> row : rows()) {
             Tags tags = labels.apply(row.subject());
             columns.forEach(column -> meters.add(column.meter(column.id().withTags(tags), row.subject())));
         }

@@ -155,6 +155,16 @@ public final class BoundSocket {
         }
     }
 
+    /** As {@link #check}, for a port that this node holds on an overlapping address. */
+    public static void checkLocal(ListenerConfig listener, InetSocketAddress address, boolean virtual)
+            throws BindException {
+        try {
+            FreeBind.checkLocal(address.getAddress(), virtual);
+        } catch (IOException e) {
+            throw new BindException(cannotBind(listener.name(), address, false, e));
+        }
+    }
+
     /** As {@link #open}, for a Unix socket. */
     public static BoundSocket openUnix(
             Workers workers,

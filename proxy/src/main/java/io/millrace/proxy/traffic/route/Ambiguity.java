@@ -34,18 +34,25 @@ final class Ambiguity<T> {
     private final boolean hasHosts;
     private final boolean hasAliases;
 
-    Ambiguity(List<Route<T>> routes, RouteRules rules) {
+    Ambiguity(List<Route<T>> routes, RouteRules rules, Hosts<T> asWritten) {
         this.rules = rules;
         this.form = rules.form();
-        this.withoutAliases = new Hosts<>(
-                routes.stream()
-                        .map(route -> respelled(route, route.path(), route.condition()))
-                        .toList(),
-                rules);
+        boolean anyIpv6 = routes.stream()
+                .anyMatch(route -> route.host() != null && route.host().startsWith("["));
+        this.withoutAliases = !anyIpv6
+                ? asWritten
+                : new Hosts<>(
+                        routes.stream()
+                                .map(route -> respelled(route, route.path(), route.condition()))
+                                .toList(),
+                        rules);
         List<Route<T>> all = new ArrayList<>();
         for (Route<T> route : routes) {
             boolean narrowed = !route.guarded() && route.aliasCondition() != null;
-            all.add(respelled(route, route.path(), narrowed ? route.aliasCondition() : route.condition()));
+            all.add(
+                    !narrowed && !anyIpv6
+                            ? route
+                            : respelled(route, route.path(), narrowed ? route.aliasCondition() : route.condition()));
         }
         // Of two equal aliases the first counts.
         routes.stream()

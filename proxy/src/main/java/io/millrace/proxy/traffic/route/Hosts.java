@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
  */
 final class Hosts<T> {
 
-    private static final Pattern PATTERN =
-            Pattern.compile("\\[[0-9A-Fa-f:.]+]|(\\*\\.)?[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*\\.?");
+    private static final Pattern IPV6 = Pattern.compile("\\[[0-9A-Fa-f:.]+]");
 
     /* Names as they are, suffixes with the dot they begin with: *.example.com is found under .example.com. */
     private final ByteKeys<HostRoutes<T>> known;
@@ -29,9 +28,9 @@ final class Hosts<T> {
 
     Hosts(List<Route<T>> routes, RouteRules rules) {
         this.rules = rules;
-        Map<String, List<Route<T>>> byKey = new HashMap<>();
+        Map<String, List<Route<T>>> byKey = new HashMap<>(2 * routes.size());
         for (Route<T> route : routes) {
-            byKey.computeIfAbsent(key(route.host()), ignored -> new ArrayList<>())
+            byKey.computeIfAbsent(key(route.host()), ignored -> new ArrayList<>(1))
                     .add(route);
         }
         List<Route<T>> forAny = byKey.remove("");
@@ -41,7 +40,19 @@ final class Hosts<T> {
 
     /** Whether {@code host} is written as {@link Route} describes it. */
     static boolean isPattern(String host) {
-        return PATTERN.matcher(host).matches();
+        if (host.startsWith("[")) {
+            return IPV6.matcher(host).matches();
+        }
+        // No regular expression: this runs for every route whenever one is added.
+        int start = host.startsWith("*.") ? 2 : 0;
+        for (int i = start; i < host.length(); i++) {
+            char c = host.charAt(i);
+            boolean inLabel = (c < 128 && Character.isLetterOrDigit(c)) || c == '-' || c == '_';
+            if (!inLabel && (c != '.' || i == start || host.charAt(i - 1) == '.')) {
+                return false;
+            }
+        }
+        return host.length() > start;
     }
 
     /**
@@ -72,12 +83,16 @@ final class Hosts<T> {
         return (name.startsWith("*") ? name.substring(1) : name).toLowerCase(Locale.ROOT);
     }
 
-    /* Shortest first, so that the routes a longer key falls back to are there before it. */
+    /* Suffixes come first, from the shortest on, so that the routes a key falls back to are there before it. */
     private Map<String, HostRoutes<T>> linked(Map<String, List<Route<T>>> byKey) {
-        Map<String, HostRoutes<T>> linked = new HashMap<>();
+        Map<String, HostRoutes<T>> suffixes = new HashMap<>();
         byKey.keySet().stream()
+                .filter(key -> key.startsWith("."))
                 .sorted(Comparator.comparingInt(String::length))
-                .forEach(key -> linked.put(key, chain(byKey.get(key), lessSpecific(key, linked))));
+                .forEach(key -> suffixes.put(key, chain(byKey.get(key), lessSpecific(key, suffixes))));
+        Map<String, HostRoutes<T>> linked = new HashMap<>(2 * byKey.size());
+        byKey.forEach((key, routes) ->
+                linked.put(key, key.startsWith(".") ? suffixes.get(key) : chain(routes, lessSpecific(key, suffixes))));
         return linked;
     }
 
@@ -95,7 +110,7 @@ final class Hosts<T> {
     }
 
     private HostRoutes<T> lessSpecific(String key, Map<String, HostRoutes<T>> linked) {
-        for (int dot = key.indexOf('.', 1); dot >= 0; dot = key.indexOf('.', dot + 1)) {
+        for (int dot = key.indexOf('.', 1); dot >= 0 && !linked.isEmpty(); dot = key.indexOf('.', dot + 1)) {
             HostRoutes<T> routes = linked.get(key.substring(dot));
             if (routes != null) {
                 return routes;

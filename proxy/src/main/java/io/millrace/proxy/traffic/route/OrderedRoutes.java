@@ -12,9 +12,14 @@ final class OrderedRoutes<T> implements RouteGroup<T> {
     private final boolean anyGuarded;
 
     OrderedRoutes(List<Route<T>> routes) {
-        this.routes =
-                routes.stream().sorted(Comparator.comparingInt(Route::rank)).toList();
-        this.anyGuarded = routes.stream().anyMatch(Route::guarded);
+        if (routes.size() == 1) {
+            this.routes = List.of(routes.get(0));
+            this.anyGuarded = routes.get(0).guarded();
+        } else {
+            this.routes =
+                    routes.stream().sorted(Comparator.comparingInt(Route::rank)).toList();
+            this.anyGuarded = routes.stream().anyMatch(Route::guarded);
+        }
     }
 
     @Override

@@ -39,6 +39,13 @@ public record Route<T>(
         this(host, path, null, null, null, 0, false, Set.of(), Set.of(), target);
     }
 
+    public Route<T> withRank(int next) {
+        return next == rank
+                ? this
+                : new Route<>(
+                        host, path, pathRegex, condition, aliasCondition, next, guarded, checks, pageChecks, target);
+    }
+
     public Route {
         requireNonNull(target, "target");
         if (host != null && !Hosts.isPattern(host)) {

@@ -49,7 +49,7 @@ public final class RouteTable<T> {
         this.hosts = new Hosts<>(routes, rules);
         this.form = rules.form();
         this.upperCaseMethods = rules.upperCaseMethods();
-        this.ambiguity = routes.stream().anyMatch(Route::guarded) ? new Ambiguity<>(routes, rules) : null;
+        this.ambiguity = routes.stream().anyMatch(Route::guarded) ? new Ambiguity<>(routes, rules, hosts) : null;
     }
 
     /**

@@ -76,7 +76,7 @@ class LearnedLimitsIT {
         memory.inherit(List.of(new LimitMemory.Saved(new LimitMemory.Server("web", "127.0.0.1:9"), LEARNED)), 0);
         Pools pools = Pools.none(1, 0).next(TestNode.config(1, FILE).pools(), null, Map.of());
         long nowNanos = TimeUnit.SECONDS.toNanos(seconds);
-        memory.follow(pools.all(), nowNanos);
+        memory.follow(pools.retired(), pools.created(), nowNanos);
         assertThat(pools.endpoints().get(0).learnedLimit().state(nowNanos))
                 .extracting(LimitState::enforced, LimitState::limit)
                 .containsExactly(enforced, limit);

@@ -31,7 +31,7 @@ class MeterTableTest {
     @Test
     void labelsOfRowAndColumnAreSortedAndEscaped() {
         tally.timed(Phase.TOTAL, 500_000, 0);
-        table.setRows(List.of("a", "b\"c"));
+        table.setRows(List.of("a", "b\"c")::stream);
 
         assertThat(Scrape.text(registry))
                 .containsOnlyOnce("# TYPE calls_total counter")
@@ -45,8 +45,8 @@ class MeterTableTest {
 
     @Test
     void otherReadersSeeMetersOfTheCurrentRows() {
-        table.setRows(List.of("a"));
-        table.setRows(List.of("four"));
+        table.setRows(List.of("a")::stream);
+        table.setRows(List.of("four")::stream);
 
         assertThat(registry.getMeters()).hasSize(4);
         assertThat(registry.get("calls")

@@ -3,7 +3,8 @@ package io.millrace.proxy.feature.policy.auth;
 import io.micrometer.core.instrument.Tags;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
@@ -81,15 +82,33 @@ final class JwtPart implements FeaturePart, UpgradePart {
     }
 
     @Override
+    public Prepared<Void> refresh(Config next) {
+        return prepare(next, false);
+    }
+
+    @Override
     public Prepared<Void> prepare(Config next) {
-        List<AuthConfig.Jwt> configured = next.listeners().stream()
-                .flatMap(listener -> Stream.concat(
-                        Stream.of(listener.policies()),
-                        listener.routes().stream().map(RouteConfig::policies)))
-                .flatMap(policies -> policies.all().stream())
-                .flatMap(policy -> policy instanceof AuthConfig.Jwt jwt ? Stream.of(jwt) : Stream.empty())
-                .toList();
+        return prepare(next, true);
+    }
+
+    private static void addJwts(Policies policies, List<AuthConfig.Jwt> found) {
+        policies.byType().forEach((type, policy) -> {
+            if (policy instanceof AuthConfig.Jwt jwt) {
+                found.add(jwt);
+            }
+        });
+    }
+
+    private Prepared<Void> prepare(Config next, boolean reload) {
+        List<AuthConfig.Jwt> configured = new ArrayList<>();
+        for (ListenerConfig listener : next.listeners()) {
+            addJwts(listener.policies(), configured);
+            listener.routes().forEach(route -> addJwts(route.policies(), configured));
+        }
         Set<KeySource> sources = configured.stream().map(AuthConfig.Jwt::keys).collect(Collectors.toSet());
+        if (!reload && sources.equals(active)) {
+            return Prepared.onCommit(() -> {});
+        }
         if (!sources.isEmpty() && checks == null) {
             Runtime runtime = Runtime.getRuntime();
             threads = OnDemandThread.pool("millrace-jwt", PasswordChecks.COMPUTING_THREADS, TokenChecks.MAX_PENDING);
@@ -112,7 +131,8 @@ final class JwtPart implements FeaturePart, UpgradePart {
             mismatches
                     .keySet()
                     .retainAll(configured.stream().map(AuthConfig.Jwt::rules).collect(Collectors.toSet()));
-            watched.values().stream().filter(keys -> !awaited.contains(keys)).forEach(WatchedKeys::refresh);
+            (reload ? watched.values() : added)
+                    .stream().filter(keys -> !awaited.contains(keys)).forEach(WatchedKeys::refresh);
             if (archive != null) {
                 archive.prune(sources.stream().map(KeySource::url).filter(Objects::nonNull));
             }

@@ -39,6 +39,11 @@ final class BufferingPart implements FeaturePart {
     }
 
     @Override
+    public Prepared<Void> refresh(Config next) {
+        return configured ? Prepared.onCommit(() -> {}) : prepare(next);
+    }
+
+    @Override
     public Prepared<Void> prepare(Config next) {
         BufferingFeature.Storage storage = next.find(BufferingFeature.Storage.class);
         if (storage == null || BufferingSpec.routes(next) == 0) {

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.policy.buffering;
 
-import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.ActionConfig;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.traffic.policy.PolicyContext;
@@ -23,10 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class RouteVersions {
     private final AtomicReference<RoutePlan> latest = new AtomicReference<>();
     private @Nullable PolicyScope claimedIn;
-    private @Nullable RouteConfig claimedBy;
 
     /** Of equal routes in one configuration, only the first gets requests, and so only it is linked. */
-    @SuppressWarnings("ReferenceEquality") // Equal routes must be told apart.
     static AtomicReference<RoutePlan> latest(PolicyContext context) {
         Policies own = Objects.requireNonNull(context.route()).policies();
         List<List<Object>> policies = Stream.concat(
@@ -39,11 +36,10 @@ final class RouteVersions {
                 .toList();
         RouteVersions versions =
                 context.scope().keep(List.of(context.match(), policies), RouteVersions.class, RouteVersions::new);
-        if (versions.claimedIn != context.scope()) {
-            versions.claimedIn = context.scope();
-            versions.claimedBy = context.route();
+        if (versions.claimedIn == context.scope()) {
+            return new AtomicReference<>();
         }
-        // A change of endpoints compiles the same route again, in the same scope.
-        return versions.claimedBy == context.route() ? versions.latest : new AtomicReference<>();
+        versions.claimedIn = context.scope();
+        return versions.latest;
     }
 }

@@ -75,6 +75,11 @@ final class RateLimits implements FeaturePart, RollbackPart, UpgradePart {
     }
 
     @Override
+    public Prepared<Void> refresh(Config next) {
+        return prepare(next);
+    }
+
+    @Override
     public Prepared<Void> prepare(Config next) {
         prepared = new HashMap<>();
         Map<String, Buckets> known = known();

@@ -1,0 +1,220 @@
+package io.millrace.proxy.node;
+
+import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.backend.session.Departures;
+import io.millrace.proxy.backend.session.Sessions;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.ConfigExtension;
+import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.net.loop.Seeds;
+import io.millrace.proxy.node.cluster.Recovery;
+import io.millrace.proxy.node.metrics.NodeMeters;
+import io.millrace.proxy.node.metrics.RouteTallies;
+import io.millrace.proxy.traffic.accesslog.AccessLog;
+import io.millrace.proxy.traffic.policy.FileWatch;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration that a node runs, and the one way to the next: for a start, a reload, a refresh and a change of
+ * endpoints. Pools, plans and health state that a change does not touch remain the same objects.
+ *
+ * <p>Threading: changes run under the node's lock; any thread may read.
+ */
+@NullMarked
+final class ActiveConfig {
+
+    private final Node node;
+    private final NodeFeatures features;
+    private final NodeListeners listeners;
+    private final NodeLogs logs;
+    private final NodeMeters metrics;
+    private final RouteCompilers compilers = new RouteCompilers();
+
+    /** Null until the state directory is open. */
+    private @Nullable GeneratedSecret cookieSecret;
+
+    private volatile Contributions sources;
+    private volatile Snapshot snapshot;
+    private volatile InForce inForce;
+
+    /** Those of the snapshot, with addresses in place of host names. */
+    private List<PoolConfig> resolvedPools = List.of();
+
+    ActiveConfig(
+            Node node,
+            Config file,
+            NodeFeatures features,
+            NodeListeners listeners,
+            NodeLogs logs,
+            NodeMeters metrics,
+            FileWatch files) {
+        this.node = node;
+        this.features = features;
+        this.listeners = listeners;
+        this.logs = logs;
+        this.metrics = metrics;
+        sources = new Contributions(file, file);
+        Told told = new Told(Map.of(), RouteTallies.NONE, features.all(), files);
+        snapshot = new Snapshot(file, Pools.none(node.workers().count(), Seeds.next()), TlsSetup.NONE, told, Map.of());
+        inForce = new InForce(file, List.of(), List.of());
+    }
+
+    Snapshot snapshot() {
+        return snapshot;
+    }
+
+    InForce inForce() {
+        return inForce;
+    }
+
+    Contributions sources() {
+        return sources;
+    }
+
+    /** In a start: stored state is loaded for this configuration, and the admin listener needs its certificate. */
+    void begin(Config first, TlsSetup tls) {
+        snapshot = new Snapshot(first, snapshot.pools(), tls, snapshot.told(), Map.of());
+        inForce = new InForce(first, List.of(), List.of());
+    }
+
+    /** Call it before the first {@link #apply}. */
+    void signCookiesWith(GeneratedSecret secret) {
+        cookieSecret = secret;
+        Pools none = Pools.none(node.workers().count(), Seeds.next(), secret.secret());
+        snapshot = new Snapshot(snapshot.config(), none, snapshot.tls(), snapshot.told(), Map.of());
+    }
+
+    void change(Config file, boolean refresh) throws ConfigChangeException {
+        try (ConfigChange change = new ConfigChange(file, refresh)) {
+            change.extend(features.parts(ConfigExtension.class));
+            if (refresh && change.next().equals(snapshot.config())) {
+                change.commit();
+            } else {
+                apply(change, change.prepare(node.tls()), change.prepare(logs), false);
+            }
+        }
+    }
+
+    /**
+     * Prepares the remaining parts, then switches to the new configuration.
+     *
+     * @param bindsLast whether the listeners are bound after the switch, which can then still fail
+     */
+    void apply(ConfigChange change, NodeTls.Material material, Map<String, AccessLog> accessLogs, boolean bindsLast)
+            throws ConfigChangeException {
+        if (!bindsLast) {
+            change.add(listeners);
+        }
+        for (FeaturePart part : features.all()) {
+            change.add(part);
+        }
+        // Must stay last: session tables that it drops cannot be restored.
+        Sessions sessions = change.prepare(node.sessionTables());
+
+        Config next = change.next();
+        boolean reload = !change.isRefresh();
+        Snapshot before = snapshot;
+        List<PoolConfig> poolsBefore = resolvedPools;
+        Objects.requireNonNull(cookieSecret).storeIfUsed(next);
+        if (reload) {
+            // The first lookup of a name can already raise an alarm.
+            node.health().applyAlarms(next.alarms());
+            resolvedPools = node.hostNames().apply(next.names(), features.pools(next));
+            node.applySettings(next);
+        } else {
+            resolvedPools = node.hostNames().follow(next.names(), features.pools(next));
+        }
+        Pools pools = before.pools()
+                .next(resolvedPools, next.node().zone(), material.tls().pools(), material.cookieSecrets(), sessions);
+        Told told = new Told(
+                accessLogs,
+                before.told().tallies().next(next),
+                features.all(),
+                before.told().files());
+        switchTo(next, pools, material.tls(), told, reload);
+        sources = new Contributions(change.file(), next);
+        change.commit();
+        if (bindsLast) {
+            change.add(listeners);
+            change.commit();
+        }
+        if (reload) {
+            node.sessionTables().forget(Departures.between(poolsBefore, next.pools()));
+        }
+        finish(before);
+    }
+
+    /** Applies the discovered endpoints and the addresses of host names. */
+    void refreshEndpoints() {
+        Snapshot before = snapshot;
+        Config config = before.config();
+        List<PoolConfig> next = node.hostNames().follow(config.names(), features.pools(config));
+        if (!next.equals(resolvedPools)) {
+            resolvedPools = next;
+            Pools pools =
+                    before.pools().next(next, config.node().zone(), before.tls().pools());
+            switchTo(config, pools, before.tls(), before.told(), false);
+            listeners.refreshSettings();
+            finish(before);
+        }
+    }
+
+    private void switchTo(Config config, Pools pools, TlsSetup tls, Told told, boolean reload) {
+        features.all().forEach(part -> part.onPools(config, pools));
+        if (reload) {
+            node.health().apply(pools.all(), config.alarms());
+        } else {
+            node.health().follow(pools.all());
+        }
+        Recovery recovery = node.recoveryOrNull();
+        if (recovery != null) {
+            recovery.onPools(config, pools.all());
+            recovery.onLatePools(pools.created().stream()
+                    .filter(pool -> !reload && snapshot.pools().namedOrNull(pool.name()) == null)
+                    .toList());
+        }
+        snapshot = new ListenerSetup(config, pools, tls, told, compilers, reload).snapshot();
+    }
+
+    /** Retires what only {@code before} used, and makes the metrics and the admin API show the current snapshot. */
+    private void finish(Snapshot before) {
+        retire(before.pools().missingIn(snapshot.pools()));
+        RouteTallies tallies = snapshot.told().tallies();
+        List<InForce.BoundListener> bound = snapshot.config().listeners().stream()
+                .map(each -> new InForce.BoundListener(
+                        each, listeners.byName().get(each.name()), listeners.addresses(each.name())))
+                .toList();
+        metrics.update(
+                node.admission(),
+                listeners.byName(),
+                snapshot.pools(),
+                tallies,
+                compilers.counters(),
+                snapshot.tls().fromFiles(),
+                logs.active(),
+                node.sessions(),
+                features.all());
+        inForce = new InForce(
+                snapshot.config(), bound, List.copyOf(snapshot.pools().all()));
+        node.problems().configure(inForce, tallies, logs.active());
+    }
+
+    void close() {
+        retire(snapshot.pools().endpoints());
+    }
+
+    private void retire(List<Endpoint> endpoints) {
+        if (!endpoints.isEmpty()) {
+            endpoints.forEach(Endpoint::retire);
+            node.workers().onEach(worker -> endpoints.forEach(endpoint -> endpoint.closeIdle(worker)));
+        }
+    }
+}

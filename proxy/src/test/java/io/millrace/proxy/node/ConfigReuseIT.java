@@ -1,0 +1,138 @@
+package io.millrace.proxy.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.WireResponse;
+import io.millrace.proxy.traffic.policy.FilePresence;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** After any series of changes, a node must behave as one that started with the last configuration. */
+@Tag("config")
+class ConfigReuseIT {
+    private static final String FILE = """
+            listeners:
+              - { name: web, bind: 127.0.0.1:0, protocol: http, routes: [ { match: { path: /file }, respond: { status: 200 } } ] %s }
+            """;
+
+    private final Random random = new Random(7);
+
+    private String pick(String... options) {
+        return options[random.nextInt(options.length)];
+    }
+
+    private String route(int number) {
+        return "{ %s match: { %s path: %s, method: [ GET, M%s ] }, %s %s }"
+                .formatted(
+                        pick("", "name: r" + number + ","),
+                        pick("", "host: a.test,", "host: b.test,", "host: '*.test',"),
+                        pick("/", "/x", "/x/y"),
+                        (char) ('A' + number),
+                        pick(
+                                "pool: p0",
+                                "pool: p1",
+                                "respond: { status: 201 }",
+                                "split: [ { pool: p0, weight: 0 }, { pool: p1, weight: 1 } ]"),
+                        pick(
+                                "",
+                                "",
+                                ", max-body: 1KiB",
+                                ", access: { deny: [ 127.0.0.0/8 ] }",
+                                ", response-headers: { set: { X-Route: r" + number + " } }"));
+    }
+
+    @Test
+    void aChangedNodeEqualsAFreshOne() throws Exception {
+        try (RecordingBackend one = RecordingBackend.start(BackendScript.ok("one"));
+                RecordingBackend two = RecordingBackend.start(BackendScript.ok("two"));
+                TestNode node = TestNode.start(1, FILE.formatted(""))) {
+            TestExtension extension = new TestExtension(node.node());
+            String[] routes = {route(0), route(1), route(2), route(3), route(4)};
+            List<Integer> order = new ArrayList<>(List.of(0, 1, 2, 3, 4));
+            String[] endpoints = {one.address(), two.address()};
+            for (int step = 0; step < 60; step++) {
+                int number = random.nextInt(routes.length);
+                switch (random.nextInt(4)) {
+                    case 0 -> routes[number] = route(number);
+                    case 1 -> endpoints[number % 2] = pick(one.address(), two.address());
+                    case 2 -> Collections.shuffle(order, random);
+                    default ->
+                        node.reload(FILE.formatted(pick("", ", route-order: file")
+                                + pick("", ", response-headers: { set: { X-Step: s" + step + " } }")));
+                }
+                extension.add("""
+                        listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, routes: %s } ]
+                        pools: [ { name: p0, endpoints: [ %s ] }, { name: p1, endpoints: [ %s ] } ]
+                        """.formatted(
+                                order.stream().skip(1).map(each -> routes[each]).toList(), endpoints[0], endpoints[1]));
+                Node fresh = Node.start(node.node().inForce().config());
+                try {
+                    assertThat(behavior(node.node())).as("step %d", step).isEqualTo(behavior(fresh));
+                } finally {
+                    fresh.stop(Duration.ZERO);
+                }
+            }
+        }
+    }
+
+    private static List<String> behavior(Node node) throws IOException {
+        List<String> seen = new ArrayList<>();
+        for (String host : List.of("a.test", "b.test", "other")) {
+            for (String path : List.of("/", "/x", "/x/y", "//x")) {
+                try (RawClient client = RawClient.connect(node.addresses("web").get(0))) {
+                    WireResponse response = client.exchange("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
+                    seen.add(host + path + " " + response.status() + " " + response.text()
+                            + response.fields().all("X-Route")
+                            + response.fields().all("X-Step"));
+                }
+            }
+        }
+        node.meters().getMeters().stream()
+                .map(meter -> meter.getId().toString())
+                .sorted()
+                .forEach(seen::add);
+        node.health()
+                .pools()
+                .forEach(pool -> pool.members()
+                        .forEach(member -> seen.add(pool.name() + member.plan().name())));
+        return seen;
+    }
+
+    @Test
+    void onlyTheRoutesOfAChangedPoolAreCompiledAgain() {
+        String text = """
+                listeners:
+                  - name: web
+                    bind: 127.0.0.1:0
+                    protocol: http
+                    routes: [ { match: { path: /a }, pool: a }, { match: { path: /b }, pool: b, max-body: 1KiB } ]
+                pools: [ { name: a, endpoints: [ 127.0.0.1:%d ] }, { name: b, endpoints: [ 127.0.0.1:1 ] } ]
+                """;
+        CompiledRoutes<Boolean> routes = new CompiledRoutes<>(FilePresence.BLOCKING);
+        Pools pools = Pools.none(1, 1);
+        List<String> compiled = new ArrayList<>();
+        for (int port : new int[] {1, 1, 2}) {
+            Config config = TestNode.config(1, text.formatted(port));
+            pools = pools.next(config.pools(), null, Map.of());
+            routes.update(
+                    config.listeners().get(0),
+                    pools,
+                    CompiledRoutes.Reuse.ALL,
+                    (route, scope) -> compiled.add(route.label()));
+        }
+        assertThat(compiled).containsExactly("/a", "/b", "/a");
+    }
+}
