@@ -2,7 +2,7 @@ package io.millrace.proxy.lab.site;
 
 import io.millrace.proxy.feature.kubernetes.FakeApi;
 import io.millrace.proxy.feature.kubernetes.Manifests;
-import io.millrace.sessionsync.table.Pace;
+import io.millrace.proxy.testing.Pace;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

@@ -17,7 +17,7 @@ record Stamps(String request, String response) {
             return response.isEmpty() || response.equals(nonce);
         }
         return switch (service) {
-            case ACCOUNT, CART -> request.equals(nonce) && response.equals(nonce);
+            case ACCOUNT, CART, STOCK -> request.equals(nonce) && response.equals(nonce);
             // Another request may have filled the cache.
             case PAGES -> !request.isEmpty() && response.equals(nonce);
             case LIMITED -> response.equals(nonce);
