@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the current peers into ~/.cache/millrace-ci, where bench/compare finds them: HAProxy and nginx (for HTTP/3) from
-# Debian 13, and nginx, Caddy and Traefik from conda-forge. Needs Debian 12 or later and micromamba, but not root.
+# Debian 13, and nginx, Caddy, Traefik, etcd and kube-apiserver from conda-forge. Needs Debian 12 or later and micromamba, but not root.
 #
 # A peer that is already there is kept. Delete its directory to update it.
 set -euo pipefail
@@ -36,6 +36,8 @@ install_from_trixie nginx-h3 nginx
 for package in nginx caddy traefik; do
     install_conda "$package"
 done
+install_conda etcd
+install_conda kubernetes-server kube-apiserver
 
 "$cache/haproxy/bin/haproxy" -v | sed -n 1p
 "$cache/nginx-h3/bin/nginx" -v
