@@ -4,6 +4,7 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.RouteConfig;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,13 +19,22 @@ record Contributions(Config file, Config running) {
     /** Another file's configuration with the same additions. For forecasts only: it is not validated. */
     Config addTo(Config next) {
         List<ListenerConfig> listeners = next.listeners().stream()
-                .map(each -> each.with(
-                        plusAdded(each.routes(), routes(file, each), routes(running, each), RouteConfig::label),
-                        each.tls()))
+                .map(each -> each.with(plusRoutes(each), each.tls()))
                 .toList();
         return next.with(
                 plusAdded(listeners, file.listeners(), running.listeners(), ListenerConfig::name),
                 plusAdded(next.pools(), file.pools(), running.pools(), PoolConfig::name));
+    }
+
+    /** A final route without a match stays the last. */
+    private List<RouteConfig> plusRoutes(ListenerConfig next) {
+        List<RouteConfig> all = new ArrayList<>(
+                plusAdded(next.routes(), routes(file, next), routes(running, next), RouteConfig::label));
+        int last = next.routes().size() - 1;
+        if (last >= 0 && all.get(last).match().label().isEmpty()) {
+            all.add(all.remove(last));
+        }
+        return all;
     }
 
     private static List<RouteConfig> routes(Config config, ListenerConfig listener) {

@@ -110,7 +110,9 @@ final class ChangeTrial {
         double[] millis = new double[changes];
         double before = cpuMillis();
         int done = 0;
-        for (long firstNanos = System.nanoTime(); done < changes && System.nanoTime() - firstNanos < SERIES_NANOS; done++) {
+        for (long firstNanos = System.nanoTime();
+                done < changes && System.nanoTime() - firstNanos < SERIES_NANOS;
+                done++) {
             long beganNanos = System.nanoTime();
             change.run(done);
             millis[done] = (System.nanoTime() - beganNanos) / 1e6;
@@ -122,7 +124,7 @@ final class ChangeTrial {
         put(what + " serves, median, ms", millis[done / 2]);
         put(what + " serves, slowest, ms", millis[done - 1]);
         put(what + ", CPU time, ms", (cpuMillis() - before) / done);
-return done;
+        return done;
     }
 
     /** Status writes and their watch events belong to a change too. */

@@ -19,6 +19,7 @@ enum GatewayController {
         cluster.giveGatewayTo(toString(), controllerName());
         if (this == MILLRACE) {
             Files.writeString(programs.directory.resolve("millrace.yaml"), """
+                    admin: { bind: 127.0.0.1:9901 }
                     kubernetes: { server: '%s', token-file: token, ca-file: api.pem }
                     """.formatted(Cluster.URL));
             return programs.start(tree.resolve("bin/millrace"), "run millrace.yaml");

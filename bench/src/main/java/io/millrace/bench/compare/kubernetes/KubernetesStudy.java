@@ -39,9 +39,7 @@ public final class KubernetesStudy implements Callable<Integer> {
     @Option(names = "--routes", description = "HTTPRoutes, each with a Service and an EndpointSlice.")
     private int routes = 5_000;
 
-    @Option(
-            names = "--warmup",
-            description = "New routes before Millrace is measured. Traefik has no JIT compiler.")
+    @Option(names = "--warmup", description = "New routes before Millrace is measured. Traefik has no JIT compiler.")
     private int warmup = 40;
 
     @Option(names = "--changes", description = "Measured changes of each kind, as far as they fit into 25 s.")

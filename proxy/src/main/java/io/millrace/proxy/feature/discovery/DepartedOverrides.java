@@ -10,8 +10,10 @@ import io.millrace.proxy.net.loop.WallClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: one thread. Time: monotonic nanoseconds, as arguments.
  */
 @NullMarked
-final class DepartedOverrides {
+public final class DepartedOverrides {
     /** An endpoint that only restarts keeps its override. */
     static final long GRACE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -34,7 +36,7 @@ final class DepartedOverrides {
     /** When each endpoint with an override was last there, or its absence was last in doubt. */
     private Map<Scope, Long> seenNanos = Map.of();
 
-    DepartedOverrides(NodeContext node) {
+    public DepartedOverrides(NodeContext node) {
         this.node = node;
     }
 
@@ -42,22 +44,29 @@ final class DepartedOverrides {
     void sweep(List<DiscoveryStatus> pools, long nowNanos) {
         Map<String, DiscoveryStatus> byName =
                 pools.stream().collect(Collectors.toMap(DiscoveryStatus::pool, each -> each));
+        sweep(
+                byName::containsKey,
+                pool -> Objects.requireNonNull(byName.get(pool)).troubled(),
+                nowNanos);
+    }
+
+    /** @param troubled whether the endpoints of a followed pool may be out of date */
+    public void sweep(Predicate<String> followed, Predicate<String> troubled, long nowNanos) {
         Map<String, Set<String>> members = new HashMap<>();
         Map<Scope, Long> next = new HashMap<>();
         for (PoolOverrides.Active each : node.decisions().overrides().active()) {
             Scope target = each.override().scope();
-            DiscoveryStatus pool = target.member() == null ? null : byName.get(target.pool());
-            if (pool == null) {
+            if (target.member() == null || !followed.test(target.pool())) {
                 continue;
             }
             boolean present =
-                    members.computeIfAbsent(pool.pool(), this::members).contains(target.member());
+                    members.computeIfAbsent(target.pool(), this::members).contains(target.member());
             Long seen = seenNanos.get(target);
             // An endpoint that this node has never had may exist for the peer that made the override.
             if (present
                     || seen != null
                     || each.decision().node().equals(node.decisions().store().node())) {
-                long since = seen == null || present || pool.troubled() ? nowNanos : seen;
+                long since = seen == null || present || troubled.test(target.pool()) ? nowNanos : seen;
                 next.put(target, since);
                 if (nowNanos - since >= GRACE_NANOS) {
                     clear(each);

@@ -3,9 +3,11 @@ package io.millrace.proxy.feature.kubernetes;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.NodePart;
+import io.millrace.proxy.feature.discovery.DepartedOverrides;
 import io.millrace.proxy.feature.discovery.RegistryClients;
 import io.millrace.proxy.feature.discovery.RegistryServer;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
@@ -67,6 +69,8 @@ final class Controller implements AutoCloseable {
     private final LongAdder updates = new LongAdder();
     private final ApiCalls api;
     private final Watches watches;
+    private final DepartedOverrides departed;
+    private volatile List<PoolConfig> filePools = List.of();
     private @Nullable Inputs inputs;
     private volatile Set<InetAddress> localAddresses = Set.of();
     private volatile @Nullable StatusWriter writer;
@@ -82,6 +86,7 @@ final class Controller implements AutoCloseable {
     Controller(NodeContext node, KubernetesConfig settings, RegistryServer server) {
         RegistryClients clients = new RegistryClients(node.http());
         this.node = node;
+        this.departed = new DepartedOverrides(node);
         this.settings = settings;
         this.api = (method, path, body) -> clients.callKubernetes(server, method, path, body);
         this.watches = new Watches(clients, server, store, this::onChange, this::onEvent);
@@ -126,6 +131,7 @@ final class Controller implements AutoCloseable {
                 result.config(),
                 () -> {
                     inputs = current;
+                    filePools = file.pools();
                     commit(result, listed);
                 },
                 () -> {});
@@ -198,6 +204,14 @@ final class Controller implements AutoCloseable {
             unbound = List.of();
             onChange();
         }
+        if (node.serving()) {
+            departed.sweep(this::contributes, pool -> problem() != null, NanoClock.now());
+        }
+    }
+
+    private boolean contributes(String pool) {
+        return filePools.stream().map(PoolConfig::name).noneMatch(pool::equals)
+                && node.active().config().pools().stream().map(PoolConfig::name).anyMatch(pool::equals);
     }
 
     /** Returns whether they have changed. */

@@ -64,6 +64,11 @@ final class NodeKubernetes implements FeaturePart, ConfigExtension, UpgradePart 
         }
     }
 
+    @Override
+    public boolean continuesUnder(Config file) {
+        return file.find(KubernetesConfig.class) != null;
+    }
+
     private void replace(@Nullable Controller next) {
         Controller before = controller;
         controller = next;
