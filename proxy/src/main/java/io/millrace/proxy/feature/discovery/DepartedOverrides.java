@@ -50,7 +50,7 @@ public final class DepartedOverrides {
                 nowNanos);
     }
 
-    /** @param troubled whether the endpoints of a followed pool may be out of date */
+    /** Sweeps the followed pools. The endpoints of a troubled one may be out of date. */
     public void sweep(Predicate<String> followed, Predicate<String> troubled, long nowNanos) {
         Map<String, Set<String>> members = new HashMap<>();
         Map<Scope, Long> next = new HashMap<>();
