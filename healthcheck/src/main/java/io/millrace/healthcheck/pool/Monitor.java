@@ -122,7 +122,7 @@ public final class Monitor {
     public void apply(List<WatchedPool> pools, List<LinkPlan> linkPlans, List<ZonePlan> zones) {
         onLoop(() -> {
             refuseWhenStopped();
-            Watch.refuseDoubles(pools);
+            watch.refuseDoubles(pools);
             links.plan(linkPlans, zones);
             long nowNanos = nanoClock.getAsLong();
             watch.apply(pools, !linkPlans.isEmpty() || !zones.isEmpty(), nowNanos);

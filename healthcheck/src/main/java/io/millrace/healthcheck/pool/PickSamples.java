@@ -10,12 +10,17 @@ final class PickSamples {
     /** Ten seconds of one reading per 50 ms, and some taken out of turn. */
     static final int KEPT = 256;
 
-    private final long[] atNanos = new long[KEPT];
-    private final long[][] picks = new long[KEPT][];
+    // Empty until the first reading, which most pools never take.
+    private long[] atNanos = {};
+    private long[][] picks = {};
     private int first;
     private int size;
 
     void add(long[] picksByTier, long nowNanos) {
+        if (picks.length == 0) {
+            atNanos = new long[KEPT];
+            picks = new long[KEPT][];
+        }
         if (size == KEPT) {
             first = (first + 1) % KEPT;
             size--;

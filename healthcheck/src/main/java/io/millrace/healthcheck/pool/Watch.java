@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.pool;
 
+import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Journal;
@@ -39,6 +40,9 @@ final class Watch {
     /** Of more pools, a tick or a decision goes through the busy ones only. */
     static final int FEW_POOLS = 200;
 
+    /** Of many pools, one without traffic is visited every 4 s. Probe results and urgent news do not wait for that. */
+    private static final int DORMANT_TURNS = 15;
+
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 
     private final Journal journal;
@@ -52,6 +56,7 @@ final class Watch {
     private Map<String, PoolMemory> inherited = Map.of();
     private boolean returning;
     private boolean hadLinks;
+    private Object[] applied = {};
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private List<Entry> inOrder = List.of();
     private final Map<Check, List<Ref>> byCheck = new LinkedHashMap<>();
@@ -71,12 +76,50 @@ final class Watch {
     /** The imposed failback holds of a pool, which need not exist yet. */
     private record Holds(List<FailbackHold> holds, boolean shared) {}
 
+    /** How many objects two lists share at their start and at their end. */
+    private record Common(int head, int tail) {
+        static Common of(Object[] one, Object[] other) {
+            int most = Math.min(one.length, other.length);
+            int head = 0;
+            while (head < most && one[head] == other[head]) {
+                head++;
+            }
+            int tail = 0;
+            while (tail < most - head && one[one.length - 1 - tail] == other[other.length - 1 - tail]) {
+                tail++;
+            }
+            return new Common(head, tail);
+        }
+
+        <T> List<T> between(List<T> list) {
+            return list.subList(head, list.size() - tail);
+        }
+    }
+
     /** A pool and who is told of it. */
     private static final class Entry {
         private WatchedPool watched;
         private PoolHealth pool;
         private Routing told;
         private List<Ref> refs = List.of();
+
+        private long seenPicks;
+        private int turnsToSkip;
+
+        /** Whether it has had no traffic since the last call, and has no ejection to end. */
+        boolean isDormant() {
+            long before = seenPicks;
+            seenPicks = 0;
+            for (long ofTier : picks()) {
+                seenPicks += ofTier;
+            }
+            boolean dormant = watched.picksByTier() != null && seenPicks == before;
+            for (Ref ref : refs) {
+                dormant &= ref.member().plan().traffic().inFlight() == 0
+                        && ref.member().ejection() == Ejection.NONE;
+            }
+            return dormant;
+        }
 
         long[] picks() {
             Supplier<long[]> picks = watched.picksByTier();
@@ -263,12 +306,14 @@ final class Watch {
 
     /** @param whole whether pools that are the same objects as before are planned again too */
     private void apply(List<WatchedPool> pools, List<Cause> why, boolean whole, long nowNanos) {
-        List<Entry> before = inOrder;
+        Common common = whole ? new Common(0, 0) : Common.of(applied, pools.toArray());
+        applied = pools.toArray();
+        List<Entry> before = List.copyOf(common.between(inOrder));
         List<Entry> changed = new ArrayList<>();
         Set<Check> touched = new LinkedHashSet<>();
         int kept = 0;
-        inOrder = new ArrayList<>(pools.size());
-        for (WatchedPool watched : pools) {
+        List<Entry> next = new ArrayList<>();
+        for (WatchedPool watched : common.between(pools)) {
             String name = watched.plan().name();
             Entry known = entries.get(name);
             Entry entry = known;
@@ -285,10 +330,13 @@ final class Watch {
                 changed.add(entry);
             }
             kept += entry == known ? 1 : 0;
-            inOrder.add(entry);
+            next.add(entry);
         }
+        inOrder = new ArrayList<>(inOrder);
+        common.between(inOrder).clear();
+        inOrder.addAll(common.head(), next);
         if (kept < before.size()) {
-            Set<Entry> staying = new HashSet<>(inOrder);
+            Set<Entry> staying = new HashSet<>(next);
             before.stream().filter(entry -> !staying.contains(entry)).forEach(gone -> remove(gone, touched, nowNanos));
         }
         changed.forEach(entry -> index(entry, touched));
@@ -309,10 +357,13 @@ final class Watch {
         gone.pool.end(nowNanos);
     }
 
-    static void refuseDoubles(List<WatchedPool> pools) {
-        Set<String> names = new HashSet<>(2 * pools.size());
-        for (WatchedPool watched : pools) {
-            if (!names.add(watched.plan().name())) {
+    void refuseDoubles(List<WatchedPool> pools) {
+        Common common = Common.of(applied, pools.toArray());
+        Set<Entry> replaced = new HashSet<>(common.between(inOrder));
+        Set<String> names = new HashSet<>();
+        for (WatchedPool watched : common.between(pools)) {
+            Entry known = entries.get(watched.plan().name());
+            if (!names.add(watched.plan().name()) || known != null && !replaced.contains(known)) {
                 throw new IllegalArgumentException("pool: " + watched.plan().name() + " (expected: each name once)");
             }
         }
@@ -464,6 +515,7 @@ final class Watch {
     void decide(long nowNanos) {
         for (Entry entry : attended()) {
             if (entry.pool.undecided(nowNanos) && entry.pool.mayDecide(nowNanos)) {
+                entry.turnsToSkip = 0;
                 guarded(entry.pool, () -> entry.tell(entry.pool.decide(nowNanos)));
             }
             if (!entry.pool.undecided(nowNanos)) {
@@ -515,6 +567,10 @@ final class Watch {
         for (long left = inOrder.size() * passedNanos / Monitor.SLOW_TICK_NANOS; left >= 0; left--) {
             nextVisited = (nextVisited + 1) % inOrder.size();
             Entry entry = inOrder.get(nextVisited);
+            if (entry.turnsToSkip-- > 0) {
+                continue;
+            }
+            entry.turnsToSkip = entry.isDormant() ? DORMANT_TURNS : 0;
             guarded(entry.pool, () -> entry.pool.tick(nowNanos));
             entry.refs.forEach(ref -> look(ref, nowNanos));
             if (entry.pool.busy()) {

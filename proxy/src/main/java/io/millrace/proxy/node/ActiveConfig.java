@@ -36,6 +36,7 @@ final class ActiveConfig {
     private final NodeListeners listeners;
     private final NodeLogs logs;
     private final NodeMeters metrics;
+    private final RouteTallies tallies = new RouteTallies();
     private final RouteCompilers compilers = new RouteCompilers();
 
     /** Null until the state directory is open. */
@@ -62,7 +63,7 @@ final class ActiveConfig {
         this.logs = logs;
         this.metrics = metrics;
         sources = new Contributions(file, file);
-        Told told = new Told(Map.of(), RouteTallies.NONE, features.all(), files);
+        Told told = new Told(Map.of(), tallies, features.all(), files);
         snapshot = new Snapshot(file, Pools.none(node.workers().count(), Seeds.next()), TlsSetup.NONE, told, Map.of());
         inForce = new InForce(file, List.of(), List.of());
     }
@@ -134,11 +135,8 @@ final class ActiveConfig {
         }
         Pools pools = before.pools()
                 .next(resolvedPools, next.node().zone(), material.tls().pools(), material.cookieSecrets(), sessions);
-        Told told = new Told(
-                accessLogs,
-                before.told().tallies().next(next),
-                features.all(),
-                before.told().files());
+        tallies.update(next);
+        Told told = new Told(accessLogs, tallies, features.all(), before.told().files());
         switchTo(next, pools, material.tls(), told, reload);
         sources = new Contributions(change.file(), next);
         change.commit();
@@ -187,7 +185,6 @@ final class ActiveConfig {
     /** Retires what only {@code before} used, and makes the metrics and the admin API show the current snapshot. */
     private void finish(Snapshot before) {
         retire(before.pools().missingIn(snapshot.pools()));
-        RouteTallies tallies = snapshot.told().tallies();
         List<InForce.BoundListener> bound = snapshot.config().listeners().stream()
                 .map(each -> new InForce.BoundListener(
                         each, listeners.byName().get(each.name()), listeners.addresses(each.name())))

@@ -1,19 +1,24 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.route.RouteTable;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -32,46 +37,63 @@ final class CompiledRoutes<T> {
         ALL,
         /** Equal settings of a policy can stand for a changed file or plug-in after a reload. */
         WITHOUT_POLICIES,
-        NONE
+        NONE;
+
+        boolean covers(RouteConfig route) {
+            return this == ALL
+                    || (this == WITHOUT_POLICIES && route.policies().byType().isEmpty());
+        }
     }
+
+    /** By route label. Threading: any thread. */
+    final Map<String, List<PolicyCounter>> counters = new ConcurrentHashMap<>();
 
     private final FilePresence files;
     private final Map<String, Group> groups = new HashMap<>();
-    private List<RouteTables.Entry<T>> entries = List.of();
-    private @Nullable RouteTable<T> table;
+    private final Map<String, List<Group>> byPool = new HashMap<>();
+    private final RouteTables.Builder<T> tables = new RouteTables.Builder<>();
+
+    // These three are parallel.
+    private List<RouteConfig> routes = List.of();
+    private List<Group> owners = List.of();
+    private List<RouteTables.@Nullable Entry<T>> entries = List.of();
 
     /** The routes with one label. */
     private final class Group {
+        final String label;
         PolicyScope scope = new PolicyScope();
-        List<PolicyCounter> counters = List.of();
-        final List<RouteTables.Entry<T>> compiled = new ArrayList<>(1);
-        final List<Pool> pools = new ArrayList<>(1);
+        List<RouteTables.Entry<T>> compiled = List.of();
 
-        /** During an update, how many of its routes have been passed. */
-        int seen;
+        /** During an update that touches it, the positions of its routes. */
+        @Nullable
+        List<Integer> positions;
 
-        boolean stale;
-
-        void compare(RouteConfig route, Reuse reuse) {
-            stale |= reuse == Reuse.NONE
-                    || (reuse == Reuse.WITHOUT_POLICIES
-                            && !route.policies().byType().isEmpty())
-                    || seen >= compiled.size()
-                    || !compiled.get(seen).route().equals(route);
-            seen++;
+        Group(String label) {
+            this.label = label;
         }
 
-        /** Drops what must be compiled again. Returns false if it has no routes any more. */
-        boolean endComparison(Pools next) {
-            boolean used = seen > 0;
-            stale |= seen != compiled.size() || !next.hasAll(pools);
-            if (stale) {
-                scope = scope.next();
-                compiled.clear();
-                pools.clear();
+        List<RouteConfig> routes() {
+            return compiled.stream().map(RouteTables.Entry::route).toList();
+        }
+
+        Stream<String> pools() {
+            return routes().stream()
+                    .flatMap(
+                            route -> Stream.concat(route.action().pools().stream(), route.policies().pools().stream()));
+        }
+
+        void compile(List<RouteConfig> next, Function<RouteConfig, RouteTables.Entry<T>> compiler) {
+            pools().forEach(pool -> byPool.computeIfPresent(
+                    pool, (unused, users) -> users.remove(this) && users.isEmpty() ? null : users));
+            scope = scope.next();
+            compiled = next.stream().map(compiler).toList();
+            pools().forEach(pool ->
+                    byPool.computeIfAbsent(pool, first -> new ArrayList<>(1)).add(this));
+            List<PolicyCounter> own = scope.counters();
+            counters.compute(label, (unused, old) -> own.isEmpty() ? null : own);
+            if (next.isEmpty()) {
+                groups.remove(label);
             }
-            seen = 0;
-            return used;
         }
     }
 
@@ -79,47 +101,47 @@ final class CompiledRoutes<T> {
         this.files = files;
     }
 
+    /** Call it for every version of the pools, because it learns from them which ones were replaced. */
     RouteTable<T> update(
             ListenerConfig listener, Pools pools, Reuse reuse, BiFunction<RouteConfig, PolicyScope, T> compile) {
-        List<RouteConfig> routes = listener.routes();
-        List<Group> owners = new ArrayList<>(routes.size());
-        for (RouteConfig route : routes) {
-            Group group = groups.computeIfAbsent(route.label(), label -> new Group());
-            group.compare(route, reuse);
-            owners.add(group);
-        }
-        groups.values().removeIf(group -> !group.endComparison(pools));
+        ListChange<RouteConfig> change = reuse == Reuse.ALL
+                ? ListChange.of(routes, listener.routes())
+                : ListChange.whole(routes, listener.routes());
+        Set<Group> lostPool = new HashSet<>();
+        pools.retired().forEach(pool -> lostPool.addAll(byPool.getOrDefault(pool.name(), List.of())));
+        List<Group> before = change.middle(owners);
+        routes = listener.routes();
+        owners = change.splice(owners, route -> groups.computeIfAbsent(route.label(), Group::new));
+        entries = change.splice(entries, route -> null);
 
-        List<RouteTables.Entry<T>> next = new ArrayList<>(routes.size());
-        for (RouteConfig route : routes) {
-            Group group = owners.get(next.size());
-            if (group.stale) {
-                group.compiled.add(RouteTables.entry(listener, route, files, compile.apply(route, group.scope)));
-                Stream.concat(route.action().pools().stream(), route.policies().pools().stream())
-                        .forEach(name -> group.pools.add(pools.named(name)));
+        Set<Group> touched = new LinkedHashSet<>(change.middle(owners));
+        touched.addAll(before);
+        touched.addAll(lostPool);
+        findPositions(touched);
+        for (Group group : touched) {
+            List<Integer> positions = Objects.requireNonNull(group.positions);
+            group.positions = null;
+            List<RouteConfig> own = positions.stream().map(routes::get).toList();
+            if (lostPool.contains(group)
+                    || !own.equals(group.routes())
+                    || !own.stream().allMatch(reuse::covers)) {
+                group.compile(
+                        own, route -> RouteTables.entry(listener, route, files, compile.apply(route, group.scope)));
             }
-            next.add(group.compiled.get(group.seen++));
-        }
-        for (Group group : owners) {
-            if (group.stale) {
-                group.counters = group.scope.counters();
+            for (int i = 0; i < positions.size(); i++) {
+                entries.set(positions.get(i), group.compiled.get(i));
             }
-            group.seen = 0;
-            group.stale = false;
         }
-        if (table == null || reuse == Reuse.NONE || !next.equals(entries)) {
-            entries = next;
-            table = RouteTables.of(listener.routeOrder(), next);
-        }
-        return table;
+        return tables.build(listener.routeOrder(), List.copyOf(entries));
     }
 
-    /** Passes each route label that has policy counters. */
-    void forEachCounters(BiConsumer<String, List<PolicyCounter>> action) {
-        groups.forEach((label, group) -> {
-            if (!group.counters.isEmpty()) {
-                action.accept(label, group.counters);
+    private void findPositions(Set<Group> touched) {
+        touched.forEach(group -> group.positions = new ArrayList<>(1));
+        for (int position = 0; position < owners.size() && !touched.isEmpty(); position++) {
+            List<Integer> positions = owners.get(position).positions;
+            if (positions != null) {
+                positions.add(position);
             }
-        });
+        }
     }
 }

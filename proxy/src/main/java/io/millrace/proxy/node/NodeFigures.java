@@ -7,7 +7,6 @@ import io.millrace.proxy.stats.tally.Percentiles;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -32,11 +31,7 @@ public final class NodeFigures {
 
     /** Of all its routes, and of what had none. */
     public Figures listener(String name) {
-        return of(List.copyOf(snapshot.told()
-                .tallies()
-                .byListener()
-                .getOrDefault(name, Map.of())
-                .values()));
+        return of(List.copyOf(snapshot.told().tallies().byLabel(name).values()));
     }
 
     /** Of its endpoints. */

@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -106,10 +105,10 @@ final class PlanCompiler {
         return routes.update(next, pools, reuse, (route, scope) -> compile(route, scope, tallies));
     }
 
-    /** Passes the policy counters by route label, which is empty for the listener's own. */
-    void forEachCounters(BiConsumer<String, List<PolicyCounter>> action) {
-        action.accept("", listenerScope.counters());
-        routes.forEachCounters(action);
+    /** The policy counters by route label, which is empty for the listener's own. */
+    Map<String, List<PolicyCounter>> counters() {
+        routes.counters.put("", listenerScope.counters());
+        return routes.counters;
     }
 
     private PolicyContext context(@Nullable RouteConfig route, PolicyScope scope) {

@@ -4,9 +4,8 @@ import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.traffic.listener.ServerNames;
-import java.util.ArrayList;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,12 +41,11 @@ final class RouteCompilers {
         return tls.computeIfAbsent(listener.name(), added -> new CompiledRoutes<>(told.files()));
     }
 
-    List<RouteTallies.PolicyCounters> counters() {
-        List<RouteTallies.PolicyCounters> all = new ArrayList<>();
-        http.forEach((listener, plans) -> plans.forEachCounters(
-                (route, counters) -> all.add(new RouteTallies.PolicyCounters(listener, route, counters))));
-        tls.forEach((listener, routes) -> routes.forEachCounters(
-                (route, counters) -> all.add(new RouteTallies.PolicyCounters(listener, route, counters))));
+    /** By listener name and route label. */
+    Map<String, Map<String, List<PolicyCounter>>> counters() {
+        Map<String, Map<String, List<PolicyCounter>>> all = new HashMap<>();
+        http.forEach((listener, plans) -> all.put(listener, plans.counters()));
+        tls.forEach((listener, routes) -> all.put(listener, routes.counters));
         return all;
     }
 }

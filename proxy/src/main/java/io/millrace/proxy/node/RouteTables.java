@@ -6,6 +6,7 @@ import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.RequestConditions;
 import io.millrace.proxy.traffic.policy.TargetConditions;
@@ -42,12 +43,13 @@ public final class RouteTables {
             FilePresence files,
             Function<RouteConfig, T> compile,
             Function<RouteConfig, @Nullable Predicate<RouteRequest>> conditions) {
-        return of(
-                listener.routeOrder(),
-                listener.routes().stream()
-                        .map(route ->
-                                new Entry<>(listener, route, files, compile.apply(route), conditions.apply(route)))
-                        .toList());
+        return new Builder<T>()
+                .build(
+                        listener.routeOrder(),
+                        listener.routes().stream()
+                                .map(route -> new Entry<>(
+                                        listener, route, files, compile.apply(route), conditions.apply(route)))
+                                .toList());
     }
 
     static <T> Entry<T> entry(ListenerConfig listener, RouteConfig route, FilePresence files, T target) {
@@ -62,6 +64,9 @@ public final class RouteTables {
         private final boolean testsScheme;
         private final boolean testsHost;
         private final boolean testsMethod;
+
+        /** Negative until it is in a table. */
+        private int rank = -1;
 
         private Entry(
                 ListenerConfig listener,
@@ -93,30 +98,85 @@ public final class RouteTables {
             }
         }
 
+        private void rank(int next) {
+            rank = next;
+            ways.replaceAll(way -> way.withRank(next));
+        }
+
         RouteConfig route() {
             return route;
         }
     }
 
-    static <T> RouteTable<T> of(RouteOrder order, List<Entry<T>> entries) {
-        boolean fileOrder = order == RouteOrder.FILE;
-        boolean anyScheme = !fileOrder && entries.stream().anyMatch(entry -> entry.testsScheme);
-        boolean anyHost = false;
-        boolean anyMethod = false;
-        List<Route<T>> routes = new ArrayList<>(entries.size());
-        for (int position = 0; position < entries.size(); position++) {
-            Entry<T> entry = entries.get(position);
-            anyHost |= entry.testsHost;
-            anyMethod |= entry.testsMethod;
-            int rank = fileOrder ? position : anyScheme && !entry.testsScheme ? 1 : 0;
-            entry.ways.replaceAll(way -> way.withRank(rank));
-            entry.ways.forEach(routes::add);
+    /** Builds the tables of one listener. In file order, ranks have gaps, so that most changes can edit the last table. */
+    static final class Builder<T> {
+        private List<Entry<T>> entries = List.of();
+        private @Nullable RouteTable<T> table;
+        private int testingHost;
+        private int testingMethod;
+
+        RouteTable<T> build(RouteOrder order, List<Entry<T>> next) {
+            ListChange<Entry<T>> change = ListChange.of(entries, next);
+            List<Entry<T>> added = change.added();
+            List<Entry<T>> removed = change.removed();
+            added.forEach(entry -> count(entry, 1));
+            removed.forEach(entry -> count(entry, -1));
+            boolean same = entries.size() == next.size() && change.middle(next).isEmpty();
+            entries = next;
+            if (table != null && same) {
+                return table;
+            }
+            boolean fileOrder = order == RouteOrder.FILE;
+            // All routes have the path form of their listener.
+            PathView form = next.isEmpty()
+                    ? PathView.NORMALIZED
+                    : TargetConditions.view(next.get(0).route.match());
+            RouteRules rules = new RouteRules(fileOrder, form, testingHost > 0, fileOrder && testingMethod > 0);
+            table = table != null && fileOrder && rankAdded(change)
+                    ? table.editedOrNull(ways(removed), ways(added), rules)
+                    : null;
+            if (table == null) {
+                rankAll(fileOrder);
+                table = new RouteTable<>(ways(next), rules);
+            }
+            return table;
         }
-        // All routes have the path form of their listener.
-        PathView form = entries.isEmpty()
-                ? PathView.NORMALIZED
-                : TargetConditions.view(entries.get(0).route.match());
-        return new RouteTable<>(routes, new RouteRules(fileOrder, form, anyHost, fileOrder && anyMethod));
+
+        private void count(Entry<T> entry, int step) {
+            testingHost += entry.testsHost ? step : 0;
+            testingMethod += entry.testsMethod ? step : 0;
+        }
+
+        /** Returns false if routes have changed places, or a gap is full. */
+        private boolean rankAdded(ListChange<Entry<T>> change) {
+            int last = -1;
+            int end = Math.min(entries.size(), entries.size() - change.tail() + 1);
+            for (Entry<T> entry : entries.subList(Math.max(0, change.head() - 1), end)) {
+                if (entry.rank < 0) {
+                    entry.rank(last + 1);
+                }
+                if (entry.rank <= last) {
+                    return false;
+                }
+                last = entry.rank;
+            }
+            return true;
+        }
+
+        private void rankAll(boolean fileOrder) {
+            boolean anyScheme = entries.stream().anyMatch(entry -> entry.testsScheme);
+            int gap = Integer.MAX_VALUE / (entries.size() + 2);
+            for (int position = 0; position < entries.size(); position++) {
+                Entry<T> entry = entries.get(position);
+                entry.rank(fileOrder ? (position + 1) * gap : anyScheme && !entry.testsScheme ? 1 : 0);
+            }
+        }
+
+        private List<Route<T>> ways(List<Entry<T>> of) {
+            List<Route<T>> ways = new ArrayList<>();
+            of.forEach(entry -> ways.addAll(entry.ways));
+            return ways;
+        }
     }
 
     private static @Nullable Predicate<RouteRequest> aliasCondition(

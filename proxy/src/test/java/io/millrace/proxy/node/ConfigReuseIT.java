@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
 import io.millrace.proxy.traffic.policy.FilePresence;
+import io.millrace.proxy.traffic.route.RouteRequest;
+import io.millrace.proxy.traffic.route.RouteTable;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -109,6 +115,58 @@ class ConfigReuseIT {
                 .forEach(pool -> pool.members()
                         .forEach(member -> seen.add(pool.name() + member.plan().name())));
         return seen;
+    }
+
+    @Test
+    void anEditedTableRoutesAsANewOne() {
+        List<String> texts = new ArrayList<>();
+        for (int i = 0; i < 120; i++) {
+            texts.add(
+                    "{ name: r%d, match: { host: %s, path: %s, method: [ GET, M%c%c ] }, respond: { status: 200 } %s }"
+                            .formatted(
+                                    i,
+                                    i % 15 == 0
+                                            ? "'*.test'"
+                                            : i % 7 == 0 ? "[ h1.test, h2.test ]" : "h" + random.nextInt(30) + ".test",
+                                    pick("/", "/x", "/x/y", "/a%40b"),
+                                    'A' + i / 26,
+                                    'A' + i % 26,
+                                    i % 11 == 0 ? ", access: { deny: [ 10.0.0.0/8 ] }" : ""));
+        }
+        ListenerConfig all = TestNode.config(
+                        1,
+                        "listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, route-order: file, routes: "
+                                + texts + " } ]")
+                .listeners()
+                .get(0);
+        CompiledRoutes<String> compiled = new CompiledRoutes<>(FilePresence.BLOCKING);
+        List<RouteConfig> routes = new ArrayList<>();
+        for (int step = 0; step < 600; step++) {
+            do {
+                RouteConfig route = all.routes().get(random.nextInt(texts.size()));
+                if (!routes.remove(route) || random.nextInt(10) == 0) {
+                    routes.add(random.nextInt(routes.size() + 1), route);
+                }
+            } while (random.nextInt(3) == 0);
+            ListenerConfig listener = all.with(routes, null);
+            RouteTable<String> edited = compiled.update(
+                    listener, Pools.none(1, 1), CompiledRoutes.Reuse.ALL, (route, scope) -> route.label());
+            RouteTable<String> fresh = RouteTables.of(listener, FilePresence.BLOCKING, RouteConfig::label);
+            for (int host = 0; host <= 30; host++) {
+                byte[] text = ("GET " + pick("/", "/x", "/x/y", "//x", "/a@b") + " HTTP/1.1\r\nHost: h" + host
+                                + ".test\r\n\r\n")
+                        .getBytes(StandardCharsets.US_ASCII);
+                RequestHead head = new RequestHead(RouteTables.headRules(listener));
+                System.arraycopy(text, 0, head.room(text.length), 0, text.length);
+                head.fed(text.length);
+                head.advance();
+                RouteRequest request = new RouteRequest().set(head);
+                assertThat(edited.match(request)).as("step %d", step).isEqualTo(fresh.match(request));
+                assertThat(edited.otherReadingsOrNull(request))
+                        .as("step %d", step)
+                        .isEqualTo(fresh.otherReadingsOrNull(request));
+            }
+        }
     }
 
     @Test

@@ -7,8 +7,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -25,11 +27,15 @@ final class ChangeTrial {
     private static final long LOAD_MILLIS = 50;
     private static final long QUIET_MILLIS = 400;
     private static final long SERIES_NANOS = TimeUnit.SECONDS.toNanos(25);
-    private static final int IDLE_SECONDS = 5;
+    private static final int IDLE_SECONDS = 10;
 
     /** Leases are renewed all the time. */
     private static final int IDLE_WRITES = 3;
 
+    /** The mean of one change. */
+    private record Cost(String what, double cpuMillis, double seconds) {}
+
+    private final List<Cost> costs = new ArrayList<>();
     private final Programs programs;
     private final Cluster cluster;
     private final Process proxy;
@@ -70,24 +76,27 @@ final class ChangeTrial {
             return cluster.revision() - before <= IDLE_WRITES;
         });
 
-        awaitQuiet();
+        Cluster.forSites(0, routes, site -> programs.await("every route", POLL_MILLIS, () -> serves(site, site)));
 
         int added;
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         try {
             var unused = load.scheduleAtFixedRate(() -> request(routes), 0, LOAD_MILLIS, TimeUnit.MILLISECONDS);
-            for (int site = routes; site < routes + warmup; site++) {
-                addRoute(site);
-                awaitQuiet();
+            for (int round = 0; round < warmup; round++) {
+                addRoute(routes);
+                replacePod(round % 2 == 0 ? changes + 1 : 0);
+                cluster.removeRoute(routes);
+                programs.await("the end of a route", POLL_MILLIS, () -> !serves(routes, routes));
             }
-            added = measure("New route", changes, change -> addRoute(routes + warmup + change));
-            measure("New pod", changes, change -> {
-                cluster.replacePod(0, change + 1);
-                programs.await("a new pod", POLL_MILLIS, () -> serves(0, change + 1));
-            });
+            awaitQuiet();
+            added = measure("New route", changes, change -> addRoute(routes + change));
+            measure("New pod", changes, change -> replacePod(change + 1));
             double before = cpuMillis();
             Thread.sleep(1_000L * IDLE_SECONDS);
-            put("CPU time without changes, ms/s", (cpuMillis() - before) / IDLE_SECONDS);
+            double steady = (cpuMillis() - before) / IDLE_SECONDS;
+            put("CPU time without changes, ms/s", steady);
+            costs.forEach(
+                    each -> put(each.what() + ", CPU time above that, ms", each.cpuMillis() - steady * each.seconds()));
         } finally {
             load.shutdown();
             load.awaitTermination(10, TimeUnit.SECONDS);
@@ -96,8 +105,13 @@ final class ChangeTrial {
         figures.put("Failed requests", failed + " of " + sent);
         programs.stop(proxy);
         cluster.replacePod(0, 0);
-        Cluster.forSites(routes, routes + warmup + added, cluster::removeRoute);
+        Cluster.forSites(routes, routes + added, cluster::removeRoute);
         return figures;
+    }
+
+    private void replacePod(int pod) throws Exception {
+        cluster.replacePod(0, pod);
+        programs.await("a new pod", POLL_MILLIS, () -> serves(0, pod));
     }
 
     private void addRoute(int site) throws Exception {
@@ -110,9 +124,8 @@ final class ChangeTrial {
         double[] millis = new double[changes];
         double before = cpuMillis();
         int done = 0;
-        for (long firstNanos = System.nanoTime();
-                done < changes && System.nanoTime() - firstNanos < SERIES_NANOS;
-                done++) {
+        long firstNanos = System.nanoTime();
+        for (; done < changes && System.nanoTime() - firstNanos < SERIES_NANOS; done++) {
             long beganNanos = System.nanoTime();
             change.run(done);
             millis[done] = (System.nanoTime() - beganNanos) / 1e6;
@@ -123,7 +136,9 @@ final class ChangeTrial {
         figures.put(what + ", changes measured", Integer.toString(done));
         put(what + " serves, median, ms", millis[done / 2]);
         put(what + " serves, slowest, ms", millis[done - 1]);
-        put(what + ", CPU time, ms", (cpuMillis() - before) / done);
+        Cost cost = new Cost(what, (cpuMillis() - before) / done, (System.nanoTime() - firstNanos) / 1e9 / done);
+        costs.add(cost);
+        put(what + ", all CPU time until quiet, ms", cost.cpuMillis());
         return done;
     }
 

@@ -39,18 +39,20 @@ public final class KubernetesStudy implements Callable<Integer> {
     @Option(names = "--routes", description = "HTTPRoutes, each with a Service and an EndpointSlice.")
     private int routes = 5_000;
 
-    @Option(names = "--warmup", description = "New routes before Millrace is measured. Traefik has no JIT compiler.")
-    private int warmup = 40;
+    @Option(
+            names = "--warmup",
+            description = "Rounds of three changes before Millrace is measured. Traefik has no JIT compiler.")
+    private int warmup = 100;
 
     @Option(names = "--changes", description = "Measured changes of each kind, as far as they fit into 25 s.")
-    private int changes = 15;
+    private int changes = 25;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() throws Exception {
-        if (routes < 1 || changes < 1 || warmup < 0 || (long) routes + warmup + changes > MAX_ROUTES) {
+        if (routes < 1 || changes < 1 || warmup < 0 || (long) routes + changes > MAX_ROUTES) {
             throw new CannotCompare(
                     "expected: at least 1 for --routes and --changes, and at most " + MAX_ROUTES + " routes in all");
         }
@@ -110,7 +112,7 @@ public final class KubernetesStudy implements Callable<Integer> {
             programs.stop(traefik);
         }
         JsonNode traefikStatus = cluster.status(0);
-        Cluster.forSites(1, routes + warmup + changes, cluster::addService);
+        Cluster.forSites(1, routes + changes, cluster::addService);
         Cluster.forSites(1, routes, cluster::addRoute);
 
         List<String> header = new ArrayList<>(List.of(routes + " routes"));

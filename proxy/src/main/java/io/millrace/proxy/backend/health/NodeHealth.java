@@ -13,6 +13,7 @@ import io.millrace.healthcheck.pool.FailbackHold;
 import io.millrace.healthcheck.pool.InjectedFailure;
 import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.Monitor;
+import io.millrace.healthcheck.pool.PoolPlan;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.healthcheck.pool.WatchedPool;
 import io.millrace.healthcheck.probe.Attempt;
@@ -27,6 +28,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Transport;
@@ -37,7 +39,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,8 @@ public final class NodeHealth implements AutoCloseable {
     private final Alarms alarms;
     private final List<Predicate<Transition>> openProblems = new CopyOnWriteArrayList<>();
     private final Consumer<Path> forgetting = this::forgetTrust;
-    private final Map<Pool, WatchedPool> watched = new IdentityHashMap<>();
+    private List<Pool> followed = List.of();
+    private List<WatchedPool> watched = List.of();
     private volatile Standing shown;
     private BiConsumer<Collection<Pool>, List<WatchedPool>> applying;
     private boolean alarmsStopped;
@@ -117,36 +119,32 @@ public final class NodeHealth implements AutoCloseable {
     public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
         applyAlarms(called);
         network.forgetTrust(null);
-        follow(pools);
+        follow(ListChange.whole(followed, List.copyOf(pools)));
     }
 
     /** As {@link #apply}, without reading files again. */
     public synchronized void follow(Collection<Pool> pools) {
-        List<WatchedPool> next = new ArrayList<>(pools.size());
-        for (Pool pool : pools) {
-            WatchedPool known = watched.get(pool);
-            next.add(known == null ? watch(pool) : known);
-        }
-        applying.accept(pools, next);
-        if (watched.size() > pools.size()) {
-            watched.keySet().retainAll(new HashSet<>(pools));
-        }
+        follow(ListChange.of(followed, List.copyOf(pools)));
+    }
+
+    private void follow(ListChange<Pool> change) {
+        // A pool with links has another plan, so it is never found here: its links may have changed.
+        Map<PoolPlan, WatchedPool> known = new IdentityHashMap<>();
+        change.middle(watched).forEach(each -> known.put(each.plan(), each));
+        watched = change.splice(watched, pool -> known.computeIfAbsent(pool.plan(), added -> watch(pool)));
+        followed = change.after();
+        applying.accept(followed, watched);
         shown = Standing.of(List.of(), NanoClock.now() - SHOWN_NANOS);
         alarms.refreshProblems();
     }
 
     private WatchedPool watch(Pool pool) {
-        WatchedPool made = new WatchedPool(
+        return new WatchedPool(
                 LinkPlans.of(pool),
                 new RoutingUpdates(pool, workers, () -> monitor.probeDownMembers(pool.name())),
                 pool::picksByTier,
                 member -> abandon(pool.endpoints(), member),
                 pool.samplerOrNull());
-        // Links can change while the pool stays the same.
-        if (made.plan() == pool.plan()) {
-            watched.put(pool, made);
-        }
-        return made;
     }
 
     /** Replaces only the alarms. */

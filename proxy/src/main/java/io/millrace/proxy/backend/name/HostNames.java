@@ -15,6 +15,7 @@ import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import java.net.InetAddress;
@@ -63,6 +64,7 @@ public final class HostNames implements AutoCloseable {
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-names");
     private final AtomicBoolean changed = new AtomicBoolean();
     private volatile Map<String, Set<String>> poolsByName = Map.of();
+    private volatile List<PoolConfig> followed = List.of();
     private Set<String> complaints = Set.of();
 
     /** Null while the configuration has no host names. */
@@ -88,6 +90,7 @@ public final class HostNames implements AutoCloseable {
     public List<PoolConfig> apply(NamePolicy policy, List<PoolConfig> written) {
         Map<String, Set<String>> wanted = Expansion.poolsByName(written);
         poolsByName = wanted;
+        followed = written;
         names.inherit(recentAddresses());
         await(names.apply(policy, wanted.keySet()));
         health.retainHostNames(
@@ -98,6 +101,11 @@ public final class HostNames implements AutoCloseable {
 
     /** As {@link #apply}, but asks nothing if the pools have the same names as before. */
     public List<PoolConfig> follow(NamePolicy policy, List<PoolConfig> written) {
+        List<PoolConfig> added = ListChange.of(followed, written).added();
+        followed = written;
+        if (poolsByName.isEmpty() && Expansion.poolsByName(added).isEmpty()) {
+            return written;
+        }
         return Expansion.poolsByName(written).equals(poolsByName) ? expanded(written) : apply(policy, written);
     }
 
@@ -183,8 +191,7 @@ public final class HostNames implements AutoCloseable {
 
     /** The pools with the addresses that are known now. */
     private synchronized List<PoolConfig> expanded(List<PoolConfig> pools) {
-        Expansion expansion =
-                poolsByName.isEmpty() ? new Expansion(pools, List.of()) : Expansion.of(pools, names.known());
+        Expansion expansion = Expansion.of(pools, names.known());
         expansion.complaints().stream()
                 .filter(complaint -> !complaints.contains(complaint))
                 .limit(MAX_LINES)

@@ -12,20 +12,20 @@ import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.HealthCheckConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.net.tls.CheckMaterial;
 import io.millrace.proxy.net.tls.ClientTls;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * All pools of one configuration. Those of the next configuration take over the endpoints that stay, with all that is
@@ -37,7 +37,7 @@ public final class Pools {
 
     private final int workers;
     private final SplittableRandom seeds;
-    private final Map<String, Pool> byName;
+    private final Members members;
     private final List<Pool> created;
     private final Set<Pool> retired;
     private final Map<String, Secrets> secrets;
@@ -47,10 +47,33 @@ public final class Pools {
 
     private final Sessions sessions;
 
+    /**
+     * The pools, and what they were made of.
+     *
+     * @param indexed by name, as of an earlier configuration, so that a change need not copy the whole map
+     * @param recent the changes since; null for a removed pool
+     */
+    private record Members(
+            List<PoolConfig> configs,
+            String zone,
+            Map<String, ClientTls> tls,
+            List<Pool> inOrder,
+            Map<String, Pool> indexed,
+            Map<String, Pool> recent) {
+        static final Members NONE = new Members(List.of(), null, Map.of(), List.of(), Map.of(), Map.of());
+
+        Members {
+            if (16 * recent.size() > indexed.size()) {
+                indexed = inOrder.stream().collect(Collectors.toMap(Pool::name, pool -> pool));
+                recent = Map.of();
+            }
+        }
+    }
+
     private Pools(
             int workers,
             SplittableRandom seeds,
-            Map<String, Pool> byName,
+            Members members,
             List<Pool> created,
             Set<Pool> retired,
             Map<String, Secrets> secrets,
@@ -58,7 +81,7 @@ public final class Pools {
             Sessions sessions) {
         this.workers = workers;
         this.seeds = seeds;
-        this.byName = byName;
+        this.members = members;
         this.created = created;
         this.retired = retired;
         this.secrets = secrets;
@@ -81,7 +104,7 @@ public final class Pools {
         return new Pools(
                 workers,
                 new SplittableRandom(seed),
-                Map.of(),
+                Members.NONE,
                 List.of(),
                 Set.of(),
                 Map.of(),
@@ -116,31 +139,37 @@ public final class Pools {
             Map<String, ClientTls> tls,
             Map<String, Secrets> nextSecrets,
             Sessions nextSessions) {
-        Map<String, Pool> pools = new LinkedHashMap<>(2 * configs.size());
+        boolean sameSurroundings = Objects.equals(localZone, members.zone())
+                && tls.equals(members.tls())
+                && nextSecrets.equals(secrets)
+                && nextSessions == sessions;
+        ListChange<PoolConfig> change = sameSurroundings
+                ? ListChange.of(members.configs(), configs)
+                : ListChange.whole(members.configs(), configs);
         List<Pool> made = new ArrayList<>();
-        Set<Pool> gone = new HashSet<>();
-        for (PoolConfig config : configs) {
-            Pool before = byName.get(config.name());
+        Set<Pool> gone = new HashSet<>(change.middle(members.inOrder()));
+        List<Pool> pools = change.splice(members.inOrder(), config -> {
+            Pool before = namedOrNull(config.name());
             ClientTls tlsOfPool = tls.get(config.name());
             if (before != null
                     && hasSameClients(config, nextSecrets, nextSessions)
                     && before.isMadeOf(config, localZone, tlsOfPool)) {
-                pools.put(config.name(), before);
-            } else {
-                Pool pool = next(
-                        config,
-                        localZone,
-                        tlsOfPool,
-                        members -> affinityOrNull(config, members, nextSecrets, nextSessions));
-                pools.put(config.name(), pool);
-                made.add(pool);
-                Stream.ofNullable(before).forEach(gone::add);
+                gone.remove(before);
+                return before;
             }
-        }
-        if (pools.size() - made.size() + gone.size() < byName.size()) {
-            all().stream().filter(pool -> !pools.containsKey(pool.name())).forEach(gone::add);
-        }
-        return new Pools(workers, seeds, pools, made, gone, nextSecrets, ownSecrets, nextSessions);
+            Pool pool = next(
+                    config,
+                    localZone,
+                    tlsOfPool,
+                    endpoints -> affinityOrNull(config, endpoints, nextSecrets, nextSessions));
+            made.add(pool);
+            return pool;
+        });
+        Map<String, Pool> recent = new HashMap<>(members.recent());
+        gone.forEach(pool -> recent.put(pool.name(), null));
+        made.forEach(pool -> recent.put(pool.name(), pool));
+        Members next = new Members(List.copyOf(configs), localZone, tls, List.copyOf(pools), members.indexed(), recent);
+        return new Pools(workers, seeds, next, made, gone, nextSecrets, ownSecrets, nextSessions);
     }
 
     private boolean hasSameClients(PoolConfig pool, Map<String, Secrets> nextSecrets, Sessions nextSessions) {
@@ -160,11 +189,6 @@ public final class Pools {
         return retired;
     }
 
-    /** Whether these pools of the previous configuration are all still in use. */
-    public boolean hasAll(List<Pool> previous) {
-        return retired.isEmpty() || Collections.disjoint(retired, previous);
-    }
-
     private Affinity affinityOrNull(
             PoolConfig config, List<Endpoint> endpoints, Map<String, Secrets> nextSecrets, Sessions nextSessions) {
         AffinityConfig affinity = config.affinity();
@@ -179,7 +203,7 @@ public final class Pools {
     }
 
     private Pool next(PoolConfig config, String localZone, ClientTls tls, Function<List<Endpoint>, Affinity> affinity) {
-        Pool before = byName.get(config.name());
+        Pool before = namedOrNull(config.name());
         Map<Endpoint.Identity, Endpoint> known = new HashMap<>();
         if (before != null) {
             before.endpoints().forEach(endpoint -> known.put(endpoint.identity(), endpoint));
@@ -243,7 +267,7 @@ public final class Pools {
     public List<Endpoint> missingIn(Pools next) {
         List<Endpoint> missing = new ArrayList<>(endpoints(next.retired));
         missing.removeIf(endpoint -> {
-            Pool pool = next.byName.get(endpoint.identity().pool());
+            Pool pool = next.namedOrNull(endpoint.identity().pool());
             return pool != null && pool.has(endpoint);
         });
         return missing;
@@ -263,7 +287,7 @@ public final class Pools {
 
     /** Errors: {@link IllegalStateException} for a name that the checked configuration cannot hold. */
     public Pool named(String name) {
-        Pool pool = byName.get(name);
+        Pool pool = namedOrNull(name);
         if (pool == null) {
             throw new IllegalStateException("no pool " + name);
         }
@@ -271,10 +295,10 @@ public final class Pools {
     }
 
     public Pool namedOrNull(String name) {
-        return byName.get(name);
+        return members.recent().getOrDefault(name, members.indexed().get(name));
     }
 
     public Collection<Pool> all() {
-        return byName.values();
+        return members.inOrder();
     }
 }

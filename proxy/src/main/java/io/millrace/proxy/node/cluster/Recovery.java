@@ -207,7 +207,13 @@ public final class Recovery {
     }
 
     private void tick() {
-        var unused = store.schedule(this::tick, STEP_NANOS);
+        Active now = active;
+        // A step reads every pool. Silence and news from peers do not wait for it.
+        boolean calm = phase == Phase.CONNECTED
+                && !restarts.pending()
+                && !health.reachability().silence().silent();
+        int stretch = calm && now != null ? Math.min(4, 1 + now.pools().size() / 1_000) : 1;
+        var unused = store.schedule(this::tick, stretch * STEP_NANOS);
         step();
     }
 

@@ -17,6 +17,7 @@ import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import io.millrace.proxy.traffic.listener.Admission;
 import io.millrace.proxy.traffic.listener.Listener;
+import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.sessionsync.table.SessionTable;
 import java.util.Collection;
 import java.util.HashMap;
@@ -72,7 +73,7 @@ public final class NodeMeters {
             Map<String, Listener> listeners,
             Pools active,
             RouteTallies tallies,
-            List<RouteTallies.PolicyCounters> policies,
+            Map<String, Map<String, List<PolicyCounter>>> policies,
             List<FromFiles> tls,
             Collection<LineSink> logs,
             Map<String, List<SessionTable>> sessions,
@@ -93,10 +94,7 @@ public final class NodeMeters {
                 .map(Listener::bandwidthGroupOrNull)
                 .filter(Objects::nonNull)
                 .forEach(group -> want(wanted, group, meters -> BandwidthMetrics.add(meters, group)));
-        routes.update(
-                tallies,
-                policies,
-                listener -> listeners.get(listener).protocol().speaksHttp());
+        routes.update(tallies, policies, listeners.values());
         pools.update(active.all());
         overload.update(active.all());
         endpoints.update(active.all());

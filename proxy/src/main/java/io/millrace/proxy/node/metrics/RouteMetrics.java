@@ -7,10 +7,12 @@ import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
+import java.util.Collection;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -54,17 +56,25 @@ final class RouteMetrics {
     /**
      * Shows these routes from now on.
      *
-     * @param speaksHttp by the name of a listener
+     * @param counters by listener name and route label
      */
-    void update(RouteTallies tallies, List<RouteTallies.PolicyCounters> counters, Predicate<String> speaksHttp) {
-        Supplier<Stream<Row>> rows = () -> tallies.byListener().entrySet().stream()
-                .flatMap(listener -> listener.getValue().entrySet().stream()
-                        .map(route -> new Row(listener.getKey(), route.getKey(), route.getValue())));
-        all.setRows(rows);
-        http.setRows(() -> rows.get().filter(row -> speaksHttp.test(row.listener())));
-        layer4.setRows(() -> rows.get().filter(row -> !speaksHttp.test(row.listener())));
-        policies.setRows(() -> counters.stream()
-                .flatMap(of -> of.counters().stream().map(each -> new PolicyRow(of.listener(), of.route(), each))));
+    void update(
+            RouteTallies tallies,
+            Map<String, Map<String, List<PolicyCounter>>> counters,
+            Collection<Listener> listeners) {
+        Function<Listener, Stream<Row>> rows = listener -> tallies.byLabel(listener.name()).entrySet().stream()
+                .map(route -> new Row(listener.name(), route.getKey(), route.getValue()));
+        all.setRows(() -> listeners.stream().flatMap(rows));
+        http.setRows(() ->
+                listeners.stream().filter(each -> each.protocol().speaksHttp()).flatMap(rows));
+        layer4.setRows(() ->
+                listeners.stream().filter(each -> !each.protocol().speaksHttp()).flatMap(rows));
+        policies.setRows(() -> {
+            Stream.Builder<PolicyRow> found = Stream.builder();
+            counters.forEach((listener, routes) -> routes.forEach(
+                    (route, own) -> own.forEach(each -> found.add(new PolicyRow(listener, route, each)))));
+            return found.build();
+        });
     }
 
     private static void addTraffic(MeterTable<Row> table) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node.problems;
 
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.WhenFull;
 import io.millrace.proxy.control.report.ListenerReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
@@ -8,7 +9,8 @@ import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import io.millrace.proxy.traffic.listener.Listener;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -22,7 +24,13 @@ final class ListenerPlace extends Place {
     private static final OutcomeSnapshot WAITING = new OutcomeSnapshot(Map.of(Cause.LISTENER_FULL, 1L));
     private static final Cause ACCEPT_FAILED = new Cause(Outcome.SHED, "out_of_resources");
 
-    final List<RoutePlace> routes = new ArrayList<>();
+    final Map<String, RoutePlace> byLabel = new LinkedHashMap<>();
+
+    /** Null before its first configuration and after its last. */
+    @Nullable
+    ListenerConfig config;
+
+    private final Collection<RoutePlace> routes = byLabel.values();
 
     private final Listener listener;
     private final Refusals refusals = new Refusals();

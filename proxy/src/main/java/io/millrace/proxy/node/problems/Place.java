@@ -22,10 +22,10 @@ class Place {
     final Episode episode;
     volatile @Nullable Mark mark;
 
-    /** The number of the last configuration that had it. */
-    long version;
+    /** How many parts of the configuration use it. */
+    int uses;
 
-    private final OutcomeCounts counts;
+    final OutcomeCounts counts;
     private final Deque<OutcomeSnapshot> seconds = new ArrayDeque<>(0);
     private OutcomeSnapshot seen = OutcomeSnapshot.NONE;
     private long seenTotal;

@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class PoolPlace extends Place {
 
+    /** Has a place once for each route that shares it. */
     final List<RoutePlace> routes = new ArrayList<>(1);
 
-    /** Whether a TCP or UDP listener uses it. */
-    boolean layer4;
+    /** How many TCP or UDP listeners and routes use it. */
+    int layer4Uses;
 
     private Pool pool;
     private List<EndpointPlace> endpoints = List.of();
@@ -35,18 +36,6 @@ final class PoolPlace extends Place {
     void configure(Pool next, List<EndpointPlace> members) {
         pool = next;
         endpoints = members;
-    }
-
-    boolean isOf(Pool other) {
-        return pool.equals(other);
-    }
-
-    /** Takes it into a configuration, whose routes have yet to be added. */
-    void keep(long next) {
-        version = next;
-        endpoints.forEach(each -> each.version = next);
-        routes.clear();
-        layer4 = false;
     }
 
     @Nullable
@@ -131,7 +120,7 @@ final class PoolPlace extends Place {
     }
 
     private Explanation explain(Cause cause) {
-        return Explanation.ofPool(cause, pool.config(), layer4, hasIdleBackup());
+        return Explanation.ofPool(cause, pool.config(), layer4Uses > 0, hasIdleBackup());
     }
 
     private boolean hasIdleBackup() {

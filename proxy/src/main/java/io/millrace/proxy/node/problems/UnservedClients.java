@@ -3,6 +3,7 @@ package io.millrace.proxy.node.problems;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.InForce.BoundListener;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
@@ -10,11 +11,11 @@ import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.node.problems.ProblemAlarms.Subject;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
-import io.millrace.proxy.traffic.listener.Listener;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -25,67 +26,94 @@ import org.jspecify.annotations.Nullable;
 final class UnservedClients {
 
     private final Episode node = new Episode(Scope.NODE, 0);
-    private final List<ListenerPlace> listeners = new ArrayList<>();
+    private List<ListenerPlace> listeners = List.of();
     private final Map<String, PoolPlace> pools = new LinkedHashMap<>();
     private final Map<OutcomeCounts, Place> places = new ConcurrentHashMap<>();
-    private long version;
+    private List<Pool> activePools = List.of();
 
-    /** Places that stay keep their history. */
+    /** Places that stay keep their history, because what is new is counted before what is gone. */
     void configure(InForce active, RouteTallies tallies) {
-        version++;
-        active.pools().forEach(this::configure);
-        if (pools.size() > active.pools().size()) {
-            pools.values().removeIf(place -> place.version != version);
-        }
-        listeners.clear();
+        ListChange<Pool> change = ListChange.of(activePools, active.pools());
+        activePools = active.pools();
+        change.added().forEach(this::add);
+        List<ListenerPlace> before = listeners;
+        listeners = new ArrayList<>();
         for (BoundListener bound : active.listeners()) {
-            Listener listener = bound.listener();
-            ListenerPlace place = (ListenerPlace) keep(listener.outcomes(), counts -> new ListenerPlace(listener));
+            ListenerPlace place =
+                    (ListenerPlace) keep(bound.listener().outcomes(), counts -> new ListenerPlace(bound.listener()));
             listeners.add(place);
-            place.routes.clear();
-            ListenerConfig config = bound.config();
-            use(config.pool(), config, null);
-            for (RouteConfig route : config.routes()) {
-                OutcomeCounts ofRoute = tallies.of(config, route.label()).outcomes();
-                Place known = places.get(ofRoute);
-                if (known == null || known.version != version) {
-                    RoutePlace part = (RoutePlace) keep(ofRoute, counts -> new RoutePlace(route.label(), counts));
-                    place.routes.add(part);
-                    route.action().pools().forEach(pool -> use(pool, config, part));
+            configure(place, bound.config(), tallies);
+        }
+        before.stream().filter(place -> release(place.counts)).forEach(place -> configure(place, null, tallies));
+        for (Pool pool : change.removed()) {
+            pool.endpoints().stream()
+                    .distinct()
+                    .forEach(each -> release(each.tally().outcomes()));
+            if (release(pool.counters().outcomes())) {
+                pools.remove(pool.name());
+            }
+        }
+    }
+
+    private void add(Pool pool) {
+        PoolPlace place = (PoolPlace) keep(pool.counters().outcomes(), counts -> new PoolPlace(pool));
+        place.configure(
+                pool,
+                pool.endpoints().stream()
+                        .distinct()
+                        .map(each -> (EndpointPlace) keep(each.tally().outcomes(), counts -> new EndpointPlace(each)))
+                        .toList());
+        pools.put(pool.name(), place);
+    }
+
+    private void configure(ListenerPlace place, @Nullable ListenerConfig next, RouteTallies tallies) {
+        ListenerConfig before = place.config;
+        place.config = next;
+        ListChange<RouteConfig> change =
+                ListChange.of(before == null ? List.of() : before.routes(), next == null ? List.of() : next.routes());
+        if (next != null) {
+            use(next.pool(), next, null, 1);
+            for (RouteConfig route : change.added()) {
+                RoutePlace part = place.byLabel.computeIfAbsent(
+                        route.label(),
+                        label -> new RoutePlace(label, tallies.of(next, label).outcomes()));
+                places.put(part.counts, part);
+                part.uses++;
+                route.action().pools().forEach(pool -> use(pool, next, part, 1));
+            }
+        }
+        if (before != null) {
+            use(before.pool(), before, null, -1);
+            for (RouteConfig route : change.removed()) {
+                RoutePlace part = Objects.requireNonNull(place.byLabel.get(route.label()));
+                route.action().pools().forEach(pool -> use(pool, before, part, -1));
+                if (--part.uses == 0) {
+                    place.byLabel.remove(part.name);
+                    places.remove(part.counts, part);
                 }
             }
         }
-        places.values().removeIf(place -> place.version != version);
-    }
-
-    private void configure(Pool pool) {
-        PoolPlace place = pools.get(pool.name());
-        if (place == null || !place.isOf(pool)) {
-            place = (PoolPlace) keep(pool.counters().outcomes(), counts -> new PoolPlace(pool));
-            place.configure(
-                    pool,
-                    pool.endpoints().stream()
-                            .distinct()
-                            .map(each ->
-                                    (EndpointPlace) keep(each.tally().outcomes(), counts -> new EndpointPlace(each)))
-                            .toList());
-            pools.put(pool.name(), place);
-        }
-        place.keep(version);
     }
 
     private Place keep(OutcomeCounts counts, Function<OutcomeCounts, Place> create) {
         Place place = places.computeIfAbsent(counts, create);
-        place.version = version;
+        place.uses++;
         return place;
     }
 
-    private void use(@Nullable String pool, ListenerConfig listener, @Nullable RoutePlace route) {
+    /** Returns whether that was its last use. */
+    private boolean release(OutcomeCounts counts) {
+        return places.computeIfPresent(counts, (unused, place) -> --place.uses == 0 ? null : place) == null;
+    }
+
+    private void use(@Nullable String pool, ListenerConfig listener, @Nullable RoutePlace route, int step) {
         PoolPlace place = pools.get(pool);
         if (place != null) {
-            place.layer4 |= !listener.protocol().speaksHttp();
-            if (route != null) {
+            place.layer4Uses += listener.protocol().speaksHttp() ? 0 : step;
+            if (route != null && step > 0) {
                 place.routes.add(route);
+            } else if (route != null) {
+                place.routes.remove(route);
             }
         }
     }

@@ -65,6 +65,20 @@ final class Ambiguity<T> {
         this.withAliases = hasAliases ? new Hosts<>(all, rules) : withoutAliases;
     }
 
+    /** As {@link RouteTable#editedOrNull}. */
+    Ambiguity(Ambiguity<T> before, List<Route<T>> removed, List<Route<T>> added) {
+        rules = before.rules;
+        form = before.form;
+        hasHosts = before.hasHosts || !added.isEmpty();
+        hasAliases = before.hasAliases;
+        withoutAliases = new Hosts<>(before.withoutAliases, removed, added);
+        withAliases = hasAliases ? new Hosts<>(before.withAliases, removed, added) : withoutAliases;
+    }
+
+    boolean canAdd(int routes) {
+        return withAliases.canAdd(routes, rules);
+    }
+
     /** With these, {@code /a@b} does not get around the route {@code /a%40b}. */
     private List<Route<T>> aliases(Route<T> route) {
         if (route.aliasCondition() != null) {

@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.route;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 
 /**
@@ -36,6 +37,8 @@ final class ByteKeys<V> {
     private final int[] hashes;
     private final byte[][] keys;
     private final Object[] values;
+    private int used;
+    private boolean crowded;
 
     private ByteKeys(Map<String, V> entries, byte[] fold, int multiplier) {
         int capacity = Integer.highestOneBit(Math.max(1, entries.size())) * 4;
@@ -46,6 +49,29 @@ final class ByteKeys<V> {
         this.values = new Object[capacity];
         this.longestKey =
                 entries.keySet().stream().mapToInt(String::length).max().orElse(-1);
+    }
+
+    private ByteKeys(ByteKeys<V> other, int longestKey) {
+        this.fold = other.fold;
+        this.multiplier = other.multiplier;
+        this.hashes = other.hashes.clone();
+        this.keys = other.keys.clone();
+        this.values = other.values.clone();
+        this.used = other.used;
+        this.longestKey = longestKey;
+    }
+
+    boolean hasRoomFor(int more) {
+        return !crowded && 2 * (used + more) <= keys.length;
+    }
+
+    /** A copy of a backward table with these entries, if it {@link #hasRoomFor} them. A null value hides its key. */
+    ByteKeys<V> withBackward(Map<String, V> changes) {
+        ByteKeys<V> copy = new ByteKeys<>(
+                this, changes.keySet().stream().mapToInt(String::length).reduce(longestKey, Math::max));
+        changes.forEach((key, value) ->
+                copy.crowded |= copy.put(key.getBytes(StandardCharsets.ISO_8859_1), value, true) > 2 * FEW_PROBES);
+        return copy;
     }
 
     /** Keys that are hashed and compared byte by byte from the first to the last. */
@@ -74,18 +100,21 @@ final class ByteKeys<V> {
         return best;
     }
 
-    private void put(byte[] key, V value, boolean backward) {
+    /** Returns how many slots it had to pass. */
+    private int put(byte[] key, V value, boolean backward) {
         int hash = EMPTY_HASH;
         for (int i = 0; i < key.length; i++) {
             hash = step(hash, key[backward ? key.length - 1 - i : i]);
         }
         int slot = slot(hash);
-        while (keys[slot] != null) {
+        while (keys[slot] != null && !(hashes[slot] == hash && Arrays.equals(keys[slot], key))) {
             slot = next(slot);
         }
+        used += keys[slot] == null ? 1 : 0;
         hashes[slot] = hash;
         keys[slot] = key;
         values[slot] = value;
+        return slot - slot(hash) & keys.length - 1;
     }
 
     /** The hash of a text that is one byte longer than the one {@code hash} is of. */

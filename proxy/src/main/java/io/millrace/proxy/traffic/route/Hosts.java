@@ -1,11 +1,13 @@
 package io.millrace.proxy.traffic.route;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,10 +26,12 @@ final class Hosts<T> {
     /* Names as they are, suffixes with the dot they begin with: *.example.com is found under .example.com. */
     private final ByteKeys<HostRoutes<T>> known;
     private final HostRoutes<T> any;
+    private final Map<String, HostRoutes<T>> suffixes;
     private final RouteRules rules;
 
     Hosts(List<Route<T>> routes, RouteRules rules) {
         this.rules = rules;
+        this.suffixes = new HashMap<>();
         Map<String, List<Route<T>>> byKey = new HashMap<>(2 * routes.size());
         for (Route<T> route : routes) {
             byKey.computeIfAbsent(key(route.host()), ignored -> new ArrayList<>(1))
@@ -38,12 +42,40 @@ final class Hosts<T> {
         this.known = ByteKeys.backwardIgnoringCase(linked(byKey));
     }
 
+    /** As {@link RouteTable#editedOrNull}. No host falls back to an exact name, so all others stay as they are. */
+    Hosts(Hosts<T> before, List<Route<T>> removed, List<Route<T>> added) {
+        rules = before.rules;
+        any = before.any;
+        suffixes = before.suffixes;
+        Map<String, List<Route<T>>> byKey = new HashMap<>();
+        removed.forEach(route -> byKey.computeIfAbsent(key(route.host()), before::copyOfRoutes));
+        Set<Integer> ranks = removed.stream().map(Route::rank).collect(Collectors.toSet());
+        byKey.values().forEach(routes -> routes.removeIf(route -> ranks.contains(route.rank())));
+        added.forEach(route ->
+                byKey.computeIfAbsent(key(route.host()), before::copyOfRoutes).add(route));
+        Map<String, HostRoutes<T>> changes = new HashMap<>();
+        byKey.forEach((key, routes) ->
+                changes.put(key, routes.isEmpty() ? null : chain(routes, lessSpecific(key, suffixes))));
+        known = before.known.withBackward(changes);
+    }
+
+    boolean canAdd(int routes, RouteRules under) {
+        return rules.equals(under) && known.hasRoomFor(routes);
+    }
+
+    private List<Route<T>> copyOfRoutes(String name) {
+        HostRoutes<T> found = find(name.getBytes(StandardCharsets.ISO_8859_1), 0, name.length());
+        return found == lessSpecific(name, suffixes)
+                ? new ArrayList<>()
+                : new ArrayList<>(((OrderedRoutes<T>) found.group()).routes());
+    }
+
     /** Whether {@code host} is written as {@link Route} describes it. */
     static boolean isPattern(String host) {
         if (host.startsWith("[")) {
             return IPV6.matcher(host).matches();
         }
-        // No regular expression: this runs for every route whenever one is added.
+        // No regular expression: this runs for every route whenever the ranks change.
         int start = host.startsWith("*.") ? 2 : 0;
         for (int i = start; i < host.length(); i++) {
             char c = host.charAt(i);
@@ -85,7 +117,6 @@ final class Hosts<T> {
 
     /* Suffixes come first, from the shortest on, so that the routes a key falls back to are there before it. */
     private Map<String, HostRoutes<T>> linked(Map<String, List<Route<T>>> byKey) {
-        Map<String, HostRoutes<T>> suffixes = new HashMap<>();
         byKey.keySet().stream()
                 .filter(key -> key.startsWith("."))
                 .sorted(Comparator.comparingInt(String::length))

@@ -22,6 +22,10 @@ final class OrderedRoutes<T> implements RouteGroup<T> {
         }
     }
 
+    List<Route<T>> routes() {
+        return routes;
+    }
+
     @Override
     public @Nullable Route<T> match(RouteRequest request, @Nullable Route<T> best) {
         for (int i = 0; i < routes.size() && (best == null || routes.get(i).rank() < best.rank()); i++) {

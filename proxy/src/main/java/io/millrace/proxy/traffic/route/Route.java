@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * @param condition what else the request must meet; {@code null} for nothing
  * @param aliasCondition the condition under the other readings of the paths that a guarded route takes, or that an open
  *     one excludes; {@code null} if they have none
- * @param rank a lower one wins over any host and path: the position in file order, else 0 unless others come first
+ * @param rank a lower one wins over any host and path: rising with the position in file order, else 0 unless others come first
  * @param guarded whether the route is protected, so that no other spelling of a path may lead around it
  * @param checks what can deny a request on this route. Equal ones deny the same requests
  * @param pageChecks those that also hold for a file of this route that another one serves as an index or fallback

@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.route;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The routes of one listener, asked for the one that a request matches.
@@ -50,6 +51,36 @@ public final class RouteTable<T> {
         this.form = rules.form();
         this.upperCaseMethods = rules.upperCaseMethods();
         this.ambiguity = routes.stream().anyMatch(Route::guarded) ? new Ambiguity<>(routes, rules, hosts) : null;
+    }
+
+    private RouteTable(RouteTable<T> before, Hosts<T> hosts, Ambiguity<T> ambiguity) {
+        this.hosts = hosts;
+        this.form = before.form;
+        this.upperCaseMethods = before.upperCaseMethods;
+        this.ambiguity = ambiguity;
+    }
+
+    /**
+     * A copy with other routes, at the cost of their hosts only. That takes file order, the same rules, and unguarded
+     * routes for exact host names; null if a new table is needed.
+     */
+    public RouteTable<T> editedOrNull(List<Route<T>> removed, List<Route<T>> added, RouteRules rules) {
+        boolean plain = Stream.concat(removed.stream(), added.stream())
+                .allMatch(route -> !route.guarded()
+                        && route.aliasCondition() == null
+                        && route.host() != null
+                        && !route.host().startsWith("*")
+                        && !route.host().startsWith("["));
+        if (!plain
+                || !rules.fileOrder()
+                || !hosts.canAdd(added.size(), rules)
+                || (ambiguity != null && !ambiguity.canAdd(added.size()))) {
+            return null;
+        }
+        return new RouteTable<>(
+                this,
+                new Hosts<>(hosts, removed, added),
+                ambiguity == null ? null : new Ambiguity<>(ambiguity, removed, added));
     }
 
     /**

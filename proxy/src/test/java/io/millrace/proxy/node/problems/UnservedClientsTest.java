@@ -43,7 +43,7 @@ class UnservedClientsTest {
 
     private final UnservedClients clients = new UnservedClients();
     private final List<String> seen = new ArrayList<>();
-    private RouteTallies tallies = RouteTallies.NONE;
+    private final RouteTallies tallies = new RouteTallies();
 
     @BeforeAll
     static void start() throws Exception {
@@ -68,7 +68,7 @@ class UnservedClientsTest {
 
     private void reload(String config) throws Exception {
         node.reload(config);
-        tallies = tallies.next(node.node().inForce().config());
+        tallies.update(node.node().inForce().config());
         clients.configure(node.node().inForce(), tallies);
     }
 

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.drill.report;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** The counters of the last few seconds, so that a drill knows the traffic before it without waiting. Thread-safe. */
@@ -18,6 +19,10 @@ final class Baseline {
             readings.removeFirst();
         }
         readings.addLast(reading);
+    }
+
+    synchronized Map<String, Counters.OfPool> latestPools() {
+        return readings.isEmpty() ? Map.of() : readings.getLast().pools();
     }
 
     /** Oldest first. */

@@ -36,11 +36,19 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
     private static final List<Cause> UNASSIGNED = List.of(
             Failure.QUEUE_FULL.cause(), Failure.QUEUE_TIMEOUT.cause(), Failure.OVERLOADED.cause(), Cause.QUEUED);
 
+    private static final DrillReport.CacheUse NO_CACHE_USE = new DrillReport.CacheUse(0, 0);
+
     static Counters read(TrafficSource source, Predicate<Pool> wanted) {
-        Map<String, OfPool> pools = new LinkedHashMap<>();
+        return read(source, wanted, Map.of());
+    }
+
+    /** Keeps the earlier readings of idle pools, of which there may be thousands. */
+    static Counters read(TrafficSource source, Predicate<Pool> wanted, Map<String, OfPool> earlier) {
+        Map<String, OfPool> pools = new LinkedHashMap<>(2 * earlier.size());
         for (Pool pool : source.pools()) {
             if (wanted.test(pool)) {
-                pools.put(pool.name(), new OfPool(pool));
+                OfPool known = earlier.get(pool.name());
+                pools.put(pool.name(), known != null && known.isCurrent(pool) ? known : new OfPool(pool));
             }
         }
         TrafficManager dns = source.dns();
@@ -74,6 +82,7 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
 
         private final Map<Hop, Long> byLink = new HashMap<>();
         private final long[] assigned;
+        private final long ended;
 
         OfPool(Pool pool) {
             PoolCounters counters = pool.counters();
@@ -81,6 +90,7 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
             long unavailable = counters.unavailable().sum();
             long replays = counters.replays().sum();
             this.pool = pool;
+            ended = outcomes.total();
             routing = pool.routing();
             failed = outcomes.count(FAILED);
             retried = replays + counters.connectFailovers().sum();
@@ -99,6 +109,16 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
                     }
                 }
             }
+        }
+
+        private boolean isCurrent(Pool now) {
+            boolean same = pool.equals(now)
+                    && routing == now.routing()
+                    && ended == now.counters().outcomes().total();
+            for (int place = 0; same && place < assigned.length; place++) {
+                same = assigned[place] == now.endpoints().get(place).exchanges().sum();
+            }
+            return same && byLink.isEmpty() && cache.equals(NO_CACHE_USE);
         }
 
         /** For each link to each endpoint, the requests that it carried since an earlier reading. */

@@ -93,7 +93,7 @@ public final class DrillReports implements DrillListener {
     /** Starts to read the counters once a second on {@code executor}, which may be the health loop. */
     public Future<?> watchBaseline(ScheduledExecutorService executor) {
         return executor.scheduleWithFixedDelay(
-                () -> baseline.add(Counters.read(source, pool -> true)),
+                () -> baseline.add(Counters.read(source, pool -> true, baseline.latestPools())),
                 Baseline.INTERVAL_MILLIS,
                 Baseline.INTERVAL_MILLIS,
                 TimeUnit.MILLISECONDS);

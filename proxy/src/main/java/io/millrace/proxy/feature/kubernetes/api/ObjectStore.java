@@ -1,13 +1,15 @@
 package io.millrace.proxy.feature.kubernetes.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,27 @@ public final class ObjectStore {
         }
     }
 
+    /** A change of one object. It is not relevant if it cannot affect traffic, as that of a status cannot. */
+    public record Change(ObjectKey key, String group, boolean relevant) {}
+
+    /** One reader's position in the recent changes. */
+    public final class Cursor {
+        private long position = changeCount;
+
+        /** The changes since the last call; null if there were too many to remember. */
+        public @Nullable List<Change> poll() {
+            synchronized (ObjectStore.this) {
+                long from = position;
+                position = changeCount;
+                return position - from > recent.length
+                        ? null
+                        : LongStream.range(from, position)
+                                .mapToObj(each -> recent[(int) (each % recent.length)])
+                                .toList();
+            }
+        }
+    }
+
     /** Without a name, all objects of the kind. */
     private record Group(ObjectKind kind, @Nullable String name) {}
 
@@ -33,10 +56,12 @@ public final class ObjectStore {
     private static final int MAX_IGNORED = 1000;
 
     private final Map<ObjectKey, Stored> byKey = new HashMap<>();
-    private final Map<Group, Set<ApiObject>> groups = new HashMap<>();
+    private final Map<Group, List<ApiObject>> groups = new HashMap<>();
     private final Set<ObjectKey> ignored = new LinkedHashSet<>();
     private final Map<ObjectKind, Long> revisions = new EnumMap<>(ObjectKind.class);
     private final NamespaceQuota quota;
+    private final Change[] recent = new Change[1024];
+    private long changeCount;
 
     public ObjectStore(long maxBytes) {
         quota = new NamespaceQuota(maxBytes);
@@ -64,13 +89,15 @@ public final class ObjectStore {
         }
         ignored.remove(key);
         byKey.put(key, next);
+        log(object, !same);
         if (!same) {
             if (before != null) {
                 unlist(before.object());
             }
-            groupsOf(object)
-                    .forEach(group -> groups.computeIfAbsent(group, unused -> new TreeSet<>(ApiObject.OLDEST_FIRST))
-                            .add(object));
+            for (Group group : groupsOf(object)) {
+                List<ApiObject> members = groups.computeIfAbsent(group, unused -> new ArrayList<>(1));
+                members.add(-1 - Collections.binarySearch(members, object, ApiObject.OLDEST_FIRST), object);
+            }
             revisions.merge(kind, 1L, Long::sum);
         }
     }
@@ -85,7 +112,16 @@ public final class ObjectStore {
         }
     }
 
+    public synchronized Cursor newCursor() {
+        return new Cursor();
+    }
+
+    private void log(ApiObject object, boolean relevant) {
+        recent[(int) (changeCount++ % recent.length)] = new Change(object.key(), object.group(), relevant);
+    }
+
     private void unlist(ApiObject object) {
+        log(object, true);
         for (Group group : groupsOf(object)) {
             groups.computeIfPresent(
                     group, (unused, members) -> members.remove(object) && members.isEmpty() ? null : members);
@@ -107,11 +143,11 @@ public final class ObjectStore {
      * @param group a namespace, or for EndpointSlices {@code NAMESPACE/SERVICE}; null for all
      */
     public synchronized List<ApiObject> list(ObjectKind kind, @Nullable String group) {
-        return List.copyOf(groups.getOrDefault(new Group(kind, group), Set.of()));
+        return List.copyOf(groups.getOrDefault(new Group(kind, group), List.of()));
     }
 
     public synchronized int count(ObjectKind kind) {
-        return groups.getOrDefault(new Group(kind, null), Set.of()).size();
+        return groups.getOrDefault(new Group(kind, null), List.of()).size();
     }
 
     /** Rises with each change of such an object that can affect traffic. */

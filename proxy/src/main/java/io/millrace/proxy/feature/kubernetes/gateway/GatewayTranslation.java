@@ -6,6 +6,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +23,12 @@ import org.jspecify.annotations.NullMarked;
 public record GatewayTranslation(List<ListenerConfig> listeners, List<Contribution> contributions) {
 
     public static GatewayTranslation of(Inputs inputs) {
-        List<ApiObject> routes = new ArrayList<>();
-        Stream.of(ObjectKind.HTTP_ROUTE, ObjectKind.GRPC_ROUTE, ObjectKind.TLS_ROUTE)
-                .forEach(kind -> routes.addAll(inputs.all(kind)));
-        routes.sort(ApiObject.OLDEST_FIRST);
+        List<ApiObject> routes = new ArrayList<>(inputs.all(ObjectKind.HTTP_ROUTE));
+        // Sorting would read every route, although each kind is in order already.
+        Stream.of(ObjectKind.GRPC_ROUTE, ObjectKind.TLS_ROUTE)
+                .flatMap(kind -> inputs.all(kind).stream())
+                .forEach(route ->
+                        routes.add(-1 - Collections.binarySearch(routes, route, ApiObject.OLDEST_FIRST), route));
         List<Contribution> ofRoutes = new ArrayList<>();
         Map<AttachmentPoint, Integer> attached = new HashMap<>();
         for (ApiObject route : routes) {

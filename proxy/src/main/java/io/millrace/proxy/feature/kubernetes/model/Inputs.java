@@ -6,9 +6,9 @@ import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.EnumSet;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,17 +34,10 @@ public final class Inputs {
         V compute(Inputs inputs);
     }
 
-    /** A read of the store. */
-    private interface Lookup<V> extends Query<V> {
-        ObjectKind kind();
-    }
+    /** A read of the store or the machine. */
+    private interface Lookup<V> extends Query<V> {}
 
     private record One(ObjectKey key) implements Lookup<Optional<ApiObject>> {
-        @Override
-        public ObjectKind kind() {
-            return key.kind();
-        }
-
         @Override
         public Optional<ApiObject> compute(Inputs inputs) {
             return Optional.ofNullable(inputs.store.get(key)).map(ObjectStore.Stored::object);
@@ -58,7 +51,7 @@ public final class Inputs {
         }
     }
 
-    private record ThisMachine() implements Query<Machine> {
+    private record ThisMachine() implements Lookup<Machine> {
         @Override
         public Machine compute(Inputs inputs) {
             return inputs.machine;
@@ -67,6 +60,7 @@ public final class Inputs {
 
     private static final class Result {
         final Query<?> query;
+        final List<Result> readers = new ArrayList<>(1);
         List<Result> reads = List.of();
 
         /** Null if the query has not run, or has thrown. */
@@ -75,6 +69,14 @@ public final class Inputs {
 
         long changedInRound;
         long checkedInRound;
+
+        /** Whether something that it depends on may have changed. */
+        boolean suspect;
+
+        /** The last round in which the translation itself asked for it, and as which of its reads. */
+        long rootInRound;
+
+        int position;
 
         Result(Query<?> query) {
             this.query = query;
@@ -85,8 +87,17 @@ public final class Inputs {
     private final Config file;
     private final KubernetesConfig settings;
     private final Map<Query<?>, Result> results = new HashMap<>();
-    private final Map<ObjectKind, Long> revisions = new EnumMap<>(ObjectKind.class);
-    private final Set<ObjectKind> changedKinds = EnumSet.noneOf(ObjectKind.class);
+    private final ObjectStore.Cursor changes;
+
+    /** What the translation itself has read in this round, and in the last one. */
+    private List<Result> roots = List.of();
+
+    private List<Result> lastRoots = List.of();
+    private int expected;
+
+    /** Results that have lost a reader in this round. */
+    private final Deque<Result> unread = new ArrayDeque<>();
+
     private Machine machine = new Machine(Set.of(), Map.of());
 
     /** What the running query has read; null outside a query. */
@@ -96,6 +107,7 @@ public final class Inputs {
 
     public Inputs(ObjectStore store, Config file) {
         this.store = store;
+        this.changes = store.newCursor();
         this.file = file;
         this.settings = file.find(KubernetesConfig.class);
     }
@@ -104,19 +116,66 @@ public final class Inputs {
     public <V> V run(Machine current, Function<Inputs, V> translation) {
         synchronized (store) {
             round++;
-            machine = current;
-            changedKinds.clear();
-            for (ObjectKind kind : ObjectKind.values()) {
-                Long revision = store.revision(kind);
-                if (!revision.equals(revisions.put(kind, revision))) {
-                    changedKinds.add(kind);
-                }
+            if (!machine.equals(current)) {
+                machine = current;
+                suspect(results.get(new ThisMachine()));
             }
+            suspectChanged();
+            lastRoots = roots;
+            roots = new ArrayList<>(lastRoots.size() + 16);
+            expected = 0;
             try {
                 return translation.apply(this);
             } finally {
-                results.values().removeIf(result -> result.checkedInRound != round);
+                dropUnused();
             }
+        }
+    }
+
+    private void suspectChanged() {
+        List<ObjectStore.Change> changed = changes.poll();
+        if (changed == null) {
+            results.values().forEach(result -> result.suspect = true);
+            return;
+        }
+        for (ObjectStore.Change change : changed) {
+            if (change.relevant()) {
+                suspect(results.get(new One(change.key())));
+                suspect(results.get(new Many(change.key().kind(), null)));
+                suspect(results.get(new Many(change.key().kind(), change.group())));
+            }
+        }
+    }
+
+    private static void suspect(@Nullable Result result) {
+        if (result != null && !result.suspect) {
+            result.suspect = true;
+            result.readers.forEach(Inputs::suspect);
+        }
+    }
+
+    private void dropUnused() {
+        for (Result result : lastRoots) {
+            if (result.rootInRound != round) {
+                unread.add(result);
+            }
+        }
+        lastRoots = List.of();
+        while (!unread.isEmpty()) {
+            Result result = unread.remove();
+            if (result.readers.isEmpty() && result.rootInRound != round) {
+                results.remove(result.query);
+                link(result, List.of());
+            }
+        }
+    }
+
+    private void link(Result result, List<Result> next) {
+        if (!next.equals(result.reads)) {
+            result.reads.forEach(read -> read.readers.remove(result));
+            unread.addAll(result.reads);
+            next.forEach(read -> read.readers.add(result));
+            result.reads = next;
         }
     }
 
@@ -155,7 +214,7 @@ public final class Inputs {
 
     @SuppressWarnings("unchecked") // An equal query has computed the value.
     public <V> V get(Query<V> query) {
-        Result result = results.computeIfAbsent(query, Result::new);
+        Result result = reads == null ? root(query) : results.computeIfAbsent(query, Result::new);
         if (reads != null) {
             reads.add(result);
         }
@@ -163,16 +222,32 @@ public final class Inputs {
         return (V) Objects.requireNonNull(result.value);
     }
 
+    /** A translation asks nearly the same in the same order each time, which saves thousands of lookups. */
+    private Result root(Query<?> query) {
+        Result result = expected < lastRoots.size() && query.equals(lastRoots.get(expected).query)
+                ? lastRoots.get(expected)
+                : results.computeIfAbsent(query, Result::new);
+        if (result.rootInRound != round) {
+            expected = result.rootInRound == round - 1 ? result.position + 1 : expected;
+            result.rootInRound = round;
+            result.position = roots.size();
+            roots.add(result);
+        }
+        return result;
+    }
+
     private void update(Result result) {
-        if (result.value == null || (result.checkedInRound != round && isOutdated(result))) {
+        boolean suspect = result.suspect;
+        result.suspect = false;
+        if (result.value == null || (suspect && isOutdated(result))) {
             compute(result);
         }
         result.checkedInRound = round;
     }
 
     private boolean isOutdated(Result result) {
-        if (result.query instanceof Lookup<?> lookup) {
-            return changedKinds.contains(lookup.kind());
+        if (result.query instanceof Lookup<?>) {
+            return true;
         }
         for (Result read : result.reads) {
             try {
@@ -181,11 +256,11 @@ public final class Inputs {
                 // The query meets it again, and may handle it.
                 return true;
             }
-            if (read.changedInRound == round) {
+            if (read.changedInRound > result.checkedInRound) {
                 return true;
             }
         }
-        return result.query instanceof ThisMachine;
+        return false;
     }
 
     private void compute(Result result) {
@@ -200,8 +275,8 @@ public final class Inputs {
             boolean same = value.equals(before);
             result.value = same ? before : value;
             result.changedInRound = same ? result.changedInRound : round;
-            result.reads = own.isEmpty() ? List.of() : List.copyOf(new LinkedHashSet<>(own));
         } finally {
+            link(result, List.copyOf(new LinkedHashSet<>(own)));
             reads = outer;
         }
     }

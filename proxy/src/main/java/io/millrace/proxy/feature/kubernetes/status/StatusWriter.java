@@ -1,13 +1,19 @@
 package io.millrace.proxy.feature.kubernetes.status;
 
 import io.millrace.healthcheck.thread.OnDemandThread;
+import io.millrace.proxy.config.value.ListChange;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +36,13 @@ public final class StatusWriter implements AutoCloseable {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Lease lease;
     private final ObjectReports reports;
+    private final ObjectStore.Cursor changes;
+
+    // Owned by the status thread.
+    private final Map<ObjectKey, Contribution> byObject = new HashMap<>();
+    private final Set<ObjectKey> due = new LinkedHashSet<>();
+    private List<Contribution> known = List.of();
+
     private volatile List<Contribution> wanted = List.of();
     private volatile @Nullable String problem;
 
@@ -42,6 +55,7 @@ public final class StatusWriter implements AutoCloseable {
                 "millrace-" + settings.className(),
                 node + "_" + Long.toHexString(Seeds.next()),
                 NanoClock::now);
+        this.changes = store.newCursor();
         this.reports = new ObjectReports(api, store);
         var unused = leaseThread.scheduleWithFixedDelay(
                 () -> elect(eligible.getAsBoolean()), 0, Lease.RENEW_SECONDS, TimeUnit.SECONDS);
@@ -76,13 +90,17 @@ public final class StatusWriter implements AutoCloseable {
         long beganNanos = NanoClock.now();
         String refusal = null;
         try {
-            for (Contribution each : wanted) {
+            for (Contribution each : findDue()) {
                 long nowNanos = NanoClock.now();
                 if (!lease.isHeld() || (scheduled.get() && nowNanos - beganNanos > PASS_NANOS)) {
                     return;
                 }
                 String own = reports.write(each, nowNanos);
                 refusal = refusal == null ? own : refusal;
+                // Refused writes and Events are repeated from time to time.
+                if (own == null && each.warnings().isEmpty()) {
+                    due.remove(each.object().key());
+                }
             }
             problem = refusal;
         } catch (IOException | RuntimeException e) {
@@ -90,6 +108,25 @@ public final class StatusWriter implements AutoCloseable {
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** The reports that have changed, or whose objects have, and those left from earlier passes. */
+    private List<Contribution> findDue() {
+        ListChange<Contribution> change = ListChange.of(known, wanted);
+        known = change.after();
+        change.removed().forEach(each -> byObject.remove(each.object().key()));
+        for (Contribution each : change.added()) {
+            byObject.put(each.object().key(), each);
+            due.add(each.object().key());
+        }
+        List<ObjectStore.Change> changed = changes.poll();
+        if (changed == null) {
+            due.addAll(byObject.keySet());
+        } else {
+            changed.forEach(each -> due.add(each.key()));
+        }
+        due.retainAll(byObject.keySet());
+        return due.stream().map(byObject::get).toList();
     }
 
     public boolean isLeader() {
