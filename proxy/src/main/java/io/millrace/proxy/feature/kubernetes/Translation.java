@@ -5,6 +5,7 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.gateway.GatewayTranslation;
+import io.millrace.proxy.feature.kubernetes.ingress.IngressTranslator;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import java.util.List;
@@ -26,6 +27,7 @@ record Translation(Config config, List<Contribution> reports, List<String> warni
         ConfigAssembly assembly = new ConfigAssembly(inputs);
         assembly.addDefaultCertificate();
         gateways.contributions().forEach(assembly::add);
+        IngressTranslator.translateAll(inputs).forEach(assembly::add);
         return assembly.finish(gateways.listeners());
     }
 

@@ -1,0 +1,145 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The ingress-nginx annotations of one Ingress.
+ *
+ * @param values by name, without the prefix. One with the old prefix keeps its whole name
+ */
+@NullMarked
+record Annotations(Map<String, String> values) {
+
+    private static final String OLD_PREFIX = "ingress.kubernetes.io/";
+    private static final String PREFIX = "nginx." + OLD_PREFIX;
+    private static final Pattern SIZE = Pattern.compile("([0-9]{1,12})([kmg]?)");
+    private static final long MAX_BYTES = 1L << 40;
+
+    private static final List<String> SUPPORTED = words("""
+            ssl-redirect force-ssl-redirect use-regex
+            """);
+
+    /** They tune nginx or its telemetry. Ignoring them admits no request that nginx would refuse. */
+    private static final List<String> HARMLESS = words("""
+            client-body-buffer-size proxy-buffer-size proxy-buffers-number proxy-busy-buffers-size
+            proxy-max-temp-file-size proxy-http-version proxy-next-upstream-timeout load-balance service-upstream
+            enable-access-log enable-rewrite-log enable-opentracing enable-opentelemetry http2-push-preload
+            preserve-trailing-slash affinity-mode affinity-canary-behavior session-cookie-change-on-failure
+            session-cookie-conditional-samesite-none session-cookie-hash auth-cache-key auth-cache-duration
+            auth-keepalive auth-keepalive-requests auth-keepalive-timeout auth-always-set-cookie
+            """);
+
+    private static List<String> words(String text) {
+        return List.of(text.strip().split("\\s+"));
+    }
+
+    static Annotations of(JsonNode annotations) {
+        Map<String, String> values = new TreeMap<>();
+        annotations.forEachEntry((name, value) -> {
+            if (name.startsWith(PREFIX)) {
+                values.put(name.substring(PREFIX.length()), value.asText().strip());
+            } else if (name.startsWith(OLD_PREFIX)) {
+                // Many charts write an annotation with both prefixes.
+                boolean repeated = value.equals(annotations.path("nginx." + name));
+                if (!repeated && !HARMLESS.contains(name.substring(OLD_PREFIX.length()))) {
+                    values.put(name, value.asText());
+                }
+            }
+        });
+        values.keySet().removeIf(HARMLESS::contains);
+        return new Annotations(values.isEmpty() ? Map.of() : values);
+    }
+
+    void requireSupported() throws InvalidException {
+        for (String name : values.keySet()) {
+            if (name.startsWith(OLD_PREFIX)) {
+                throw new InvalidException(
+                        "the annotation " + name + " is not supported (expected: the prefix " + PREFIX + ")");
+            } else if (!SUPPORTED.contains(name)) {
+                throw new InvalidException("the annotation " + PREFIX + name + " is not supported");
+            }
+        }
+    }
+
+    boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    /** Whether it is set with either prefix, to anything but false. */
+    boolean mayBeOn(String name) {
+        return Stream.of(name, OLD_PREFIX + name).anyMatch(each -> has(each) && !isFalse(each));
+    }
+
+    boolean isTrue(String name) {
+        return has(name) && text(name).matches("1|t|T|true|True|TRUE");
+    }
+
+    private boolean isFalse(String name) {
+        return text(name).matches("0|f|F|false|False|FALSE");
+    }
+
+    /** Empty if it is missing. */
+    String text(String name) {
+        return text(name, "");
+    }
+
+    String text(String name, String fallback) {
+        String text = values.getOrDefault(name, "");
+        return text.isEmpty() ? fallback : text;
+    }
+
+    boolean flag(String name, boolean fallback) throws InvalidException {
+        if (has(name) && !isTrue(name) && !isFalse(name)) {
+            throw invalid(name, "true or false");
+        }
+        return has(name) ? isTrue(name) : fallback;
+    }
+
+    /** In lower case. The first choice is the default. */
+    String oneOf(String name, String... choices) throws InvalidException {
+        String text = values.getOrDefault(name, choices[0]).toLowerCase(Locale.ROOT);
+        if (!List.of(choices).contains(text)) {
+            throw invalid(name, String.join(" or ", choices));
+        }
+        return text;
+    }
+
+    int number(String name, int fallback) throws InvalidException {
+        if (has(name) && !text(name).matches("[0-9]{1,9}")) {
+            throw invalid(name, "a whole number without a unit");
+        }
+        return has(name) ? Integer.parseInt(text(name)) : fallback;
+    }
+
+    /** Sizes above 1 TiB count as that. */
+    long bytes(String name) throws InvalidException {
+        Matcher size = SIZE.matcher(text(name).toLowerCase(Locale.ROOT));
+        if (!size.matches()) {
+            throw invalid(name, "a size such as 512k, 8m or 1g");
+        }
+        int shift = 10 * " kmg".indexOf(size.group(2));
+        return Math.min(Long.parseLong(size.group(1)), MAX_BYTES >> shift) << shift;
+    }
+
+    List<String> list(String name, String fallback) {
+        return Stream.of(text(name, fallback).split(","))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    InvalidException invalid(String name, String expected) {
+        return new InvalidException(new Refused("the annotation " + name + " is", expected).message(text(name)));
+    }
+}

@@ -1,0 +1,44 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.ServicePool;
+import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Resolves the Services of one Ingress, and collects their pools. */
+@NullMarked
+final class Backends {
+
+    final List<ServicePool> pools = new ArrayList<>();
+
+    private final Inputs inputs;
+    private final ObjectKey ingress;
+
+    Backends(Inputs inputs, ObjectKey ingress) {
+        this.inputs = inputs;
+        this.ingress = ingress;
+    }
+
+    /** The name of the pool for a path in the namespace of the Ingress. */
+    String pool(IngressPath path, Map<String, Object> keys) throws InvalidException, UnresolvedException {
+        if (path.service().isEmpty()) {
+            throw new UnresolvedException("InvalidKind", "its backend is not a Service");
+        }
+        return pool(ingress.namespace(), path.service(), path.port(), keys);
+    }
+
+    String pool(String namespace, String service, JsonNode port, Map<String, Object> keys)
+            throws InvalidException, UnresolvedException {
+        ServicePool pool =
+                ServicePool.resolve(inputs, ingress, new ObjectKey(ObjectKind.SERVICE, namespace, service), port, keys);
+        pools.add(pool);
+        return pool.name();
+    }
+}

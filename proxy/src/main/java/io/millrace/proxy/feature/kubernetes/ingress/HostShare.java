@@ -1,0 +1,42 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one Ingress gets of one host.
+ *
+ * @param claims the paths that it serves, or of which it is the canary
+ * @param isOldest if so, it responds to the requests that match no path
+ * @param secret with the host's certificate; empty unless this Ingress supplies it
+ * @param tooLarge an Ingress of its namespace whose paths on this host are not known, and may be guarded
+ */
+@NullMarked
+record HostShare(
+        String host,
+        List<Claim> claims,
+        boolean isOldest,
+        boolean hasTls,
+        String secret,
+        @Nullable ObjectKey tooLarge,
+        List<String> warnings) {
+
+    /** A path with its Ingress. */
+    record Entry(Ingress ingress, IngressPath path) {}
+
+    /** A path that is served, with its rank within the host. */
+    record Claim(Entry main, @Nullable Entry canary, long rank) {}
+
+    /** A change of another Ingress on the host stops at this step, unless it affects this one. */
+    record Find(Ingress ingress, String host) implements Inputs.Query<HostShare> {
+        @Override
+        public HostShare compute(Inputs inputs) {
+            return Objects.requireNonNull(
+                    inputs.get(new HostConflicts.Resolve(host)).get(ingress));
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.feature.kubernetes.api.ApiObject;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** One version of an Ingress, by itself. It is compared by identity, which keeps the steps that hold it cheap. Immutable. */
+@NullMarked
+final class Ingress {
+
+    record Read(ApiObject object) implements Inputs.Query<Ingress> {
+        @Override
+        public Ingress compute(Inputs inputs) {
+            return new Ingress(object);
+        }
+    }
+
+    /** Also the limit for its hosts. */
+    static final int MAX_PATHS = 1000;
+
+    final ApiObject object;
+    final Annotations annotations;
+
+    /** Empty if it names none. */
+    final String className;
+
+    final boolean hasLegacyClass;
+    final boolean isCanary;
+    final boolean usesRegex;
+
+    /** If so, it has its first hosts and no paths. */
+    final boolean isTooLarge;
+
+    final Map<String, List<IngressPath>> pathsByHost = new LinkedHashMap<>();
+
+    /** The names of Secrets, by the hosts in {@code tls}. Either is empty where the entry has none. */
+    private final Map<String, String> secrets = new HashMap<>();
+
+    private Ingress(ApiObject object) {
+        JsonNode json = object.json();
+        JsonNode spec = json.path("spec");
+        this.object = object;
+        annotations = Annotations.of(json.at("/metadata/annotations"));
+        String legacy =
+                json.at("/metadata/annotations/kubernetes.io~1ingress.class").asText();
+        hasLegacyClass = !legacy.isEmpty() && !spec.hasNonNull("ingressClassName");
+        className = spec.path("ingressClassName").asText(legacy);
+        isCanary = annotations.isTrue("canary");
+        readPaths(spec);
+        usesRegex = annotations.mayBeOn("use-regex")
+                || (annotations.mayBeOn("rewrite-target") && paths().anyMatch(this::differsFromTarget));
+        isTooLarge = pathsByHost.size() > MAX_PATHS || paths().count() > MAX_PATHS;
+        if (isTooLarge) {
+            pathsByHost.keySet().stream().skip(MAX_PATHS).toList().forEach(pathsByHost::remove);
+        }
+        pathsByHost.replaceAll((host, paths) -> isTooLarge ? List.of() : List.copyOf(paths));
+        for (JsonNode entry : spec.path("tls")) {
+            String secret = entry.path("secretName").asText();
+            entry.path("hosts").forEach(host -> secrets.putIfAbsent(host.asText(), secret));
+            if (entry.path("hosts").isEmpty()) {
+                secrets.putIfAbsent("", secret);
+            }
+        }
+    }
+
+    private void readPaths(JsonNode spec) {
+        for (JsonNode rule : spec.path("rules")) {
+            String host = rule.path("host").asText();
+            List<IngressPath> paths = pathsByHost.computeIfAbsent(host, unused -> new ArrayList<>());
+            rule.at("/http/paths").forEach(entry -> paths.add(IngressPath.of(host, entry)));
+        }
+        if (spec.has("defaultBackend")) {
+            if (pathsByHost.isEmpty()) {
+                pathsByHost.put("", new ArrayList<>());
+            }
+            pathsByHost.forEach((host, paths) ->
+                    paths.add(IngressPath.of(host, IngressPath.Type.DEFAULT, "/", spec.path("defaultBackend"))));
+        }
+    }
+
+    ObjectKey key() {
+        return object.key();
+    }
+
+    String namespace() {
+        return key().namespace();
+    }
+
+    Stream<IngressPath> paths() {
+        return pathsByHost.values().stream().flatMap(List::stream);
+    }
+
+    List<IngressPath> paths(String host) {
+        return pathsByHost.getOrDefault(host, List.of());
+    }
+
+    /** ingress-nginx ignores a rewrite-target that equals the path. */
+    boolean differsFromTarget(IngressPath path) {
+        return path.type() != IngressPath.Type.DEFAULT && !path.text().equals(annotations.text("rewrite-target"));
+    }
+
+    /** The name of the Secret for the host of a rule: empty for the default certificate, and null without TLS. */
+    @Nullable
+    String secret(String host) {
+        String wildcard = "*" + host.substring(Math.max(0, host.indexOf('.')));
+        return host.isEmpty() ? null : secrets.getOrDefault(host, secrets.getOrDefault(wildcard, secrets.get("")));
+    }
+}

@@ -1,0 +1,206 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.DesiredStatus;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
+import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
+import io.millrace.proxy.feature.kubernetes.model.References;
+import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Builds the routes, certificates and status of one Ingress. If any part is not valid, all its paths refuse requests. */
+@NullMarked
+public final class IngressTranslator {
+
+    private record Translate(Ingress ingress) implements Inputs.Query<Contribution> {
+        @Override
+        public Contribution compute(Inputs inputs) {
+            try {
+                return new IngressTranslator(inputs, ingress).translate();
+            } catch (RuntimeException bug) {
+                return Contribution.failed(ingress.object, bug);
+            }
+        }
+    }
+
+    private record Status(List<String> addresses) implements DesiredStatus {
+        @Override
+        public Map<String, Object> over(JsonNode current, String now) {
+            if (addresses.isEmpty() && current.at("/loadBalancer/ingress").isEmpty()) {
+                return Map.of();
+            }
+            return Map.of(
+                    "loadBalancer",
+                    Map.of(
+                            "ingress",
+                            addresses.stream()
+                                    .map(address ->
+                                            Map.of(IpLiteral.parseOrNull(address) == null ? "hostname" : "ip", address))
+                                    .toList()));
+        }
+    }
+
+    private static final int MAX_ROUTES = 8192;
+    private static final int MAX_WARNINGS = 16;
+
+    /** This action protects its route, so that no other spelling of the path reaches a sibling. */
+    private static final Map<String, Object> REFUSAL = Map.of("respond", Map.of("status", 503));
+
+    private final Inputs inputs;
+    private final Ingress ingress;
+    private final List<HostShare> shares;
+    private final Backends backends;
+    private final List<Contribution.RankedRoute> routes = new ArrayList<>();
+    private final List<Contribution.ListenerCertificate> certificates = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    /** Listeners share equal routes, which then have one name. */
+    private final Map<List<Object>, RouteConfig> built = new HashMap<>();
+
+    /** The names of listeners with those of their routes. */
+    private final Set<List<String>> placed = new HashSet<>();
+
+    private IngressTranslator(Inputs inputs, Ingress ingress) {
+        this.inputs = inputs;
+        this.ingress = ingress;
+        shares = ingress.pathsByHost.keySet().stream()
+                .map(host -> inputs.get(new HostShare.Find(ingress, host)))
+                .toList();
+        backends = new Backends(inputs, ingress.key());
+    }
+
+    /** One contribution for each Ingress of our class, oldest first. */
+    public static List<Contribution> translateAll(Inputs inputs) {
+        return inputs.settings().ingress().listeners().isEmpty()
+                ? List.of()
+                : inputs.get(new ServedIngresses.Find()).all().stream()
+                        .map(each -> inputs.get(new Translate(each)))
+                        .toList();
+    }
+
+    private Contribution translate() {
+        try {
+            ingress.annotations.requireSupported();
+            for (HostShare share : shares) {
+                serve(share);
+            }
+        } catch (InvalidException | UnresolvedException e) {
+            refuse(String.valueOf(e.getMessage()));
+        } catch (RuntimeException bug) {
+            refuse("internal error: " + bug);
+        }
+        for (HostShare share : shares) {
+            warnings.addAll(share.warnings());
+            addCertificate(share);
+            if (share.isOldest() && !share.host().isEmpty()) {
+                var rest = IngressPath.of(share.host(), IngressPath.Type.DEFAULT, "/", MissingNode.getInstance());
+                addEverywhere(rest.match(), share.tooLarge() == null ? PathRoutes.error(404) : REFUSAL, 0);
+            }
+        }
+        return new Contribution(
+                ingress.object,
+                routes,
+                certificates,
+                ingress.isCanary ? List.of() : backends.pools,
+                inputs.settings().publishService() == null ? null : new Status(inputs.get(new PublishedAddresses())),
+                warnings.stream().distinct().limit(MAX_WARNINGS).toList());
+    }
+
+    private void serve(HostShare share) throws InvalidException, UnresolvedException {
+        if (share.tooLarge() != null) {
+            throw new InvalidException(
+                    share.tooLarge() + " has too many paths or hosts (expected: at most " + Ingress.MAX_PATHS + ")");
+        }
+        for (HostShare.Claim claim : share.claims()) {
+            var path = new PathRoutes(inputs, backends, claim, warnings);
+            for (ListenerConfig listener : inputs.ingressListeners()) {
+                for (Map<String, Object> keys : path.on(listener, share.hasTls())) {
+                    add(listener, keys, claim.rank());
+                }
+            }
+            if (routes.size() > MAX_ROUTES) {
+                throw new InvalidException("it needs too many routes (expected: at most " + MAX_ROUTES + ")");
+            }
+        }
+    }
+
+    private void refuse(String reason) {
+        if (ingress.isCanary) {
+            warnings.add("the canary gets no requests: " + reason);
+            return;
+        }
+        warnings.add(0, "its paths respond 503: " + reason);
+        routes.clear();
+        built.clear();
+        placed.clear();
+        backends.pools.clear();
+        shares.stream().flatMap(share -> share.claims().stream()).forEach(claim -> {
+            if (!addEverywhere(claim.main().path().match(), REFUSAL, claim.rank())) {
+                addEverywhere(claim.main().path().widerMatch(), REFUSAL, claim.rank());
+            }
+        });
+    }
+
+    /** Returns false if the match is not valid. */
+    private boolean addEverywhere(Map<String, Object> match, Map<String, Object> action, long rank) {
+        try {
+            for (ListenerConfig listener : inputs.ingressListeners()) {
+                add(listener, PathRoutes.route(match, action), rank);
+            }
+            return true;
+        } catch (InvalidException e) {
+            return false;
+        }
+    }
+
+    private void add(ListenerConfig listener, Map<String, Object> keys, long rank) throws InvalidException {
+        PathForm form =
+                Objects.requireNonNull(inputs.settings().ingress().listeners().get(listener.name()));
+        List<Object> identity = List.of(keys, form, rank);
+        RouteConfig route = built.get(identity);
+        if (route == null) {
+            route = Fragments.route(
+                    PathRoutes.merged(keys, Map.of("name", ObjectNames.of(ingress.key(), built.size()))), form);
+            built.put(identity, route);
+        }
+        if (placed.add(List.of(listener.name(), route.name()))) {
+            routes.add(Contribution.RankedRoute.of(listener.name(), route, ObjectKind.INGRESS, rank));
+        }
+    }
+
+    private void addCertificate(HostShare share) {
+        try {
+            if (!share.secret().isEmpty()) {
+                addCertificate(share.host(), new ObjectKey(ObjectKind.SECRET, ingress.namespace(), share.secret()));
+            }
+        } catch (UnresolvedException e) {
+            warnings.add(share.host() + " has no certificate of its own: " + e.getMessage());
+        }
+    }
+
+    private void addCertificate(String host, ObjectKey secret) throws UnresolvedException {
+        var chain = References.certificate(inputs, ingress.key(), secret);
+        inputs.ingressListeners().stream()
+                .filter(listener -> listener.tls() != null)
+                .forEach(listener ->
+                        certificates.add(new Contribution.ListenerCertificate(listener.name(), host, chain)));
+    }
+}
