@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.exceptions.Mark;
@@ -41,6 +42,32 @@ public final class Fragments {
     public static final class InvalidException extends Exception {
         public InvalidException(String message) {
             super(message, null, false, false);
+        }
+    }
+
+    /**
+     * The operator's keys for all pools or listeners of a feature. Two are equal if they have the same effect.
+     *
+     * @param effect what they build by themselves
+     */
+    public record Defaults(Values values, Record effect) {
+
+        public static Defaults ofPools(Values values) {
+            return new Defaults(values, PoolSpec.build(PoolSpec.discovering(values, SPOT), true, false, null));
+        }
+
+        public static Defaults ofListeners(Values values) {
+            return new Defaults(values, listener("", List.of(), Protocol.HTTP, values));
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Defaults that && effect.equals(that.effect);
+        }
+
+        @Override
+        public int hashCode() {
+            return effect.hashCode();
         }
     }
 

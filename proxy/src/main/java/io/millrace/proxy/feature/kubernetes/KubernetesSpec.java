@@ -210,8 +210,8 @@ final class KubernetesSpec {
                         .flatMap(block -> hosts(block.value()))
                         .distinct()
                         .toList(),
-                keys.of(POOL_DEFAULTS),
-                keys.of(LISTENER_DEFAULTS));
+                Fragments.Defaults.ofPools(keys.of(POOL_DEFAULTS)),
+                Fragments.Defaults.ofListeners(keys.of(LISTENER_DEFAULTS)));
     }
 
     private static int hostBits(Cidr block) {

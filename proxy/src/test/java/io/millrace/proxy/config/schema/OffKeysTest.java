@@ -54,6 +54,7 @@ final class OffKeysTest {
             entry("acme", "email: a@b.test, accept-terms: true"),
             entry("links", "name: k, source: 10.0.0.1"),
             entry("pools", "name: p, endpoints: a:1, tls: on, proxy-protocol: v2"),
+            entry("kubernetes.listener-defaults.access-log", "to: a.log"),
             entry("pools.hash", "on: source"),
             entry("pools.affinity", "cookie: c"),
             entry("pools.affinity.cookie", "name: c"),
@@ -186,7 +187,8 @@ final class OffKeysTest {
     void everySwitchChangesTheConfigurationExactlyIfItsFeatureWasOn() {
         List<String> refused = new ArrayList<>();
         ACCEPTING.forEach((path, key) -> {
-            if (!isSwitch(key)) {
+            // That section is the one of pools, but here it has no TLS or PROXY header to inherit.
+            if (!isSwitch(key) || parent(path).equals("kubernetes.pool-defaults.health-check")) {
                 return;
             }
             String beside = key.name().equals("drain-on-404") ? "type: http, " : "";

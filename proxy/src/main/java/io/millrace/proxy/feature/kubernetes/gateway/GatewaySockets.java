@@ -148,7 +148,8 @@ final class GatewaySockets {
             return "Gateways have opened too many ports";
         }
         String name = ObjectNames.of(gateway, port);
-        opened.add(Fragments.listener(name, binds, protocol, inputs.settings().listenerDefaults()));
+        opened.add(Fragments.listener(
+                name, binds, protocol, inputs.settings().listenerDefaults().values()));
         listeners.forEach(listener -> listener.serveOn(name));
         return null;
     }

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
 import io.millrace.proxy.config.policy.PathForm;
-import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.discovery.RegistryServer;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import java.net.InetAddress;
@@ -25,8 +25,8 @@ public record KubernetesConfig(
         @Nullable ObjectKey publishService,
         IngressConfig ingress,
         List<InetAddress> addresses,
-        Values poolDefaults,
-        Values listenerDefaults) {
+        Fragments.Defaults poolDefaults,
+        Fragments.Defaults listenerDefaults) {
 
     public static final String CONTROLLER = "millrace.io/controller";
 

@@ -43,7 +43,8 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
             Map<String, Object> named = new HashMap<>(keys);
             named.put("name", "unnamed");
             try {
-                return new Checked(Fragments.pool(named, inputs.settings().poolDefaults(), layer4), "");
+                return new Checked(
+                        Fragments.pool(named, inputs.settings().poolDefaults().values(), layer4), "");
             } catch (Fragments.InvalidException e) {
                 return new Checked(null, String.valueOf(e.getMessage()));
             }
