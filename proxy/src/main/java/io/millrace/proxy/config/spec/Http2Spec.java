@@ -3,9 +3,11 @@ package io.millrace.proxy.config.spec;
 import io.millrace.proxy.config.Http2Config;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Portions;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +44,11 @@ final class Http2Spec {
     static final Section SECTION = new Section(List.of(ENABLED, MAX_STREAMS, WINDOW, MAX_REQUESTS, MAX_AGE));
 
     private Http2Spec() {}
+
+    /** Turns HTTP/2 on for plain text too, unless {@code enabled} is given. */
+    static Values enabledByDefault(Values http2, Spot spot) {
+        return http2.says(ENABLED) ? http2 : http2.with(ENABLED, new Located<>(Enabled.ON, spot));
+    }
 
     static Http2Config build(Values http2, Protocol protocol) {
         Enabled enabled = http2.of(ENABLED);

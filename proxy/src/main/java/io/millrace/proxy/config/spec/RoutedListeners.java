@@ -50,6 +50,11 @@ final class RoutedListeners {
         if (IncludeSpec.lacksRoutes(values)) {
             values = values.with(ListenerSpec.ROUTES, new Located<>(List.of(), spot));
         }
+        Values http2 = values.says(ListenerSpec.HTTP2) ? values.of(ListenerSpec.HTTP2) : Values.NONE;
+        if (protocol == Protocol.HTTP && http2 != null) {
+            // A route for gRPC may be added at any time.
+            values = values.with(ListenerSpec.HTTP2, new Located<>(Http2Spec.enabledByDefault(http2, spot), spot));
+        }
         Values tls = values.says(ListenerSpec.TLS) ? values.of(ListenerSpec.TLS) : Values.NONE;
         if (protocol.endsTls() && tls != null && !tls.says(TlsSpec.CERTIFICATES)) {
             values = values.with(

@@ -163,7 +163,8 @@ final class Controller implements AutoCloseable {
                     api, store, settings, result.config().node().name(), () -> problem() == null && !node.stopping());
             writer = running;
         }
-        running.report(result.reports());
+        // The listeners commit after this part. The thread is free once they have, so status never precedes its change.
+        thread.execute(() -> Objects.requireNonNull(writer).report(result.reports()));
     }
 
     private void onChange() {

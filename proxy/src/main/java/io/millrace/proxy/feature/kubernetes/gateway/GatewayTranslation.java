@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * What the objects of the Gateway API add to a node.
  *
  * @param listeners those that Gateways open, without routes or certificates
- * @param contributions of the class, its Gateways, and then the routes, oldest first
+ * @param contributions of the classes, our Gateways, and then the routes, oldest first
  */
 @NullMarked
 public record GatewayTranslation(List<ListenerConfig> listeners, List<Contribution> contributions) {
@@ -39,6 +39,7 @@ public record GatewayTranslation(List<ListenerConfig> listeners, List<Contributi
         Gateways gateways = inputs.get(new Gateways.FindAll());
         List<Contribution> all =
                 new ArrayList<>(Stream.ofNullable(gateways.ofClass()).toList());
+        all.addAll(OtherClassStatus.reports(inputs));
         gateways.byKey()
                 .values()
                 .forEach(gateway -> all.add(gateway.contribution(point -> attached.getOrDefault(point, 0))));
