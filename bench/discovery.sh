@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures a node with 1 GiB, as in examples/kubernetes, that follows a scripted Kubernetes API server through an endless rolling deployment.
+# Measures a node with 1 GiB, as in the Helm chart, that follows a scripted Kubernetes API server through an endless rolling deployment.
 #
 #   bench/discovery.sh [SECONDS] [ENDPOINTS] [CHANGES]    default: 600 s, 5,000 endpoints, 50 changes a second
 #

@@ -65,6 +65,7 @@
         <include>examples/site/assets/*</include>
         <include>examples/two-tiers/*.yaml</include>
         <include>examples/two-tiers/*.conf</include>
+        <include>packaging/helm/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -113,6 +113,14 @@ public final class Programs {
         return fromConda("kube-apiserver", "kubernetes-server");
     }
 
+    public static String kubeControllerManager() {
+        return fromConda("kube-controller-manager", "kubernetes-server");
+    }
+
+    public static String helm() {
+        return fromConda("helm", "kubernetes-helm");
+    }
+
     public static String caddy() {
         return fromConda("caddy", "caddy");
     }

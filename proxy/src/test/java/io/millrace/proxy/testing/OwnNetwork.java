@@ -7,22 +7,30 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ModifierSupport;
 
 /**
  * Runs the tests of a class in a second JVM, in a network namespace that has only loopback. Fixed ports are free there,
- * and the servers that a test starts have no route out. Each test takes one parameter, a {@code @TempDir Path}.
- * Lifecycle methods do not run in that JVM.
+ * and the servers that a test starts have no route out. The parameters of a test are paths or strings.
+ * Lifecycle methods do not run in that JVM, and its processes end after the last test. Tests can share a fixture in a
+ * static field, with a {@code static @TempDir Path} for its files.
  */
 public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback {
 
@@ -46,8 +54,8 @@ public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback
             child = start(call.getTargetClass());
         }
         new PrintWriter(child.outputWriter(StandardCharsets.UTF_8), true)
-                .println(call.getExecutable().getName() + " "
-                        + call.getArguments().get(0));
+                .println(call.getExecutable().getName()
+                        + call.getArguments().stream().map(each -> "\t" + each).collect(Collectors.joining()));
         BufferedReader in = child.inputReader(StandardCharsets.UTF_8);
         StringBuilder output = new StringBuilder();
         for (String line = in.readLine(); !PASSED.equals(line); line = in.readLine()) {
@@ -61,11 +69,11 @@ public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback
         }
     }
 
-    /** It would run outside the namespace. */
     @Override
     public void interceptTestTemplateMethod(
-            Invocation<Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context) {
-        throw new UnsupportedOperationException("a parameterized or repeated test (expected: @Test)");
+            Invocation<Void> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+            throws IOException {
+        interceptTestMethod(invocation, call, context);
     }
 
     @Override
@@ -85,6 +93,7 @@ public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback
                 .filter(name -> name.startsWith("millrace."))
                 .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Inside.class.getName(), tests.getName()));
+        AnnotationSupport.findAnnotatedFieldValues(tests, TempDir.class).forEach(path -> command.add(path.toString()));
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
@@ -95,14 +104,28 @@ public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback
         public static void main(String[] args) throws Exception {
             Constructor<?> constructor = Class.forName(args[0]).getDeclaredConstructor();
             constructor.setAccessible(true);
+            Class<?> tests = constructor.getDeclaringClass();
+            int next = 1;
+            for (Field directory :
+                    AnnotationSupport.findAnnotatedFields(tests, TempDir.class, ModifierSupport::isStatic)) {
+                directory.setAccessible(true);
+                directory.set(null, Path.of(args[next++]));
+            }
             PrintStream out = System.out;
             BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
-                String[] words = line.split(" ", 2);
-                Method test = constructor.getDeclaringClass().getDeclaredMethod(words[0], Path.class);
+                String[] words = line.split("\t", -1);
+                Method test = Stream.of(tests.getDeclaredMethods())
+                        .filter(each -> each.getName().equals(words[0]))
+                        .findFirst()
+                        .orElseThrow();
+                Object[] arguments = new Object[words.length - 1];
+                Arrays.setAll(
+                        arguments,
+                        i -> test.getParameterTypes()[i] == Path.class ? Path.of(words[i + 1]) : words[i + 1]);
                 test.setAccessible(true);
                 try {
-                    test.invoke(constructor.newInstance(), Path.of(words[1]));
+                    test.invoke(constructor.newInstance(), arguments);
                     out.println("\n" + PASSED);
                 } catch (InvocationTargetException e) {
                     e.getCause().printStackTrace(out);

@@ -1,6 +1,7 @@
 package io.millrace.proxy.lab.discovery;
 
 import io.millrace.proxy.lab.ChildProcess;
+import io.millrace.proxy.lab.JsonApi;
 import io.millrace.proxy.lab.Programs;
 import io.millrace.proxy.lab.Shell;
 import java.io.IOException;

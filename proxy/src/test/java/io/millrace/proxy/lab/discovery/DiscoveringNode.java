@@ -1,6 +1,7 @@
 package io.millrace.proxy.lab.discovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.lab.JsonApi;
 import io.millrace.proxy.lab.MillraceProgram;
 import io.millrace.proxy.lab.Poll;
 import io.millrace.proxy.testing.TestTransport;

@@ -2,6 +2,7 @@ package io.millrace.proxy.lab.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.lab.JsonApi;
 import io.millrace.proxy.lab.Poll;
 import io.millrace.proxy.lab.discovery.ServiceRegistry.State;
 import io.millrace.proxy.lab.soak.SteadyLoad;

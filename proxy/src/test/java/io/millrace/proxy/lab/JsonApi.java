@@ -1,11 +1,9 @@
-package io.millrace.proxy.lab.discovery;
+package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.proxy.lab.ChildProcess;
-import io.millrace.proxy.lab.Poll;
 import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +17,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** A client of an HTTP API, with a bearer token or without. It trusts the CA of the tests. */
-record JsonApi(String url, @Nullable String token) {
+public record JsonApi(String url, @Nullable String token) {
     private static final HttpClient CLIENT = client();
 
     private static HttpClient client() {
@@ -35,7 +33,7 @@ record JsonApi(String url, @Nullable String token) {
         }
     }
 
-    HttpResponse<String> send(String method, String path, String contentType, String body) {
+    public HttpResponse<String> send(String method, String path, String contentType, String body) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path))
                 .timeout(Duration.ofSeconds(60))
                 .header("Content-Type", contentType)
@@ -53,16 +51,16 @@ record JsonApi(String url, @Nullable String token) {
     }
 
     /** The body of a call that must succeed. */
-    String call(String method, String path, String json) {
+    public String call(String method, String path, String json) {
         return body(send(method, path, "application/json", json));
     }
 
-    JsonNode get(String path) {
+    public JsonNode get(String path) {
         return parse(call("GET", path, ""));
     }
 
     /** The status of a GET; 0 without a response. */
-    int status(String path) {
+    public int status(String path) {
         try {
             return send("GET", path, "application/json", "").statusCode();
         } catch (UncheckedIOException noResponse) {
@@ -71,7 +69,7 @@ record JsonApi(String url, @Nullable String token) {
     }
 
     /** Waits until {@code server} responds to a GET with 200. */
-    void awaitOk(String path, ChildProcess server) {
+    public void awaitOk(String path, ChildProcess server) {
         Poll.until(() -> url + path + ": " + String.join("\n", server.lines()), () -> {
             assertThat(server.alive())
                     .withFailMessage(() -> "it has ended: " + String.join("\n", server.lines()))
@@ -80,14 +78,14 @@ record JsonApi(String url, @Nullable String token) {
         });
     }
 
-    static String body(HttpResponse<String> response) {
+    public static String body(HttpResponse<String> response) {
         assertThat(response.statusCode())
                 .as("%s: %s", response.request(), response.body())
                 .isBetween(200, 299);
         return response.body();
     }
 
-    static JsonNode parse(String json) {
+    public static JsonNode parse(String json) {
         try {
             return new ObjectMapper().readTree(json);
         } catch (IOException e) {

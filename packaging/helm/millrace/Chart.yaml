@@ -1,0 +1,7 @@
+apiVersion: v2
+name: millrace
+description: Millrace as a controller for Ingress and the Gateway API
+type: application
+version: 0.4.0
+appVersion: 0.4.0
+kubeVersion: ">= 1.27.0-0"

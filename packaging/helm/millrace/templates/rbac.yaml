@@ -1,0 +1,61 @@
+{{- $clusterWide := printf "millrace:%s:%s" .Release.Namespace .Release.Name -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- include "millrace.metadata" . | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ quote $clusterWide }}
+  labels: {{- include "millrace.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [ "" ]
+    resources: [ namespaces, services, secrets ]
+    verbs: [ list, watch ]
+  - apiGroups: [ "" ]
+    resources: [ events ]
+    verbs: [ create ]
+  - apiGroups: [ discovery.k8s.io ]
+    resources: [ endpointslices ]
+    verbs: [ list, watch ]
+  - apiGroups: [ networking.k8s.io ]
+    resources: [ ingresses, ingressclasses ]
+    verbs: [ list, watch ]
+  - apiGroups: [ networking.k8s.io ]
+    resources: [ ingresses/status ]
+    verbs: [ patch ]
+  - apiGroups: [ gateway.networking.k8s.io ]
+    resources: [ gatewayclasses, gateways, httproutes, grpcroutes, tlsroutes, referencegrants ]
+    verbs: [ list, watch ]
+  - apiGroups: [ gateway.networking.k8s.io ]
+    resources: [ gatewayclasses/status, gateways/status, httproutes/status, grpcroutes/status, tlsroutes/status ]
+    verbs: [ patch ]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ quote $clusterWide }}
+  labels: {{- include "millrace.labels" . | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ quote $clusterWide }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ quote .Release.Name }}, namespace: {{ quote .Release.Namespace }} }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- include "millrace.metadata" . | nindent 2 }}
+rules:
+  # RBAC cannot limit "create" to a name.
+  - apiGroups: [ coordination.k8s.io ]
+    resources: [ leases ]
+    verbs: [ create ]
+  - apiGroups: [ coordination.k8s.io ]
+    resources: [ leases ]
+    resourceNames: [ millrace-{{ .Values.class.name }} ]
+    verbs: [ get, update ]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- include "millrace.metadata" . | nindent 2 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote .Release.Name }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ quote .Release.Name }}, namespace: {{ quote .Release.Namespace }} }

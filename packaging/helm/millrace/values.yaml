@@ -1,0 +1,54 @@
+# See docs/kubernetes/KUBERNETES.md.
+
+image:
+  repository: ""               # required: an image built from the Containerfile
+  tag: ""                      # default: the chart's version
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+replicas: 2
+
+class:
+  name: millrace               # of the IngressClass and the GatewayClass; each release needs its own
+  default: false               # also take Ingresses that name no class
+
+# The address families of the pods, the primary one first.
+ipFamilies: [ IPv4 ]
+
+service:
+  type: LoadBalancer
+  externalTrafficPolicy: Local # keeps the clients' addresses
+  annotations: {}
+  loadBalancerClass: ""
+  loadBalancerSourceRanges: []
+  nodePorts: {}                # by port name, such as { http: 30080, https: 30443 }
+  extraPorts: []               # beside 80 and 443, such as { name: passthrough, port: 8443 }
+
+# A Secret with the keys tokens, cookie-secrets, ca.crt, tls.crt and tls.key. Default: a generated one.
+existingSecret: ""
+
+shutdown:
+  delaySeconds: 10             # keep serving until Kubernetes has taken the pod out of its Service
+  graceSeconds: 30             # then wait for active requests
+
+# More keys for the listeners on ports 80 and 443.
+listeners:
+  web: {}
+  secure: {}
+
+# Merged into the configuration file. Its listeners are added to the two above.
+config: {}
+
+resources:
+  requests: { cpu: "1", memory: 1Gi }
+  limits: { memory: 1Gi }
+
+env: []
+volumes: []
+volumeMounts: []
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}
+priorityClassName: ""

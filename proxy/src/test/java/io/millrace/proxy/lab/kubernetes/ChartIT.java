@@ -1,0 +1,151 @@
+package io.millrace.proxy.lab.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.millrace.proxy.lab.MillraceProgram;
+import io.millrace.proxy.lab.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code helm template} renders and refuses. */
+@Tag("kubernetes")
+class ChartIT {
+    private static final Path MANUAL = Path.of("../docs/kubernetes/KUBERNETES.md");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theChartAndItsImageHaveTheVersionOfTheProject() throws Exception {
+        String version = between(Path.of("../pom.xml"), "<version>", "</version>");
+
+        assertThat(Helm.CHART.resolve("Chart.yaml")).content().contains("\nversion: " + version + "\n");
+        assertThat(render("").get("Deployment/edge").findValuesAsText("image"))
+                .containsExactly(Helm.IMAGE + ":" + version);
+    }
+
+    @Test
+    void theValuesAndTheSecretOfTheManualPassTheCheck() throws Exception {
+        Map<String, JsonNode> objects = render(between(MANUAL, "<<'EOF'\n", "EOF") + "existingSecret: edge-keys");
+
+        assertThat(objects).doesNotContainKeys("Secret/edge", "GatewayClass/millrace");
+        assertThat(objects.get("Deployment/edge").findValuesAsText("secretName"))
+                .containsExactly("edge-keys");
+        assertThat(objects.get("Service/edge").findValuesAsText("port")).containsExactly("80", "443", "8443");
+        assertThat(config(objects).at("/kubernetes/pool-defaults/overload").asText())
+                .isEqualTo("on");
+        check(objects, "10.0.0.1");
+    }
+
+    @Test
+    void extraConfigurationIsMergedAndIpv6IsBracketed() throws Exception {
+        Map<String, JsonNode> objects = render("""
+                ipFamilies: [ IPv6, IPv4 ]
+                config:
+                  node: { memory-budget: 16000000 }
+                  kubernetes: { pool-defaults: { overload: off } }
+                  listeners: [ { name: db, bind: 5432, protocol: tcp, pool: db } ]
+                  pools: [ { name: db, endpoints: [ "127.0.0.1:9" ] } ]
+                """);
+
+        assertThat(config(objects).get("listeners").findValuesAsText("bind"))
+                .containsExactly("[::]:80", "[::]:443", "5432");
+        assertThat(config(objects).at("/kubernetes/pool-defaults/overload").asText())
+                .isEqualTo("false");
+        check(objects, "2001:db8::1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a\"b\\ <é> #c\n---\nkind: {{ fail \"x\" }} ${HOME}\n", "0123", "null"})
+    void valuesStayText(String text) throws Exception {
+        Map<String, JsonNode> objects = render("""
+                class: { name: "123" }
+                podAnnotations: { sample: %1$s }
+                nodeSelector: { sample: %1$s }
+                service: { annotations: { sample: %1$s } }
+                listeners: { web: { request-headers: { set: { sample: %1$s } } } }
+                """.formatted(new TextNode(text)));
+
+        assertThat(Stream.of(objects.get("Deployment/edge"), objects.get("Service/edge"), config(objects))
+                        .flatMap(object -> object.findValues("sample").stream())
+                        .map(JsonNode::textValue))
+                .hasSize(4)
+                .containsOnly(text);
+        assertThat(objects.get("IngressClass/123").at("/metadata/name").textValue())
+                .isEqualTo("123");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replica: 3                                              | replica
+            class: { name: "a b" }                                  | name
+            service: { extraPorts: [ { name: a, port: 70000 } ] }   | port
+            service: { extraPorts: [ { name: a, port: 9900 } ] }    | would expose the admin API
+            config: { kubernetes: { class: other } }                | set class.name
+            config: { node: { shutdown-grace: 5m } }                | set shutdown.graceSeconds
+            listeners: { web: { bind: 8080 } }                      | add a listener to config.listeners
+            """)
+    void aMistakeIsRefused(String values, String message) throws Exception {
+        Shell.Result result = new Helm(directory).attempt("template", values);
+
+        assertThat(result.exit()).isNotZero();
+        assertThat(result.output()).contains(message);
+    }
+
+    private Map<String, JsonNode> render(String values) throws Exception {
+        return Manifests.parse(new Helm(directory).run("template", values)).stream()
+                .collect(Collectors.toMap(
+                        object -> Manifests.kind(object) + "/" + Manifests.name(object), object -> object));
+    }
+
+    private static String file(Map<String, JsonNode> objects) {
+        return objects.get("ConfigMap/edge").at("/data/millrace.yaml").asText();
+    }
+
+    private static JsonNode config(Map<String, JsonNode> objects) {
+        return Manifests.parse(file(objects)).get(0);
+    }
+
+    /** Runs {@code millrace check}, with no network and the Secret that the manual's commands make. */
+    private void check(Map<String, JsonNode> objects, String podAddress) throws Exception {
+        Files.writeString(directory.resolve("millrace.yaml"), file(objects));
+        String output = Shell.HOST
+                .through("unshare", "-rnm")
+                .run(
+                        """
+                mount -n -t tmpfs tmpfs /run
+                mkdir -p /run/secrets/kubernetes.io/serviceaccount
+                cd /run/secrets
+                umask 077
+                mkdir %s
+                mv secret millrace
+                cp millrace/ca.crt kubernetes.io/serviceaccount
+                echo millrace | tee kubernetes.io/serviceaccount/token >kubernetes.io/serviceaccount/namespace
+                KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT=443 POD_NAME=edge-1 POD_IP=$1 \
+                    MILLRACE_JVM_OPTS=$2 "$3" check "$4/millrace.yaml"
+                """.formatted(between(MANUAL, "mkdir", "kubectl")),
+                        podAddress,
+                        MillraceProgram.QUICK_START,
+                        Path.of("../bin/millrace").toAbsolutePath(),
+                        directory);
+        assertThat(output).doesNotContain("warning");
+    }
+
+    private static String between(Path file, String before, String after) throws IOException {
+        String text = Files.readString(file);
+        int start = text.indexOf(before) + before.length();
+        return text.substring(start, text.indexOf(after, start));
+    }
+}

@@ -1,0 +1,39 @@
+package io.millrace.proxy.lab.kubernetes;
+
+import static io.millrace.proxy.lab.kubernetes.Eventually.eventually;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The Gateway API's CRDs and test manifests, which are not part of this project. See KUBERNETES-TESTS.md. */
+final class GatewayApiFiles {
+    static final String VARIABLE = "MILLRACE_GATEWAY_API";
+    static final String MISSING =
+            VARIABLE + " is not set (expected: a directory with the Gateway API's CRDs and manifests)";
+
+    private GatewayApiFiles() {}
+
+    /** The manifests of each case, by group and name. */
+    static JsonNode index() throws IOException {
+        return read("index.yaml").get(0);
+    }
+
+    static List<JsonNode> read(String file) throws IOException {
+        return Manifests.parse(Files.readString(Path.of(System.getenv(VARIABLE), file))
+                .replace("{GATEWAY_CLASS_NAME}", LabCluster.CLASS)
+                .replace("{GATEWAY_CONTROLLER_NAME}", LabCluster.CONTROLLER));
+    }
+
+    static void installCrds(ApiServer api) throws Exception {
+        for (String resource :
+                List.of("gatewayclasses", "gateways", "httproutes", "grpcroutes", "tlsroutes", "referencegrants")) {
+            api.apply(
+                    "",
+                    read("crds/gateway.networking.k8s.io_" + resource + ".yaml").get(0));
+            eventually(() -> api.get("/apis/gateway.networking.k8s.io/v1/" + resource));
+        }
+    }
+}
