@@ -7,6 +7,7 @@ import io.millrace.proxy.config.tls.HostCertificate;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.ingress.DroppedIngresses;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.References;
@@ -34,6 +35,7 @@ final class ConfigAssembly {
             (one, other) -> Long.compare(other.rank(), one.rank());
 
     private final Inputs inputs;
+    private final DroppedIngresses dropped = new DroppedIngresses();
     private final NamespaceQuota quota = new NamespaceQuota(MAX_ITEMS);
     private final Map<String, List<Contribution.RankedRoute>> routes = new HashMap<>();
     private final Map<String, List<HostCertificate>> certificates = new HashMap<>();
@@ -66,6 +68,7 @@ final class ConfigAssembly {
         ApiObject object = contribution.object();
         try {
             if (!addPools(contribution)) {
+                dropped.add(contribution);
                 reports.add(Contribution.report(
                         object,
                         null,
@@ -73,10 +76,11 @@ final class ConfigAssembly {
                 return;
             }
         } catch (RuntimeException bug) {
+            dropped.add(contribution);
             reports.add(Contribution.failed(object, bug));
             return;
         }
-        contribution.routes().forEach(this::addRoute);
+
         contribution.certificates().forEach(this::addCertificate);
         reports.add(contribution);
     }
@@ -117,6 +121,8 @@ final class ConfigAssembly {
     }
 
     Translation finish(List<ListenerConfig> ofGateways) {
+        reports.replaceAll(dropped::closeGaps);
+        reports.forEach(each -> each.routes().forEach(this::addRoute));
         serviceWarnings.forEach((service, texts) ->
                 reports.add(Contribution.report(Objects.requireNonNull(inputs.object(service)), null, texts)));
         List<ListenerConfig> listeners = Stream.concat(inputs.file().listeners().stream(), ofGateways.stream())

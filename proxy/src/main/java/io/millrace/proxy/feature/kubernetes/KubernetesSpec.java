@@ -16,6 +16,7 @@ import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.ListenerSpec;
+import io.millrace.proxy.config.spec.PoolSpec;
 import io.millrace.proxy.config.spec.RouteSpec;
 import io.millrace.proxy.config.value.Addresses;
 import io.millrace.proxy.config.value.Cidr;
@@ -68,8 +69,23 @@ final class KubernetesSpec {
             reference(ObjectKind.SECRET),
             "none",
             "Secret with the certificate for hosts that have no other");
-    private static final Key<Values> INGRESS =
-            Key.optional("ingress", new Section(List.of(LISTENERS, DEFAULT_CERTIFICATE)), "none", "Serve Ingresses");
+    private static final Key<String> AUTH_URL = Key.required(
+            "url",
+            Scalars.text(
+                    "a URL without query, such as https://sso.example.com/oauth2/auth",
+                    1024,
+                    "https?://[a-z0-9.:$_-]+/[!-#%->@-~]*",
+                    text -> text),
+            "The annotation's value, without its query");
+    private static final Key<String> AUTH_POOL =
+            Key.required("pool", Scalars.name("a pool"), "Pool of this file that gets the requests");
+    private static final Key<List<Located<Values>>> AUTH_URLS = Key.optional(
+            "auth-urls",
+            ListType.of("URLs with pools", new Section(List.of(AUTH_URL, AUTH_POOL)), 0, 64),
+            "none",
+            "Authentication services that every Ingress may name in the annotation auth-url");
+    private static final Key<Values> INGRESS = Key.optional(
+            "ingress", new Section(List.of(LISTENERS, DEFAULT_CERTIFICATE, AUTH_URLS)), "none", "Serve Ingresses");
     private static final Key<List<Located<Cidr>>> ADDRESSES = Key.optional(
             "addresses",
             ListType.of("addresses or blocks", Addresses.block(), 0, 64),
@@ -161,6 +177,7 @@ final class KubernetesSpec {
                         name.value());
             }
         }
+        CrossChecks.said(section, INGRESS).forEach(ingress -> checkAuthUrls(ingress.value(), root, reading));
         CrossChecks.refuseRepeated("listener", ingressListeners(root), name -> name, reading);
         for (Located<String> name :
                 CrossChecks.said(CrossChecks.present(root.items(ConfigSpec.LISTENERS)), ListenerSpec.NAME)) {
@@ -186,6 +203,19 @@ final class KubernetesSpec {
                 .forEach(defaults -> Fragments.checkListenerDefaults(defaults, root, reading));
     }
 
+    private static void checkAuthUrls(Values ingress, Values root, Reading reading) {
+        List<Located<Values>> urls = CrossChecks.present(ingress.items(AUTH_URLS));
+        CrossChecks.refuseRepeated("url", CrossChecks.said(urls, AUTH_URL), url -> url, reading);
+        List<String> pools = CrossChecks.said(CrossChecks.present(root.items(ConfigSpec.POOLS)), PoolSpec.NAME).stream()
+                .map(Located::value)
+                .toList();
+        for (Located<String> pool : CrossChecks.said(urls, AUTH_POOL)) {
+            if (!pools.contains(pool.value())) {
+                reading.refuse(pool.spot(), new Refused("unknown pool", "one in pools"), pool.value());
+            }
+        }
+    }
+
     static @Nullable KubernetesConfig build(Values root) {
         Values keys = root.of(KEY);
         if (keys == null) {
@@ -198,6 +228,17 @@ final class KubernetesSpec {
         listeners
                 .keySet()
                 .retainAll(ingressListeners(root).stream().map(Located::value).toList());
+        Map<String, Long> maxBodies = new HashMap<>();
+        httpListeners(root).forEach((name, listener) -> {
+            Located<?> limit = listener.at("max-body");
+            if (limit != null && limit.value() instanceof Long bytes) {
+                maxBodies.put(name, bytes);
+            }
+        });
+        Map<String, String> authPools = new HashMap<>();
+        ingress.items(AUTH_URLS)
+                .forEach(each ->
+                        authPools.put(each.value().of(AUTH_URL), each.value().of(AUTH_POOL)));
         return new KubernetesConfig(
                 keys.of(CLASS),
                 RegistrySpec.apiServer(keys),
@@ -205,7 +246,7 @@ final class KubernetesSpec {
                         ? keys.of(NAMESPACE)
                         : RegistrySpec.namespaceOfPod(keys, published == null ? "default" : published.namespace()),
                 published,
-                new KubernetesConfig.IngressConfig(listeners, ingress.of(DEFAULT_CERTIFICATE)),
+                new KubernetesConfig.IngressConfig(listeners, ingress.of(DEFAULT_CERTIFICATE), maxBodies, authPools),
                 keys.items(ADDRESSES).stream()
                         .flatMap(block -> hosts(block.value()))
                         .distinct()

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.config.value.JsonMappers;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +15,15 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class RelevantFields {
 
+    /** A bcrypt, MD5 or SHA-2 crypt hash in Base64. */
+    private static final Pattern PASSWORD_HASH = Pattern.compile("(?:JDJ[hi5]|JGFwcjEk|JD[EUY]k).{28,170}");
+
     private RelevantFields() {}
 
     static JsonNode of(ObjectKind kind, JsonNode whole, @Nullable ApiObject before) {
         return switch (kind) {
             case NAMESPACE -> copy(whole, "/metadata/labels");
-            case SECRET -> copy(whole, "/data/tls.crt", "/data/tls.key", "/data/auth");
+            case SECRET -> secret(whole);
             case SERVICE ->
                 withAnnotations(
                         whole,
@@ -36,6 +40,17 @@ final class RelevantFields {
             case GATEWAY -> copy(whole, "/spec", "/status/addresses");
             case GATEWAY_CLASS, HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE, REFERENCE_GRANT -> copy(whole, "/spec");
         };
+    }
+
+    /** With {@code auth-secret-type: auth-map}, any key can be a user. */
+    private static ObjectNode secret(JsonNode whole) {
+        ObjectNode kept = copy(whole, "/data/tls.crt", "/data/tls.key", "/data/auth");
+        whole.path("data").forEachEntry((name, value) -> {
+            if (PASSWORD_HASH.matcher(value.asText()).matches()) {
+                kept.withObject("/data").set(name, value);
+            }
+        });
+        return kept;
     }
 
     private static ObjectNode copy(JsonNode whole, String... pointers) {

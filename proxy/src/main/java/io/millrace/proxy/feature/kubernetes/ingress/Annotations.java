@@ -25,8 +25,25 @@ record Annotations(Map<String, String> values) {
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,12})([kmg]?)");
     private static final long MAX_BYTES = 1L << 40;
 
-    private static final List<String> SUPPORTED = words("""
-            ssl-redirect force-ssl-redirect use-regex
+    /** Those that decide who is admitted. */
+    static final List<String> GUARDS =
+            words("allowlist-source-range whitelist-source-range denylist-source-range auth-type auth-secret auth-url");
+
+    static final List<String> SUPPORTED = words("""
+            ssl-redirect force-ssl-redirect use-regex rewrite-target app-root upstream-vhost
+            permanent-redirect permanent-redirect-code temporal-redirect temporal-redirect-code
+            proxy-body-size proxy-connect-timeout proxy-read-timeout proxy-send-timeout
+            proxy-buffering proxy-request-buffering backend-protocol
+            affinity session-cookie-name session-cookie-path session-cookie-domain session-cookie-samesite
+            session-cookie-secure session-cookie-max-age session-cookie-expires
+            canary canary-by-header canary-by-header-value canary-by-header-pattern canary-by-cookie
+            canary-weight canary-weight-total
+            allowlist-source-range whitelist-source-range denylist-source-range
+            limit-rps limit-rpm limit-burst-multiplier limit-connections limit-allowlist limit-whitelist
+            auth-type auth-secret auth-secret-type auth-realm
+            auth-url auth-method auth-signin auth-signin-redirect-param auth-response-headers
+            enable-cors cors-allow-origin cors-allow-methods cors-allow-headers cors-expose-headers
+            cors-allow-credentials cors-max-age
             """);
 
     /** They tune nginx or its telemetry. Ignoring them admits no request that nginx would refuse. */
@@ -61,6 +78,12 @@ record Annotations(Map<String, String> values) {
     }
 
     void requireSupported() throws InvalidException {
+        flag("use-regex", false);
+        if (!flag("canary", false)
+                && !has("canary")
+                && values.keySet().stream().anyMatch(name -> name.startsWith("canary-"))) {
+            throw new InvalidException("it has canary rules without the annotation canary");
+        }
         for (String name : values.keySet()) {
             if (name.startsWith(OLD_PREFIX)) {
                 throw new InvalidException(

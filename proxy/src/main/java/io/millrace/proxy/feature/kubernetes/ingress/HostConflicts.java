@@ -46,6 +46,10 @@ final class HostConflicts {
     private final Map<String, List<Entry>> byPlace = new HashMap<>();
     private final List<Entry> served = new ArrayList<>();
     private final Map<Entry, Entry> canaries = new HashMap<>();
+
+    /** A path of another type keeps the requests that its rival does not match, because it may guard them. */
+    private final Map<Entry, Entry> olderRivals = new HashMap<>();
+
     private final Map<Ingress, List<String>> warnings = new HashMap<>();
     private @Nullable Ingress withCertificate;
     private boolean ownerHasTls;
@@ -79,6 +83,7 @@ final class HostConflicts {
                                 host,
                                 List.copyOf(claims.getOrDefault(ingress, List.of())),
                                 !mains.isEmpty() && mains.get(0).equals(ingress),
+                                tenant(ingress).position == 0,
                                 ownerHasTls || ingress.secret(host) != null,
                                 ingress.equals(withCertificate) ? Objects.requireNonNull(ingress.secret(host)) : "",
                                 ingress.isTooLarge ? ingress.key() : tenant(ingress).tooLarge,
@@ -124,7 +129,10 @@ final class HostConflicts {
                         path.describe() + " is ignored, because "
                                 + (isOwn ? rival.ingress().key() : "an Ingress of another namespace")
                                 + " had it first");
-                return;
+                if (sameRequests(rival.path(), path)) {
+                    return;
+                }
+                olderRivals.putIfAbsent(entry, rival);
             }
         }
         rivals.add(entry);
@@ -175,7 +183,9 @@ final class HostConflicts {
         }
         long specificity = 2L * length + (path.type() == IngressPath.Type.EXACT ? 1 : 0);
         long seniority = Math.max(0, 0xffff - tenant.position);
-        return (specificity << 32) | (seniority << 16) | path.text().length();
+        long rank = (specificity << 32) | (seniority << 16) | path.text().length();
+        Entry rival = olderRivals.get(entry);
+        return rival == null ? rank : Math.min(rank, rank(rival) - 1);
     }
 
     private void warn(Ingress ingress, String text) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param claims the paths that it serves, or of which it is the canary
  * @param isOldest if so, it responds to the requests that match no path
+ * @param isOwner whether it has the namespace of the oldest
  * @param secret with the host's certificate; empty unless this Ingress supplies it
  * @param tooLarge an Ingress of its namespace whose paths on this host are not known, and may be guarded
  */
@@ -20,6 +21,7 @@ record HostShare(
         String host,
         List<Claim> claims,
         boolean isOldest,
+        boolean isOwner,
         boolean hasTls,
         String secret,
         @Nullable ObjectKey tooLarge,

@@ -104,7 +104,7 @@ final class Ingress {
     }
 
     /** ingress-nginx ignores a rewrite-target that equals the path. */
-    boolean differsFromTarget(IngressPath path) {
+    private boolean differsFromTarget(IngressPath path) {
         return path.type() != IngressPath.Type.DEFAULT && !path.text().equals(annotations.text("rewrite-target"));
     }
 

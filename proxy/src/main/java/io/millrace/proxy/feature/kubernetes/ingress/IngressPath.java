@@ -114,6 +114,16 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
         return start.lookingAt() && text.length() < MAX_LENGTH ? start.group().toLowerCase(Locale.ROOT) : "/";
     }
 
+    /** Whether it certainly matches this path. */
+    boolean covers(String path) {
+        return switch (type) {
+            case EXACT -> path.equals(text);
+            case PREFIX -> text.equals("/") || (path + "/").startsWith(start() + "/");
+            case TEXT, DEFAULT -> path.startsWith(start());
+            case REGEX -> false;
+        };
+    }
+
     /** The keys of a route's match. */
     Map<String, Object> match() {
         return onHost(

@@ -8,6 +8,7 @@ import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Builds the routes, certificates and status of one Ingress. If any part is not valid, all its paths refuse requests. */
@@ -60,9 +62,13 @@ public final class IngressTranslator {
 
     private static final int MAX_ROUTES = 8192;
     private static final int MAX_WARNINGS = 16;
+    private static final long FIRST_RANK = 1L << 47;
+
+    /** For the keys of all its routes, as text. Each route has a copy of the source ranges and users. */
+    private static final int MAX_CHARACTERS = 4 << 20;
 
     /** This action protects its route, so that no other spelling of the path reaches a sibling. */
-    private static final Map<String, Object> REFUSAL = Map.of("respond", Map.of("status", 503));
+    static final Map<String, Object> REFUSAL = Map.of("respond", Map.of("status", 503));
 
     private final Inputs inputs;
     private final Ingress ingress;
@@ -77,6 +83,8 @@ public final class IngressTranslator {
 
     /** The names of listeners with those of their routes. */
     private final Set<List<String>> placed = new HashSet<>();
+
+    private long characters;
 
     private IngressTranslator(Inputs inputs, Ingress ingress) {
         this.inputs = inputs;
@@ -129,6 +137,16 @@ public final class IngressTranslator {
             throw new InvalidException(
                     share.tooLarge() + " has too many paths or hosts (expected: at most " + Ingress.MAX_PATHS + ")");
         }
+        if (ingress.isCanary) {
+            for (HostShare.Claim claim : share.claims()) {
+                // Only to report its problems: the main Ingress has the routes.
+                var unused = new Canary(claim, backends);
+            }
+            return;
+        }
+        if (ingress.annotations.has("app-root")) {
+            addAppRoot(share);
+        }
         for (HostShare.Claim claim : share.claims()) {
             var path = new PathRoutes(inputs, backends, claim, warnings);
             for (ListenerConfig listener : inputs.ingressListeners()) {
@@ -136,9 +154,24 @@ public final class IngressTranslator {
                     add(listener, keys, claim.rank());
                 }
             }
-            if (routes.size() > MAX_ROUTES) {
-                throw new InvalidException("it needs too many routes (expected: at most " + MAX_ROUTES + ")");
+            if (routes.size() > MAX_ROUTES || characters > MAX_CHARACTERS) {
+                throw new InvalidException(
+                        "it needs too many routes (expected: at most " + MAX_ROUTES + ", with 4 MiB of settings)");
             }
+        }
+    }
+
+    private void addAppRoot(HostShare share) throws InvalidException {
+        if (!share.isOwner()) {
+            warnings.add("app-root is ignored, because an older Ingress of another namespace has its host");
+            return;
+        }
+        var root = IngressPath.of(share.host(), IngressPath.Type.EXACT, "/", MissingNode.getInstance());
+        for (ListenerConfig listener : inputs.ingressListeners()) {
+            add(
+                    listener,
+                    PathRoutes.route(root.match(), new UrlAnnotations(ingress.annotations).appRoot()),
+                    FIRST_RANK);
         }
     }
 
@@ -180,6 +213,7 @@ public final class IngressTranslator {
             route = Fragments.route(
                     PathRoutes.merged(keys, Map.of("name", ObjectNames.of(ingress.key(), built.size()))), form);
             built.put(identity, route);
+            characters += keys.toString().length();
         }
         if (placed.add(List.of(listener.name(), route.name()))) {
             routes.add(Contribution.RankedRoute.of(listener.name(), route, ObjectKind.INGRESS, rank));
@@ -187,17 +221,34 @@ public final class IngressTranslator {
     }
 
     private void addCertificate(HostShare share) {
+        ObjectKey fallback = inputs.settings().ingress().defaultCertificate();
         try {
             if (!share.secret().isEmpty()) {
                 addCertificate(share.host(), new ObjectKey(ObjectKind.SECRET, ingress.namespace(), share.secret()));
+            } else if (share.isOldest() && fallback != null && needsDefaultCertificate(share.host())) {
+                addCertificate(share.host(), fallback);
             }
         } catch (UnresolvedException e) {
             warnings.add(share.host() + " has no certificate of its own: " + e.getMessage());
         }
     }
 
+    /** Whether a host without a Secret would otherwise get the wildcard certificate of a younger, foreign Ingress. */
+    private boolean needsDefaultCertificate(String host) {
+        return IntStream.range(0, host.length())
+                        .filter(at -> host.charAt(at) == '.')
+                        .mapToObj(at -> inputs.get(new ServedIngresses.OnHost("*" + host.substring(at))))
+                        .flatMap(all ->
+                                all.stream().filter(each -> !each.isCanary).limit(1))
+                        .anyMatch(owner -> !owner.namespace().equals(ingress.namespace())
+                                && ApiObject.OLDEST_FIRST.compare(ingress.object, owner.object) < 0)
+                && inputs.get(new HostConflicts.Resolve(host)).values().stream()
+                        .allMatch(each -> each.secret().isEmpty());
+    }
+
+    /** The Secret is in the namespace of the Ingress, or the operator has named it. */
     private void addCertificate(String host, ObjectKey secret) throws UnresolvedException {
-        var chain = References.certificate(inputs, ingress.key(), secret);
+        var chain = References.certificate(inputs, secret, secret);
         inputs.ingressListeners().stream()
                 .filter(listener -> listener.tls() != null)
                 .forEach(listener ->

@@ -34,7 +34,12 @@ public record KubernetesConfig(
      * The section {@code kubernetes.ingress}.
      *
      * @param listeners the path form of each listener, by its name; empty if Ingresses are not served
+     * @param maxBodies the {@code max-body} of the listeners that set one
+     * @param authPools pools of the file, by the auth-url that selects them
      */
     public record IngressConfig(
-            Map<String, PathForm> listeners, @Nullable ObjectKey defaultCertificate) {}
+            Map<String, PathForm> listeners,
+            @Nullable ObjectKey defaultCertificate,
+            Map<String, Long> maxBodies,
+            Map<String, String> authPools) {}
 }

@@ -22,12 +22,13 @@ sealed interface AuthConfig extends PolicyConfig {
 
         @Override
         public Object check(MatchConfig route) {
-            return users.path();
+            return users.isInline() ? users : users.path();
         }
 
         @Override
         public String describe() {
-            return "auth: basic, realm \"" + realm + "\", users from " + users.path();
+            return "auth: basic, realm \"" + realm + "\", users from "
+                    + (users.isInline() ? "the configuration" : users.path());
         }
     }
 

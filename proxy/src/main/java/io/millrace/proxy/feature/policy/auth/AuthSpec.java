@@ -17,6 +17,7 @@ import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.value.Addresses;
 import io.millrace.proxy.config.value.FieldsType;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.Secret;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -38,15 +39,27 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
     private static final String TARGET_FORM = "(?:[A-Za-z0-9._~!$&'()*+,;=:@/?-]|%[0-9A-Fa-f]{2})*";
     private static final String AUTHORITY_FORM = "(?:" + Addresses.HOST_NAME + "|\\[[0-9A-Fa-f:.]+\\])(?::[0-9]{1,5})?";
 
-    private static final Key<UsersFile> USERS_FILE = Key.required(
-            "users-file", new UsersFileType(), "File that htpasswd writes. Changes take effect without a reload");
+    private static final Key<UsersFile> USERS_FILE = Key.optional(
+            "users-file",
+            new UsersFileType(),
+            "none",
+            "File that htpasswd writes. Changes take effect without a reload");
+    private static final Key<UsersFile> USERS = Key.optional(
+            "users", new Secret<>(new InlineUsersType()), "none", "In place of users-file: the text of such a file");
     private static final Key<String> REALM = Key.withDefault(
             "realm",
             Scalars.text("printable ASCII without quotes and backslashes", 128, "[ !#-\\[\\]-~]+", text -> text),
             "Restricted",
             "Name of the protected area in the password prompt");
-    private static final Key<Values> BASIC =
-            Key.optional("basic", new Section(List.of(USERS_FILE, REALM)), "none", "HTTP Basic authentication");
+    private static final Key<Values> BASIC = Key.optional(
+            "basic",
+            new Section(
+                    List.of(USERS_FILE, USERS, REALM),
+                    Map.of(
+                            "oneOf",
+                            List.of(Map.of("required", List.of("users-file")), Map.of("required", List.of("users"))))),
+            "none",
+            "HTTP Basic authentication");
 
     private static final Key<String> POOL =
             Key.required("pool", Scalars.name("a pool"), "Pool of the authentication service");
@@ -131,7 +144,7 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
         Values basic = auth.of(BASIC);
         Values forward = auth.of(FORWARD);
         if (basic != null) {
-            return new AuthConfig.Basic(basic.of(USERS_FILE), basic.of(REALM));
+            return new AuthConfig.Basic(basic.of(basic.says(USERS) ? USERS : USERS_FILE), basic.of(REALM));
         }
         if (auth.of(JwtSpec.KEY) != null) {
             return JwtSpec.build(auth.of(JwtSpec.KEY));
@@ -163,6 +176,14 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
                                 .count()
                         != 1) {
             reading.refuse(auth.spot(), "not one method (expected: one of basic, forward, jwt)");
+        }
+        Values basic = auth.value().of(BASIC);
+        if (basic != null && basic.says(USERS) == basic.says(USERS_FILE)) {
+            reading.refuse(
+                    auth.value().located(BASIC).spot(),
+                    basic.says(USERS)
+                            ? "users beside users-file (expected: one of them)"
+                            : Section.missing(USERS_FILE));
         }
         if (auth.value().of(JwtSpec.KEY) != null) {
             JwtSpec.check(auth.value().of(JwtSpec.KEY), reading);

@@ -37,6 +37,7 @@ final class BasicAuth implements RequestFilter {
             .build();
 
     private final WatchedUsers users;
+    private final PasswordChecks checks;
     private final LocalResponse challenge;
     private final PolicyCounter allowed;
     private final PolicyCounter denied;
@@ -44,6 +45,9 @@ final class BasicAuth implements RequestFilter {
 
     BasicAuth(AuthConfig.Basic config, PolicyScope scope) {
         users = new WatchedUsers(config.users());
+        boolean costly =
+                config.users().isInline() && config.users().hashes().stream().anyMatch(PasswordHash::isCostly);
+        checks = costly ? PasswordChecks.COSTLY : PasswordChecks.SHARED;
         challenge = LocalResponse.error(401, "authentication required")
                 .header("WWW-Authenticate", "Basic realm=\"" + config.realm() + "\", charset=\"UTF-8\"")
                 .failure("auth_denied")
@@ -72,8 +76,7 @@ final class BasicAuth implements RequestFilter {
         Arrays.fill(credentials, (byte) 0);
         // An unknown name is checked against the hash of some user, so that it takes as long as a known one.
         PasswordHash decoy = file.hashes().get(PasswordChecks.SHARED.pick(user, file.size()));
-        CompletableFuture<Result> check =
-                PasswordChecks.SHARED.check(user, file.users().getOrDefault(user, decoy), password);
+        CompletableFuture<Result> check = checks.check(user, file.users().getOrDefault(user, decoy), password);
         return after(check, request, result -> resumed -> decide(resumed, result, known));
     }
 

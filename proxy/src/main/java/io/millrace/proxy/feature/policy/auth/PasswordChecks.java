@@ -41,6 +41,10 @@ final class PasswordChecks {
     static final PasswordChecks SHARED =
             new PasswordChecks(OnDemandThread.sharedPool("millrace-passwords", COMPUTING_THREADS, MAX_QUEUED));
 
+    /** For inline users with costly hashes. They may be a tenant's, and must not hold up the other checks. */
+    static final PasswordChecks COSTLY =
+            new PasswordChecks(OnDemandThread.sharedPool("millrace-passwords", 1, MAX_QUEUED));
+
     enum Result {
         VALID,
         INVALID,

@@ -27,6 +27,11 @@ record PasswordHash(String text) {
         return SUPPORTED.matcher(text).matches() ? new PasswordHash(text) : null;
     }
 
+    /** Whether it takes longer to verify than the hashes that htpasswd writes by default. */
+    boolean isCostly() {
+        return text.startsWith("$2") ? Integer.parseInt(text.substring(4, 6)) > 5 : text.contains("$rounds=");
+    }
+
     /** Slow on purpose; never call it on an event loop. */
     public boolean matches(byte[] password) {
         byte[] expected = text.getBytes(US_ASCII);

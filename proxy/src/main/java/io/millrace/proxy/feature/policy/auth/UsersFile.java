@@ -37,6 +37,15 @@ record UsersFile(Path path, Map<String, PasswordHash> users, List<PasswordHash> 
         }
     }
 
+    /** Users that are written in the configuration. Their path is empty. */
+    static UsersFile inline(String text) {
+        return shared(parse(Path.of(""), text));
+    }
+
+    boolean isInline() {
+        return path.toString().isEmpty();
+    }
+
     private static UsersFile shared(UsersFile read) {
         synchronized (IN_USE) {
             UsersFile known = IN_USE.computeIfAbsent(read, WeakReference::new).get();

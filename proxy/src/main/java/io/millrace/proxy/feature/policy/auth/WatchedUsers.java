@@ -46,7 +46,7 @@ final class WatchedUsers {
     @Nullable
     CompletableFuture<Void> refresh(long nowNanos) {
         long ageNanos = nowNanos - checkedNanos;
-        if (ageNanos < CHECK_AFTER_NANOS) {
+        if (ageNanos < CHECK_AFTER_NANOS || users.isInline()) {
             return null;
         }
         CompletableFuture<Void> started = new CompletableFuture<>();

@@ -1,12 +1,15 @@
 package io.millrace.proxy.feature.policy.ratelimit;
 
 import io.millrace.healthcheck.thread.OnDemandThread;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.SectionOrList;
 import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.value.KeyOn;
 import io.millrace.proxy.config.value.Rate;
 import io.millrace.proxy.control.Feature;
@@ -27,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The keys of {@code rate-limit}. It is a feature too, because nodes exchange their counts in the background. */
 @NullMarked
-public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> implements Feature {
+public final class RateLimitSpec extends PolicyType<List<Located<Values>>, PolicyConfig> implements Feature {
 
     private static final Duration MAX_REFILL = Duration.ofDays(3650);
 
@@ -51,9 +54,10 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
             "node",
             "Whether each node counts alone, or all nodes of the cluster together");
 
-    private static final Key<Values> KEY = Key.optional(
+    private static final Key<List<Located<Values>>> KEY = Key.optional(
             "rate-limit",
-            new Section(List.of(LimitKey.BY, RATE, BURST, DELAY_AFTER, LimitKey.GROUP, SCOPE, MAX_KEYS)),
+            new SectionOrList(
+                    new Section(List.of(LimitKey.BY, RATE, BURST, DELAY_AFTER, LimitKey.GROUP, SCOPE, MAX_KEYS)), 4),
             "none",
             "Respond 429 to requests above a rate. On a route, off skips the listener's" + " (http only)");
 
@@ -62,7 +66,13 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
     }
 
     @Override
-    public RateLimitConfig build(Values limit) {
+    public PolicyConfig build(List<Located<Values>> limits) {
+        List<RateLimitConfig> all =
+                limits.stream().map(each -> buildOne(each.value())).distinct().toList();
+        return all.size() == 1 ? all.get(0) : new RateLimitList(all);
+    }
+
+    private static RateLimitConfig buildOne(Values limit) {
         KeyOn<By> by = LimitKey.read(limit);
         Rate rate = limit.of(RATE);
         int burst = Objects.requireNonNullElse(limit.of(BURST), rate.count());
@@ -79,7 +89,14 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
     }
 
     @Override
-    public void check(Located<Values> limit, Reading reading) {
+    public void check(Located<List<Located<Values>>> limits, Reading reading) {
+        if (limits.value().isEmpty()) {
+            reading.refuse(limits.spot(), "no limit (expected: at least one, or off)");
+        }
+        CrossChecks.present(limits.value()).forEach(limit -> checkOne(limit, reading));
+    }
+
+    private static void checkOne(Located<Values> limit, Reading reading) {
         for (Key<?> local : List.of(DELAY_AFTER, LimitKey.GROUP)) {
             if (limit.value().says(local) && limit.value().of(SCOPE) == Scope.CLUSTER) {
                 reading.refuse(
@@ -99,14 +116,17 @@ public final class RateLimitSpec extends PolicyType<Values, RateLimitConfig> imp
     }
 
     @Override
-    public boolean usesClaims(Values limit) {
-        return LimitKey.read(limit).on() == By.CLAIM;
+    public boolean usesClaims(List<Located<Values>> limits) {
+        return CrossChecks.present(limits).stream()
+                .anyMatch(limit -> LimitKey.read(limit.value()).on() == By.CLAIM);
     }
 
     @Override
-    public void compile(RateLimitConfig config, PolicyContext context, PlanBuilder plan) {
-        Buckets buckets = context.part(RateLimits.class).find(context.listener(), context.route(), config);
-        plan.filterRequests(new RateLimiter(config, buckets, context.scope()));
+    public void compile(PolicyConfig policy, PolicyContext context, PlanBuilder plan) {
+        for (RateLimitConfig config : RateLimitList.in(policy)) {
+            Buckets buckets = context.part(RateLimits.class).find(context.listener(), context.route(), config);
+            plan.filterRequests(new RateLimiter(config, buckets, context.scope()));
+        }
     }
 
     @Override

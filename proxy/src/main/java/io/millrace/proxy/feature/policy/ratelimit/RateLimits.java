@@ -99,7 +99,7 @@ final class RateLimits implements FeaturePart, RollbackPart, UpgradePart {
 
     private void add(String listener, @Nullable RouteConfig route, Policies policies, Map<String, Buckets> known) {
         for (PolicyConfig policy : policies.all()) {
-            if (policy instanceof RateLimitConfig config) {
+            for (RateLimitConfig config : RateLimitList.in(policy)) {
                 String id = id(listener, route, config);
                 Buckets buckets = known.computeIfAbsent(id, absent -> {
                     Buckets shared = cluster.create(listener, route, config);

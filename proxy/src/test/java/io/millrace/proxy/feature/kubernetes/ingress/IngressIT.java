@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.feature.kubernetes.FakeApi;
 import io.millrace.proxy.feature.kubernetes.Manifests;
 import io.millrace.proxy.testing.Answers;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RecordingBackend;
@@ -17,10 +18,15 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.codec.digest.Crypt;
+import org.apache.commons.codec.digest.Md5Crypt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests through a node that serves Ingresses. */
 class IngressIT {
@@ -124,5 +130,166 @@ class IngressIT {
                 y.x.test/ -> 404
                 y.x.test/any -> other/c /any
                 """);
+    }
+
+    @Test
+    void redirectsLeaveTheSolverAlone() throws Exception {
+        service("cm-acme-http-solver-x", BackendScript.http(request -> Answers.ok("token")));
+        start(
+                withSpec(
+                        "tls: [ { hosts: [ a.test ] } ]",
+                        ingress(
+                                "tls",
+                                "a.test",
+                                "rewrite-target=/x; whitelist-source-range=10.0.0.0/8",
+                                "Prefix / a",
+                                "ImplementationSpecific /.well-known/acme-challenge/t cm-acme-http-solver-x")),
+                ingress("sibling", "a.test", "", "Prefix /s b"),
+                ingress("plain", "a.test", "ssl-redirect=false", "Prefix /p b"),
+                ingress("root", "b.test", "app-root=/app", "Prefix /app a"),
+                ingress("moved", "c.test", "permanent-redirect=https://d.test/a%20b$request_uri", "Prefix / none"),
+                ingress("text", "d.test", "temporal-redirect=/%{client}", "Prefix / none"));
+        expect("""
+                a.test/x?q -> 308 https://a.test/x?q
+                a.test/s -> 308 https://a.test/s
+                a.test/p -> b /p
+                a.test/.well-known/acme-challenge/t -> token
+                b.test/ -> 302 /app
+                c.test/x?q -> 301 https://d.test/a%20b/x?q
+                d.test/ -> 302 /%{client}
+                """);
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void expressionsApplyToTheirNamespaceOnly() throws Exception {
+        start(
+                ingress("api", "a.test", "rewrite-target=/$2$3", "ImplementationSpecific /api(/|$)(.*) a"),
+                ingress("web", "a.test", "", "Prefix /web b"),
+                ingress("guard", "a.test", "denylist-source-range=127.0.0.1", "ImplementationSpecific /.*/admin b"),
+                ingress("plain", "b.test", "", "Prefix /web b"),
+                ingress("other/canary", "b.test", "canary=true; canary-weight=100", "Prefix /web c"),
+                ingress(
+                        "other/greedy",
+                        "b.test",
+                        "use-regex=true; app-root=/x",
+                        "Prefix /web/ c",
+                        "ImplementationSpecific /padding/padding|/ c"));
+        expect("""
+                a.test/API/x?q -> a /x?q
+                a.test/api -> a /
+                a.test/WEBx -> b /WEBx
+                a.test/web/admin -> 403
+                b.test/web/x -> b /web/x
+                b.test/WEBx -> other/c /WEBx
+                b.test/ -> other/c /
+                """);
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void aRefusedPathNeverReachesASibling() throws Exception {
+        start(
+                ingress("open", "a.test", "", "Prefix / a"),
+                ingress("snippet", "a.test", "server-snippet=deny all", "Prefix /s a"),
+                ingress("canary", "a.test", "canary=true; canary-weight=100", "Prefix /s b"),
+                ingress("regex", "a.test", "use-regex=true", "ImplementationSpecific /r/(?!public) a"));
+        expect("""
+                a.test/ -> a /
+                a.test/s -> 503
+                a.test//s -> 400
+                a.test/R/x -> 503
+                """);
+        Await.until("an Event", () -> api.events().toString().contains("server-snippet is not supported"));
+    }
+
+    @Test
+    void aCanaryHasTheGuardsAndTheLimitsOfItsMainIngress() throws Exception {
+        String canary = "canary=true; canary-by-header=X-C; canary-by-cookie=c; canary-weight=100";
+        String limit = "limit-rps=100; limit-rpm=1; limit-burst-multiplier=3";
+        start(
+                ingress("canary", "a.test", canary, "Prefix / b", "Prefix /in b"),
+                ingress("main", "a.test", limit, "Prefix / a"),
+                ingress(
+                        "in",
+                        "a.test",
+                        "allowlist-source-range=127.0.0.1,10.0.0.0/8; denylist-source-range=127.1.1.1/8",
+                        "Prefix /in a"),
+                ingress("other/main", "b.test", limit, "Prefix / c"),
+                ingress("exempt", "c.test", limit + "; limit-whitelist=127.0.0.0/8", "Prefix / a"),
+                ingress(
+                        "pattern",
+                        "c.test",
+                        "canary=true; canary-by-header=X-C; canary-by-header-pattern=^[24]",
+                        "Prefix / b"));
+        assertThat(get("a.test/in", "X-C: always")).isEqualTo("403");
+        assertThat(get("a.test/", "X-C: never", "Cookie: c=always")).isEqualTo("a /");
+        assertThat(get("a.test/", "X-C: always", "Cookie: c=never")).isEqualTo("b /");
+        assertThat(get("a.test/", "Cookie: x=1; c=never")).isEqualTo("a /");
+        expect("a.test/ -> b /\na.test/ -> 429\nb.test/ -> other/c /");
+        assertThat(IntStream.range(0, 6).mapToObj(n -> get("c.test/", "X-C: " + n)))
+                .containsExactly("a /", "a /", "b /", "a /", "b /", "a /");
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void basicAuthenticationFollowsItsSecret() throws Exception {
+        String secret = Ingresses.secret("users", "auth", "ann:" + Md5Crypt.apr1Crypt("pw") + "\n");
+        String login = "Authorization: Basic " + Manifests.base64("ann:pw");
+        start(
+                secret,
+                Ingresses.secret("map", "ann", Crypt.crypt("pw", "$5$rounds=1000$salt")),
+                ingress("one", "a.test", "auth-type=basic; auth-secret=users", "Prefix / a"),
+                ingress("two", "a.test", "auth-type=basic; auth-secret=map; auth-secret-type=auth-map", "Prefix /m b"));
+        assertThat(List.of(
+                        get("a.test/"),
+                        get("a.test/m"),
+                        get("a.test/", login),
+                        get("a.test/m", login),
+                        get("a.test//m", login)))
+                .containsExactly("401", "401", "a /", "b /m", "400");
+        api.delete(secret);
+        Await.until("the refusal", () -> get("a.test/", login).equals("503"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"https://$host", "https://a.test", "http://sso.shop.svc.cluster.local", "https://sso.test"})
+    void externalAuthenticationAsksItsService(String origin) throws Exception {
+        String address = service(
+                "sso",
+                BackendScript.http(request -> request.fields().has("Cookie")
+                        ? Answers.ok("", "X-User: ann\r\n")
+                        : "HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n"));
+        api.apply(
+                ingress("sso", "a.test", "", "Prefix /oauth2 sso"),
+                ingress(
+                        "app",
+                        "a.test",
+                        "auth-url=" + origin
+                                + "/oauth2/auth; auth-response-headers=X-User; auth-signin=https://$host/oauth2/start?rd=$escaped_request_uri",
+                        "Prefix / a"),
+                ingress("other/sso", "a.test", "", "Exact /oauth2/auth c"));
+        node = TestNode.start(file("", "auth-urls: [ { url: 'https://sso.test/oauth2/auth', pool: sso } ]")
+                + "pools: [ { name: sso, endpoints: '" + address + "' } ]");
+        assertThat(get("a.test/x")).isEqualTo("302 /oauth2/start?rd=%2Fx");
+        assertThat(get("a.test/", "Cookie: s=1", "X-User: root")).isEqualTo("a /ann");
+    }
+
+    @Test
+    void corsAffinityAndTheListenersBodyLimit() throws Exception {
+        start(
+                ingress("one", "a.test", "enable-cors=true; affinity=cookie", "Prefix / a"),
+                ingress("two", "b.test", "proxy-body-size=0", "Prefix / a"),
+                ingress("three", "c.test", "proxy-body-size=1g", "Prefix / a"));
+        assertThat(send("OPTIONS", "a.test/", "Origin: https://x.test", "Access-Control-Request-Method: PUT")
+                        .fields()
+                        .all("Access-Control-Allow-Origin"))
+                .containsExactly("*");
+        assertThat(send("GET", "a.test/").fields().all("Set-Cookie").get(0)).startsWith("INGRESSCOOKIE=");
+        assertThat(send("POST", "a.test/", "Content-Length: 1048577").status()).isEqualTo(413);
+        node.reload(file("max-body: 10", ""));
+        assertThat(List.of("a.test/", "b.test/", "c.test/"))
+                .map(url -> send("POST", url, "Content-Length: 11").status())
+                .containsOnly(413);
     }
 }

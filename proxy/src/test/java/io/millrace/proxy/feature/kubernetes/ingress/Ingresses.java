@@ -32,6 +32,10 @@ final class Ingresses {
         return object.toString();
     }
 
+    static String secret(String name, String key, String value) {
+        return Manifests.object("Secret", name, "data: { " + key + ": '" + Manifests.base64(value) + "' }");
+    }
+
     static String backend(String service) {
         return "{ service: { name: " + service + ", port: { name: http } } }";
     }

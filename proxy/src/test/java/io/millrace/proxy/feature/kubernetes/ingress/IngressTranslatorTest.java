@@ -1,0 +1,218 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.ingress;
+import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.withSpec;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.feature.kubernetes.Manifests;
+import io.millrace.proxy.feature.kubernetes.TestCluster;
+import io.millrace.proxy.testing.tls.Certificates;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class IngressTranslatorTest {
+
+    private final TestCluster cluster = new TestCluster("publish-service: system/edge")
+            .apply(Ingresses.CLASS, Manifests.service("a"), Manifests.service("b"), Manifests.service("other/c"));
+
+    private static String app(String annotations) {
+        return ingress("app", "a.test", annotations, "Prefix / a");
+    }
+
+    private List<RouteConfig> routes() {
+        return cluster.listener("secure").routes();
+    }
+
+    private String firstAction() {
+        return routes().get(0).action().describe();
+    }
+
+    @Test
+    void theClassComesFromTheFieldTheAnnotationOrTheDefault() {
+        String field = "\"ingressClassName\":\"millrace\",";
+        cluster.apply(app("").replace("millrace", "nginx"));
+        assertThat(routes()).isEmpty();
+        cluster.apply(app("kubernetes.io/ingress.class=millrace").replace(field, ""));
+        assertThat(routes()).hasSize(2);
+        cluster.apply(app("").replace(field, ""));
+        assertThat(routes()).isEmpty();
+        cluster.apply(Ingresses.CLASS.replace(
+                "name:", "annotations: { ingressclass.kubernetes.io/is-default-class: 'true' }, name:"));
+        assertThat(routes()).hasSize(2);
+        cluster.apply(app(""), Ingresses.CLASS.replace("millrace.io", "other.test"));
+        assertThat(routes()).isEmpty();
+    }
+
+    @Test
+    void theStatusHasThePublishedAddresses() {
+        String status = "{\"loadBalancer\":{\"ingress\":[{\"ip\":\"192.0.2.1\"},{\"hostname\":\"lb.test\"}]}}";
+        cluster.apply(app(""), Manifests.object("Service", "system/edge", "status: " + status));
+        assertThat(cluster.status(app(""))).hasToString(status);
+    }
+
+    @Test
+    void theOldestKeepsItsPathItsCertificateAndItsRoutes() {
+        String tls = "tls: [ { hosts: [ '*.test' ], secretName: tls } ]";
+        var own = Certificates.ecdsa("a.test");
+        cluster.apply(Manifests.secret("tls", own), withSpec(tls, app("")));
+        RouteConfig before = routes().get(0);
+        cluster.apply(
+                Manifests.secret("other/tls", Certificates.ecdsa("a.test")),
+                withSpec(tls, ingress("other/late", "a.test", "", "Prefix / c")));
+        assertThat(routes()).hasSize(2).first().isSameAs(before);
+        assertThat(cluster.listener("secure").tls().hostCertificates())
+                .map(each -> each.chain().get(0))
+                .containsExactly(own.getCertificate());
+        assertThat(cluster.warnings()).hasSize(2).allMatch(text -> text.startsWith("Ingress other/late"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            proxy-body-size=8M | max-body: 8388608
+            proxy-read-timeout=3600 | timeouts:
+            proxy-connect-timeout=30 | PT30S
+            proxy-buffering=on | buffering:
+            proxy-request-buffering=off | buffering: off
+            backend-protocol=GRPC | shop.a.80.h2
+            backend-protocol=HTTPS | verify=false
+            upstream-vhost=inner.test:81 | inner.test:81
+            limit-connections=3 | concurrency-limit
+            limit-rps=10 | burst 51
+            whitelist-source-range=0.0.0.0/0,::/0 | allow 0.0.0.0/0
+            affinity=cookie; session-cookie-expires=7200; session-cookie-samesite=None | PT2H
+            enable-cors=true; cors-allow-origin=https://*.b.test, null | b.test
+            proxy-buffer-size=8k; ssl-redirect=false; ingress.kubernetes.io/ssl-redirect=false | shop.a.80
+            """)
+    void annotationsBecomeSettings(String annotations, String expected) {
+        assertThat(cluster.apply(app(annotations)).warnings()).isEmpty();
+        assertThat(routes().get(0).policies().all().stream()
+                                .map(each -> each.describe())
+                                .toList() + " " + cluster.config().pools().get(1))
+                .contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            auth-tls-secret=ca | not supported
+            ingress.kubernetes.io/whitelist-source-range=10.0.0.0/8 | prefix
+            whitelist-source-range= | blocks
+            whitelist-source-range=10.0.0.0/33 | blocks
+            whitelist-source-range=office | blocks
+            ssl-redirect=yes | true or false
+            limit-rps=off | whole number
+            upstream-vhost=${HOME} | no variable
+            auth-type=digest; auth-secret=slow | basic
+            auth-type=basic | names no Secret
+            auth-type=basic; auth-secret=other/users | ReferenceGrant
+            auth-type=basic; auth-secret=slow | too slow
+            auth-type=basic; auth-secret=weak | unsupported password hash
+            auth-url=http://127.0.0.1:9900/status | not allowed
+            auth-url=https://$host/oauth2/auth | not allowed
+            auth-url=http://u:HASH@a.shop.svc/ | not valid
+            auth-url=http://c.other.svc/ | ReferenceGrant
+            """)
+    void whatCannotBeHonouredIsRefused(String annotations, String reason) {
+        cluster.apply(
+                app(annotations),
+                Ingresses.secret("slow", "auth", "u:$2y$17$x" + "HASH".repeat(13)),
+                Ingresses.secret("weak", "auth", "u:HASH"));
+        assertThat(cluster.warnings())
+                .singleElement()
+                .asString()
+                .contains(reason)
+                .doesNotContain("HASH");
+        assertThat(firstAction()).isEqualTo("respond: 503");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"server-snippet=x", "auth-type=basic", "canary-by-header=X; canary-by-header-pattern=("})
+    void aBadCanaryFailsAlone(String annotations) {
+        cluster.apply(
+                app(""), ingress("canary", "a.test", "canary=true; canary-weight=50; " + annotations, "Prefix / b"));
+        assertThat(cluster.warnings()).singleElement().asString().contains("the canary gets no requests");
+        assertThat(routes().get(0).pool()).isEqualTo("shop.a.80");
+    }
+
+    private static String[] paths(String prefix, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(n -> "Prefix " + prefix + n + " a")
+                .toArray(String[]::new);
+    }
+
+    @Test
+    void anIngressWithTooManyPathsClosesItsSiblings() {
+        cluster.apply(app(""), ingress("large", "a.test", "", paths("/", Ingress.MAX_PATHS + 1)));
+        assertThat(routes()).map(route -> route.action().describe()).containsExactly("respond: 503", "respond: 503");
+    }
+
+    @Test
+    @Tag("kubernetes")
+    void anIngressBeyondTheQuotaClosesItsSiblings() {
+        cluster.apply(app(""));
+        for (int n = 0; n < 13; n++) {
+            cluster.apply(
+                    ingress("i" + n, "b.test", "limit-whitelist=10.0.0.1", paths("/" + n + "/", Ingress.MAX_PATHS)));
+        }
+        assertThat(routes().stream()
+                        .filter(route -> route.pool() != null)
+                        .map(RouteConfig::host)
+                        .distinct())
+                .containsExactly("a.test");
+    }
+
+    @Test
+    void anyAnnotationAndPathLeaveTheRouteGuardedOrRefused() {
+        String[] pieces = {
+            "true",
+            "off",
+            "0",
+            "7",
+            "999999999",
+            "g",
+            "/",
+            "/a",
+            "$1",
+            "%{",
+            "(",
+            "|",
+            "\\",
+            "[",
+            "é",
+            ",",
+            "..",
+            "10.0.0.1",
+            "http://",
+            "*",
+            "\r\n"
+        };
+        int accepted = 0;
+        for (int seed = 0; seed < 200; seed++) {
+            Random random = new Random(seed);
+            String value = random.ints(random.nextInt(4), 0, pieces.length)
+                    .mapToObj(n -> pieces[n])
+                    .collect(Collectors.joining());
+            String name = Annotations.SUPPORTED.get(seed % Annotations.SUPPORTED.size());
+            cluster.apply(ingress(
+                    "app",
+                    "a.test",
+                    "enable-cors=true; affinity=cookie; use-regex=" + (seed % 2 == 0)
+                            + "; denylist-source-range=10.0.0.1; " + name + "=" + value + "; canary=false",
+                    "Prefix /" + pieces[random.nextInt(pieces.length)] + " a"));
+            assertThat(cluster.warnings()).as("seed %d", seed).noneMatch(text -> text.contains("internal error"));
+            List<RouteConfig> routes = routes();
+            assertThat(routes.get(routes.size() - 2).pageChecks())
+                    .as("seed %d", seed)
+                    .isNotEmpty();
+            accepted += routes.get(0).pool() == null ? 0 : 1;
+        }
+        assertThat(accepted).isBetween(20, 180);
+    }
+}
