@@ -28,12 +28,16 @@ public final class TestCluster {
 
     /** The file has the Ingress listeners web and secure on ports 80 and 443, and these further keys in {@code kubernetes}. */
     public TestCluster(String keys) {
+        this(keys, "");
+    }
+
+    public TestCluster(String keys, String ingressKeys) {
         inputs = new Inputs(store, TestNode.config(1, """
                 admin: { bind: "127.0.0.1:9900" }
                 listeners: [ { name: web, bind: ":80", protocol: http }, { name: secure, bind: ":443", protocol: https } ]
                 pools: [ { name: shop.internal.80, endpoints: 10.0.0.1:80 } ]
-                kubernetes: { server: "http://127.0.0.1:1", ingress: { listeners: [ web, secure ] }, %s }
-                """.formatted(keys)));
+                kubernetes: { server: "http://127.0.0.1:1", ingress: { listeners: [ web, secure ], %s }, %s }
+                """.formatted(ingressKeys, keys)));
     }
 
     public TestCluster apply(String... manifests) {

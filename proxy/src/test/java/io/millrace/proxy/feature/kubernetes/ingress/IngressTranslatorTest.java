@@ -8,8 +8,11 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.feature.kubernetes.Manifests;
 import io.millrace.proxy.feature.kubernetes.TestCluster;
 import io.millrace.proxy.testing.tls.Certificates;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +142,35 @@ class IngressTranslatorTest {
                 app(""), ingress("canary", "a.test", "canary=true; canary-weight=50; " + annotations, "Prefix / b"));
         assertThat(cluster.warnings()).singleElement().asString().contains("the canary gets no requests");
         assertThat(routes().get(0).pool()).isEqualTo("shop.a.80");
+    }
+
+    @Test
+    void aYoungerWildcardDoesNotReplaceTheDefaultCertificate() {
+        var fallback = Certificates.ecdsa("a.test");
+        var shared = new TestCluster("", "default-certificate: system/tls")
+                .apply(
+                        Ingresses.CLASS,
+                        Manifests.secret("system/tls", fallback),
+                        app(""),
+                        Manifests.secret("other/tls", Certificates.ecdsa("b.test")),
+                        withSpec("tls: [ { secretName: tls } ]", ingress("other/wild", "*.test", "", "Prefix / c")));
+        assertThat(shared.listener("secure").tls().hostCertificates())
+                .filteredOn(each -> "a.test".equals(each.host()))
+                .map(each -> each.chain().get(0))
+                .containsExactly(fallback.getCertificate());
+    }
+
+    @Test
+    @Tag("kubernetes")
+    void aChangeAmongThousandsKeepsTheOtherContributions() {
+        IntStream.range(0, 5000).forEach(n -> cluster.apply(ingress("i" + n, "h" + n + ".test", "", "Prefix / a")));
+        Set<RouteConfig> before = Collections.newSetFromMap(new IdentityHashMap<>());
+        before.addAll(routes());
+        cluster.apply(ingress("i7", "h7.test", "", "Prefix / b"));
+        assertThat(routes())
+                .filteredOn(route -> !before.contains(route))
+                .map(RouteConfig::host)
+                .containsOnly("h7.test");
     }
 
     private static String[] paths(String prefix, int count) {
