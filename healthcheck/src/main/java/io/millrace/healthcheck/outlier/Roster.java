@@ -17,7 +17,6 @@ final class Roster {
     /** There is no median of the others without another one. */
     private static final int FEWEST_COMPARABLE = 2;
 
-    private final LatencyDelta.Scratch scratch = new LatencyDelta.Scratch();
     private List<Standing> standings = List.of();
     private Map<String, ZoneStanding> zones = Map.of();
 
@@ -32,7 +31,7 @@ final class Roster {
             Standing standing = before.get(member.name());
             if (standing == null || standing.traffic != member.traffic()) {
                 standing = new Standing(member.name(), member.traffic());
-                standing.turnWindow(scratch);
+                standing.turnWindow(new LatencyDelta.Scratch());
             }
             ZoneStanding zone = zones.computeIfAbsent(
                     member.zone(), name -> emptied(zonesBefore.getOrDefault(name, new ZoneStanding(name))));
@@ -59,6 +58,7 @@ final class Roster {
 
     /** Ends the window of everybody; what it held can be read until the next one ends, or somebody peeks. */
     void turnWindow() {
+        LatencyDelta.Scratch scratch = new LatencyDelta.Scratch();
         zones.values().forEach(ZoneStanding::beginWindow);
         for (Standing standing : standings) {
             standing.turnWindow(scratch);

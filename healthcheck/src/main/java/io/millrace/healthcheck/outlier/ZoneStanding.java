@@ -1,7 +1,6 @@
 package io.millrace.healthcheck.outlier;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +18,10 @@ final class ZoneStanding {
     final Slowness slowness = new Slowness();
     final List<Standing> members = new ArrayList<>();
     int tier;
-    private final long[] latencies = new long[Latencies.BUCKETS];
+
+    /** Null outside the turn of a window, because a node may have thousands of zones. */
+    private long[] latencies;
+
     private Suspicion suspicion;
     private Suspicion markedFor;
 
@@ -28,7 +30,7 @@ final class ZoneStanding {
     }
 
     void beginWindow() {
-        Arrays.fill(latencies, 0);
+        latencies = new long[Latencies.BUCKETS];
     }
 
     void add(long[] more) {
@@ -39,6 +41,7 @@ final class ZoneStanding {
 
     void endWindow() {
         slowness.window(latencies);
+        latencies = null;
     }
 
     /** What speaks against the zone as a whole, as of the last look; null for nothing. */

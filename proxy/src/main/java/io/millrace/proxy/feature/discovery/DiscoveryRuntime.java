@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the sources of a node and applies their changes, on {@code millrace-discovery}. Applying costs time in
- * proportion to all endpoints, so changes that come close together are applied as one.
+ * proportion to all discovered endpoints, so changes that come close together are applied as one.
  *
  * <p>Threading: any thread but a worker.
  */
