@@ -81,16 +81,19 @@ class SharedOutageIT {
             assertThat(own).containsOnly("a0", "a1");
 
             status = 503;
+            if (check.equals("tcp")) {
+                // Enough failures for both primary endpoints, and too few for the backup: a zone is ejected only while
+                // another looks well.
+                visit(watched);
+                visit(watched);
+                watched.awaitShares(0, 100);
+            }
             Await.until(
                     "the backup has failed too",
                     () -> visit(watched).contains("b0")
                             || !watched.of(Kind.PANIC_ENTERED).isEmpty());
             if (check.equals("http")) {
                 watched.awaitHealth(Health.DOWN, Health.DOWN, Health.DOWN, Health.DOWN);
-            } else {
-                Await.until(
-                        "the primary zone is ejected",
-                        () -> !visit(watched).isEmpty() && watched.shares().get(0) == 0);
             }
             Await.until(
                     "all are back at their own endpoints", () -> visit(watched).equals(own));
