@@ -218,6 +218,7 @@ class ForwardingChecksTest {
         assertThat(Stream.of(ConfigSpec.LISTENERS, ConfigSpec.POOLS)
                         .flatMap(list -> list.type().section().keys().stream())
                         .filter(key -> !key.doc().contains("(http only)"))
+                        .filter(key -> !key.doc().contains("(all but tcp and udp)"))
                         .map(Key::name))
                 .containsOnly("""
                         name bind protocol pool routes route-order max-connections when-full connection-limit access limits tls http3
