@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -84,8 +85,32 @@ final class KubernetesSpec {
             ListType.of("URLs with pools", new Section(List.of(AUTH_URL, AUTH_POOL)), 0, 64),
             "none",
             "Authentication services that every Ingress may name in the annotation auth-url");
+    private static final Key<String> HOST = Key.required(
+            "host",
+            Scalars.text(
+                    "a name in lower case, *.suffix or *",
+                    253,
+                    "\\*|(?:\\*\\.)?[a-z0-9-]+(?:\\.[a-z0-9-]+)*",
+                    text -> text),
+            "The most specific entry applies. A wildcard covers any number of labels, and * also the rules without a host");
+    private static final Key<List<Located<String>>> HOST_NAMESPACES = Key.required(
+            "namespaces",
+            ListType.of(
+                    "names",
+                    Scalars.text("a namespace, or * for all", 63, "\\*|" + RegistrySpec.LABEL, text -> text),
+                    0,
+                    1000),
+            "Only their Ingresses may use the host. Among them the longest path wins");
+    private static final Key<List<Located<Values>>> HOSTS = Key.optional(
+            "hosts",
+            ListType.of("hosts with namespaces", new Section(List.of(HOST, HOST_NAMESPACES)), 0, 10_000),
+            "none",
+            "Hosts that some namespaces own together. On other hosts, the older of two namespaces' paths wins");
     private static final Key<Values> INGRESS = Key.optional(
-            "ingress", new Section(List.of(LISTENERS, DEFAULT_CERTIFICATE, AUTH_URLS)), "none", "Serve Ingresses");
+            "ingress",
+            new Section(List.of(LISTENERS, DEFAULT_CERTIFICATE, HOSTS, AUTH_URLS)),
+            "none",
+            "Serve Ingresses");
     private static final Key<List<Located<Cidr>>> ADDRESSES = Key.optional(
             "addresses",
             ListType.of("addresses or blocks", Addresses.block(), 0, 64),
@@ -177,7 +202,11 @@ final class KubernetesSpec {
                         name.value());
             }
         }
-        CrossChecks.said(section, INGRESS).forEach(ingress -> checkAuthUrls(ingress.value(), root, reading));
+        for (Located<Values> ingress : CrossChecks.said(section, INGRESS)) {
+            checkAuthUrls(ingress.value(), root, reading);
+            List<Located<Values>> hosts = CrossChecks.present(ingress.value().items(HOSTS));
+            CrossChecks.refuseRepeated("host", CrossChecks.said(hosts, HOST), host -> host, reading);
+        }
         CrossChecks.refuseRepeated("listener", ingressListeners(root), name -> name, reading);
         for (Located<String> name :
                 CrossChecks.said(CrossChecks.present(root.items(ConfigSpec.LISTENERS)), ListenerSpec.NAME)) {
@@ -246,13 +275,24 @@ final class KubernetesSpec {
                         ? keys.of(NAMESPACE)
                         : RegistrySpec.namespaceOfPod(keys, published == null ? "default" : published.namespace()),
                 published,
-                new KubernetesConfig.IngressConfig(listeners, ingress.of(DEFAULT_CERTIFICATE), maxBodies, authPools),
+                new KubernetesConfig.IngressConfig(
+                        listeners, ingress.of(DEFAULT_CERTIFICATE), maxBodies, authPools, namespacesByHost(ingress)),
                 keys.items(ADDRESSES).stream()
                         .flatMap(block -> hosts(block.value()))
                         .distinct()
                         .toList(),
                 Fragments.Defaults.ofPools(keys.of(POOL_DEFAULTS)),
                 Fragments.Defaults.ofListeners(keys.of(LISTENER_DEFAULTS)));
+    }
+
+    private static Map<String, Set<String>> namespacesByHost(Values ingress) {
+        return ingress.items(HOSTS).stream()
+                .map(Located::value)
+                .collect(Collectors.toMap(
+                        entry -> entry.of(HOST),
+                        entry -> entry.items(HOST_NAMESPACES).stream()
+                                .map(Located::value)
+                                .collect(Collectors.toSet())));
     }
 
     private static int hostBits(Cidr block) {

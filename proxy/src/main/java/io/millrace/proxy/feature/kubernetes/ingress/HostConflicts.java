@@ -14,18 +14,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Divides one host between its Ingresses. The namespace of the oldest one owns the host and its certificate. */
+/**
+ * Divides one host between its Ingresses. A tenant is a namespace, or all those that the operator lists for the host. Between
+ * tenants the older path wins, and within one the more specific. The oldest tenant owns the host and its certificate.
+ */
 @NullMarked
 final class HostConflicts {
 
     record Resolve(String host) implements Inputs.Query<Map<Ingress, HostShare>> {
         @Override
         public Map<Ingress, HostShare> compute(Inputs inputs) {
-            return new HostConflicts(host).resolve(inputs.get(new ServedIngresses.OnHost(host)));
+            return new HostConflicts(host, inputs.settings().ingress().namespacesOf(host) != null)
+                    .resolve(inputs.get(new ServedIngresses.OnHost(host)));
         }
     }
 
-    /** What the Ingresses of one namespace have in common on the host. */
+    /** What the Ingresses of one tenant have in common on the host. */
     private static final class Tenant {
         final int position;
         boolean usesRegex;
@@ -36,25 +40,27 @@ final class HostConflicts {
         /** The length of the longest expression with each literal start. */
         final Map<String, Integer> longest = new HashMap<>();
 
+        final Map<String, List<Entry>> byPlace = new HashMap<>();
+        final List<Seniority> paths = new ArrayList<>();
+
         Tenant(int position) {
             this.position = position;
         }
     }
 
+    private static final int LAST_POSITION = 0xfffff;
+
     private final String host;
+    private final boolean isShared;
     private final Map<String, Tenant> tenants = new HashMap<>();
-    private final Map<String, List<Entry>> byPlace = new HashMap<>();
     private final List<Entry> served = new ArrayList<>();
     private final Map<Entry, Entry> canaries = new HashMap<>();
-
-    /** A path of another type keeps the requests that its rival does not match, because it may guard them. */
-    private final Map<Entry, Entry> olderRivals = new HashMap<>();
-
     private final Map<Ingress, List<String>> warnings = new HashMap<>();
     private @Nullable Ingress withCertificate;
     private boolean ownerHasTls;
 
-    private HostConflicts(String host) {
+    private HostConflicts(String host, boolean isShared) {
+        this.isShared = isShared;
         this.host = host;
     }
 
@@ -69,9 +75,10 @@ final class HostConflicts {
         mains.forEach(ingress -> entries(ingress).forEach(this::addPath));
         all.stream().filter(each -> each.isCanary).flatMap(this::entries).forEach(this::addCanary);
 
+        Map<Entry, Integer> positions = tenants.size() > 1 ? positions() : Map.of();
         Map<Ingress, List<Claim>> claims = new HashMap<>();
         for (Entry entry : served) {
-            Claim claim = new Claim(entry, canaries.get(entry), rank(entry));
+            Claim claim = new Claim(entry, canaries.get(entry), rank(entry, positions.getOrDefault(entry, 0)));
             Stream.concat(Stream.of(entry), Stream.ofNullable(claim.canary()))
                     .forEach(each -> claims.computeIfAbsent(each.ingress(), unused -> new ArrayList<>())
                             .add(claim));
@@ -91,7 +98,7 @@ final class HostConflicts {
     }
 
     private Tenant tenant(Ingress ingress) {
-        return tenants.computeIfAbsent(ingress.namespace(), unused -> new Tenant(tenants.size()));
+        return tenants.computeIfAbsent(isShared ? "" : ingress.namespace(), unused -> new Tenant(tenants.size()));
     }
 
     private Stream<Entry> entries(Ingress ingress) {
@@ -120,19 +127,14 @@ final class HostConflicts {
 
     private void addPath(Entry entry) {
         IngressPath path = entry.path();
-        List<Entry> rivals = byPlace.computeIfAbsent(path.place(), unused -> new ArrayList<>());
+        List<Entry> rivals = tenant(entry.ingress()).byPlace.computeIfAbsent(path.place(), unused -> new ArrayList<>());
         for (Entry rival : rivals) {
-            boolean isOwn = sameNamespace(rival, entry);
-            if (!isOwn || sameRequests(rival.path(), path)) {
+            if (sameRequests(rival.path(), path)) {
                 warn(
                         entry.ingress(),
                         path.describe() + " is ignored, because "
-                                + (isOwn ? rival.ingress().key() : "an Ingress of another namespace")
-                                + " had it first");
-                if (sameRequests(rival.path(), path)) {
-                    return;
-                }
-                olderRivals.putIfAbsent(entry, rival);
+                                + rival.ingress().key() + " had it first");
+                return;
             }
         }
         rivals.add(entry);
@@ -143,7 +145,7 @@ final class HostConflicts {
     }
 
     private void addCanary(Entry canary) {
-        Entry main = byPlace.getOrDefault(canary.path().place(), List.of()).stream()
+        Entry main = tenant(canary.ingress()).byPlace.getOrDefault(canary.path().place(), List.of()).stream()
                 .filter(each -> sameNamespace(each, canary) && sameRequests(each.path(), canary.path()))
                 .findFirst()
                 .orElse(null);
@@ -167,11 +169,43 @@ final class HostConflicts {
                 && (one.type() == IngressPath.Type.PREFIX || one.text().equals(other.text()));
     }
 
-    /**
-     * Orders by the literal start, so that a padded expression takes no more from other namespaces than a plain path
-     * could. Within a namespace the longer expression wins, so none may rank above a longer one that overlaps it.
-     */
-    private long rank(Entry entry) {
+    /** A path is as old as any of its tenant that encloses it, so an open path never outranks a guarded one below it. */
+    private Map<Entry, Integer> positions() {
+        List<Seniority> all = new ArrayList<>();
+        Tenant previous = null;
+        int position = -1;
+        for (Entry entry : served) {
+            Tenant tenant = tenant(entry.ingress());
+            position += tenant.equals(previous) ? 0 : 1;
+            previous = tenant;
+            // The backend for unknown hosts claims no path.
+            boolean isLast = host.isEmpty() && entry.path().type() == IngressPath.Type.DEFAULT;
+            var path = new Seniority(entry, entry.path().scope(startLength(entry)), isLast ? LAST_POSITION : position);
+            tenant.paths.add(path);
+            all.add(path);
+        }
+        Map<Entry, Integer> own = new HashMap<>();
+        tenants.values().forEach(tenant -> own.putAll(Seniority.inherited(tenant.paths)));
+        Map<Entry, Integer> overall = Seniority.inherited(all);
+        for (Entry entry : served) {
+            if (!Objects.equals(own.get(entry), overall.get(entry))) {
+                warn(
+                        entry.ingress(),
+                        entry.path().describe() + " gets no request that an older Ingress of another namespace matches"
+                                + " (to share a host, list both namespaces in kubernetes.ingress.hosts)");
+            }
+        }
+        return own;
+    }
+
+    private long rank(Entry entry, int position) {
+        long seniority = Math.max(0, LAST_POSITION - position);
+        long specificity = 2L * startLength(entry) + (entry.path().type() == IngressPath.Type.EXACT ? 1 : 0);
+        return (seniority << 24) | (specificity << 12) | entry.path().text().length();
+    }
+
+    /** How much of the literal start counts. The longer expression wins, so none may rank above a longer one that overlaps it. */
+    private int startLength(Entry entry) {
         IngressPath path = entry.path();
         Tenant tenant = tenant(entry.ingress());
         String start = path.start();
@@ -181,11 +215,7 @@ final class HostConflicts {
                         < path.text().length()) {
             length++;
         }
-        long specificity = 2L * length + (path.type() == IngressPath.Type.EXACT ? 1 : 0);
-        long seniority = Math.max(0, 0xffff - tenant.position);
-        long rank = (specificity << 32) | (seniority << 16) | path.text().length();
-        Entry rival = olderRivals.get(entry);
-        return rival == null ? rank : Math.min(rank, rank(rival) - 1);
+        return length;
     }
 
     private void warn(Ingress ingress, String text) {

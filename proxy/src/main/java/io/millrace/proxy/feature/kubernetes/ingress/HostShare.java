@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param claims the paths that it serves, or of which it is the canary
  * @param isOldest if so, it responds to the requests that match no path
- * @param isOwner whether it has the namespace of the oldest
+ * @param isOwner whether it has the tenant of the oldest
  * @param secret with the host's certificate; empty unless this Ingress supplies it
- * @param tooLarge an Ingress of its namespace whose paths on this host are not known, and may be guarded
+ * @param tooLarge an Ingress of its tenant whose paths on this host are not known, and may be guarded
  */
 @NullMarked
 record HostShare(

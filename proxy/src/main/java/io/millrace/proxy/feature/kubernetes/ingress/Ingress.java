@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ final class Ingress {
     record Read(ApiObject object) implements Inputs.Query<Ingress> {
         @Override
         public Ingress compute(Inputs inputs) {
-            return new Ingress(object);
+            return new Ingress(object, inputs.settings().ingress());
         }
     }
 
@@ -42,10 +43,13 @@ final class Ingress {
 
     final Map<String, List<IngressPath>> pathsByHost = new LinkedHashMap<>();
 
+    /** Those that the operator has given to other namespaces. They are not in {@link #pathsByHost}. */
+    final List<String> forbiddenHosts;
+
     /** The names of Secrets, by the hosts in {@code tls}. Either is empty where the entry has none. */
     private final Map<String, String> secrets = new HashMap<>();
 
-    private Ingress(ApiObject object) {
+    private Ingress(ApiObject object, KubernetesConfig.IngressConfig settings) {
         JsonNode json = object.json();
         JsonNode spec = json.path("spec");
         this.object = object;
@@ -56,6 +60,10 @@ final class Ingress {
         className = spec.path("ingressClassName").asText(legacy);
         isCanary = annotations.isTrue("canary");
         readPaths(spec);
+        forbiddenHosts = pathsByHost.keySet().stream()
+                .filter(host -> !settings.allows(host, object.key().namespace()))
+                .toList();
+        forbiddenHosts.forEach(pathsByHost::remove);
         usesRegex = annotations.mayBeOn("use-regex")
                 || (annotations.mayBeOn("rewrite-target") && paths().anyMatch(this::differsFromTarget));
         isTooLarge = pathsByHost.size() > MAX_PATHS || paths().count() > MAX_PATHS;

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.schema.Refused;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
@@ -98,6 +99,15 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
             case PREFIX -> withoutFinalSlash();
             case REGEX -> literalStart();
         };
+    }
+
+    /** This much of its start, in a spelling that begins with the scope of each path that may enclose it. */
+    String scope(int length) {
+        String end = type == Type.EXACT ? "/ " : type == Type.PREFIX ? "/" : "";
+        String escaped = encoded(start().substring(0, length) + end).replace("+", "%2B");
+        return URLDecoder.decode(escaped, StandardCharsets.ISO_8859_1)
+                .replaceAll("/+", "/")
+                .toLowerCase(Locale.ROOT);
     }
 
     private String literalStart() {

@@ -105,6 +105,10 @@ public final class IngressTranslator {
     }
 
     private Contribution translate() {
+        for (String host : ingress.forbiddenHosts) {
+            warnings.add("its rules " + (host.isEmpty() ? "without a host" : "for " + host)
+                    + " are ignored, because kubernetes.ingress.hosts does not list its namespace for them");
+        }
         try {
             ingress.annotations.requireSupported();
             for (HostShare share : shares) {

@@ -7,6 +7,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +37,27 @@ public record KubernetesConfig(
      * @param listeners the path form of each listener, by its name; empty if Ingresses are not served
      * @param maxBodies the {@code max-body} of the listeners that set one
      * @param authPools pools of the file, by the auth-url that selects them
+     * @param hosts the namespaces for each name, {@code *.suffix} or {@code *}
      */
     public record IngressConfig(
             Map<String, PathForm> listeners,
             @Nullable ObjectKey defaultCertificate,
             Map<String, Long> maxBodies,
-            Map<String, String> authPools) {}
+            Map<String, String> authPools,
+            Map<String, Set<String>> hosts) {
+
+        /** Those of the most specific entry for a rule's host, which may be empty; null if no entry covers it. */
+        public @Nullable Set<String> namespacesOf(String host) {
+            Set<String> found = hosts.get(host);
+            for (int dot = host.indexOf('.'); found == null && dot >= 0; dot = host.indexOf('.', dot + 1)) {
+                found = hosts.get("*" + host.substring(dot));
+            }
+            return found == null ? hosts.get("*") : found;
+        }
+
+        public boolean allows(String host, String namespace) {
+            Set<String> listed = namespacesOf(host);
+            return listed == null || listed.contains(namespace) || listed.contains("*");
+        }
+    }
 }

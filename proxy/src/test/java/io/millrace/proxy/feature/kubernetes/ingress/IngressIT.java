@@ -254,6 +254,7 @@ class IngressIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"https://$host", "https://a.test", "http://sso.shop.svc.cluster.local", "https://sso.test"})
+    @ExpectedLog("kubernetes: ")
     void externalAuthenticationAsksItsService(String origin) throws Exception {
         String address = service(
                 "sso",
@@ -291,5 +292,48 @@ class IngressIT {
         assertThat(List.of("a.test/", "b.test/", "c.test/"))
                 .map(url -> send("POST", url, "Content-Length: 11").status())
                 .containsOnly(413);
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void noPathTakesTheRequestsOfAnOlderOneInAnotherNamespace() throws Exception {
+        String guard = "denylist-source-range=127.0.0.1";
+        start(
+                ingress("first", "a.test", "", "Prefix /a a"),
+                ingress("guarded", "a.test", guard, "Prefix /g a"),
+                ingress("other/paths", "a.test", "", "Prefix /ab c", "Prefix /a/in c", "Exact /a c", "Prefix /%67/x c"),
+                ingress("late", "a.test", "", "Prefix / b", "Prefix /ab/x b"),
+                ingress("late-guard", "a.test", guard, "Prefix /a/in a"),
+                ingress("whole", "b.test", "", "Prefix / a"),
+                ingress("other/regex", "b.test", "use-regex=true", "ImplementationSpecific /login.* c"));
+        expect("""
+                a.test/a -> a /a
+                a.test/a/in -> 403
+                a.test/g/x -> 403
+                a.test/ab/x -> other/c /ab/x
+                a.test/x -> b /x
+                b.test/login -> a /login
+                """);
+        Await.until("an Event", () -> api.events().toString().contains("kubernetes.ingress.hosts"));
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void theOperatorSharesAndReservesHosts() throws Exception {
+        start(
+                ingress("other/a", "a.test", "", "Prefix / c"),
+                ingress("other/b", "x.b.test", "", "Prefix / c"),
+                ingress("a", "a.test", "", "Prefix /api a"),
+                ingress("b", "x.b.test", "", "Prefix /api b"));
+        node.reload(file(
+                "", "hosts: [ { host: '*.test', namespaces: shop }, { host: a.test, namespaces: [ shop, other ] } ]"));
+        expect("""
+                a.test/ -> other/c /
+                a.test/api -> a /api
+                x.b.test/ -> 404
+                x.b.test/api -> b /api
+                """);
+        node.reload(file("", "hosts: [ { host: '*', namespaces: '*' } ]"));
+        expect("x.b.test/ -> other/c /\nx.b.test/api -> b /api");
     }
 }

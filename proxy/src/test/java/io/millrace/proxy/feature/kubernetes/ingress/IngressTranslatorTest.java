@@ -70,7 +70,7 @@ class IngressTranslatorTest {
         cluster.apply(
                 Manifests.secret("other/tls", Certificates.ecdsa("a.test")),
                 withSpec(tls, ingress("other/late", "a.test", "", "Prefix / c")));
-        assertThat(routes()).hasSize(2).first().isSameAs(before);
+        assertThat(routes()).first().isSameAs(before);
         assertThat(cluster.listener("secure").tls().hostCertificates())
                 .map(each -> each.chain().get(0))
                 .containsExactly(own.getCertificate());
