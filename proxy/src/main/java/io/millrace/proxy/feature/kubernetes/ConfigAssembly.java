@@ -35,7 +35,7 @@ final class ConfigAssembly {
             (one, other) -> Long.compare(other.rank(), one.rank());
 
     private final Inputs inputs;
-    private final DroppedIngresses dropped = new DroppedIngresses();
+    private final DroppedIngresses dropped;
     private final NamespaceQuota quota = new NamespaceQuota(MAX_ITEMS);
     private final Map<String, List<Contribution.RankedRoute>> routes = new HashMap<>();
     private final Map<String, List<HostCertificate>> certificates = new HashMap<>();
@@ -46,6 +46,7 @@ final class ConfigAssembly {
 
     ConfigAssembly(Inputs inputs) {
         this.inputs = inputs;
+        dropped = new DroppedIngresses(inputs);
         inputs.file().pools().forEach(pool -> pools.put(pool.name(), pool));
     }
 

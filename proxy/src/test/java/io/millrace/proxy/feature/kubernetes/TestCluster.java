@@ -22,7 +22,7 @@ public final class TestCluster {
 
     private static final Machine MACHINE = new Machine(Set.of(IpLiteral.parseOrNull("10.9.9.9")), Map.of());
 
-    private final ObjectStore store = new ObjectStore(1 << 26);
+    private final ObjectStore store;
     private final Map<ObjectKey, Integer> ages = new HashMap<>();
     private final Inputs inputs;
 
@@ -32,6 +32,11 @@ public final class TestCluster {
     }
 
     public TestCluster(String keys, String ingressKeys) {
+        this(keys, ingressKeys, 1 << 26);
+    }
+
+    public TestCluster(String keys, String ingressKeys, long maxBytes) {
+        store = new ObjectStore(maxBytes);
         inputs = new Inputs(store, TestNode.config(1, """
                 admin: { bind: "127.0.0.1:9900" }
                 listeners: [ { name: web, bind: ":80", protocol: http }, { name: secure, bind: ":443", protocol: https } ]

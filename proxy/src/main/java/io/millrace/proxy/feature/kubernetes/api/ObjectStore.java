@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,18 +59,51 @@ public final class ObjectStore {
     private final Map<ObjectKey, Stored> byKey = new HashMap<>();
     private final Map<Group, List<ApiObject>> groups = new HashMap<>();
     private final Set<ObjectKey> ignored = new LinkedHashSet<>();
+    private final Set<ObjectKey> outlines = new HashSet<>();
     private final Map<ObjectKind, Long> revisions = new EnumMap<>(ObjectKind.class);
     private final NamespaceQuota quota;
+    private final NamespaceQuota outlineQuota;
+
+    /** Namespaces that have lost an Ingress whose key did not fit into {@link #ignored}. */
+    private final Set<String> untracked = new HashSet<>();
+
     private final Change[] recent = new Change[1024];
     private long changeCount;
 
     public ObjectStore(long maxBytes) {
         quota = new NamespaceQuota(maxBytes);
+        outlineQuota = new NamespaceQuota(maxBytes / 8);
     }
 
-    /** Adds or replaces an object. One that does not fit counts as deleted, because its old version may allow too much. */
+    /**
+     * Adds or replaces an object. One that does not fit counts as deleted, because its old version may allow too much. An
+     * Ingress leaves its outline, because other Ingresses would get its requests without its guards.
+     */
     public synchronized void put(ObjectKind kind, JsonNode whole) {
         ObjectKey key = ObjectKey.of(kind, whole);
+        if (outlines.contains(key)) {
+            remove(key);
+        }
+        if (put(key, whole, quota)) {
+            ignored.remove(key);
+            return;
+        }
+        remove(key);
+        if (ignored.size() < MAX_IGNORED) {
+            ignored.add(key);
+        }
+        if (kind == ObjectKind.INGRESS) {
+            if (put(key, RelevantFields.outline(whole), outlineQuota)) {
+                outlines.add(key);
+            } else if (!ignored.contains(key)) {
+                untracked.add(key.namespace());
+            }
+            revisions.merge(kind, 1L, Long::sum);
+        }
+    }
+
+    private boolean put(ObjectKey key, JsonNode whole, NamespaceQuota limit) {
+        ObjectKind kind = key.kind();
         Stored before = byKey.get(key);
         ApiObject object = new ApiObject(key, whole, before == null ? null : before.object());
         boolean same = before != null && before.object().isSameAs(object);
@@ -80,14 +114,9 @@ public final class ObjectStore {
                 before != null && same ? before.object() : object,
                 whole.at("/metadata/resourceVersion").asText(),
                 status);
-        if (!quota.take(key.namespace(), next.bytes() - (before == null ? 0 : before.bytes()))) {
-            remove(key);
-            if (ignored.size() < MAX_IGNORED) {
-                ignored.add(key);
-            }
-            return;
+        if (!limit.take(key.namespace(), next.bytes() - (before == null ? 0 : before.bytes()))) {
+            return false;
         }
-        ignored.remove(key);
         byKey.put(key, next);
         log(object, !same);
         if (!same) {
@@ -100,13 +129,16 @@ public final class ObjectStore {
             }
             revisions.merge(kind, 1L, Long::sum);
         }
+        return true;
     }
 
     public synchronized void remove(ObjectKey key) {
-        ignored.remove(key);
+        if (ignored.remove(key) && key.kind() == ObjectKind.INGRESS) {
+            revisions.merge(key.kind(), 1L, Long::sum);
+        }
         Stored before = byKey.remove(key);
         if (before != null) {
-            quota.take(key.namespace(), -before.bytes());
+            (outlines.remove(key) ? outlineQuota : quota).take(key.namespace(), -before.bytes());
             unlist(before.object());
             revisions.merge(key.kind(), 1L, Long::sum);
         }
@@ -158,5 +190,14 @@ public final class ObjectStore {
     /** The first of the objects that did not fit. */
     public synchronized List<ObjectKey> ignored() {
         return List.copyOf(ignored);
+    }
+
+    /** Those with an Ingress of which not even the outline did fit. */
+    public synchronized Set<String> incompleteNamespaces() {
+        Set<String> namespaces = new HashSet<>(untracked);
+        ignored.stream()
+                .filter(key -> key.kind() == ObjectKind.INGRESS && !outlines.contains(key))
+                .forEach(key -> namespaces.add(key.namespace()));
+        return namespaces;
     }
 }

@@ -42,6 +42,23 @@ final class RelevantFields {
         };
     }
 
+    /** An Ingress with only its class and hosts, and the mark {@code spec.outline}. */
+    static JsonNode outline(JsonNode ingress) {
+        ObjectNode kept = copy(
+                ingress,
+                "/metadata/uid",
+                "/metadata/creationTimestamp",
+                "/metadata/resourceVersion",
+                "/metadata/annotations/kubernetes.io~1ingress.class",
+                "/metadata/annotations/nginx.ingress.kubernetes.io~1canary",
+                "/spec/ingressClassName",
+                "/spec/defaultBackend",
+                "/status");
+        ArrayNode rules = kept.withObject("/spec").put("outline", true).putArray("rules");
+        ingress.at("/spec/rules").forEach(rule -> rules.add(copy(rule, "/host")));
+        return kept;
+    }
+
     /** With {@code auth-secret-type: auth-map}, any key can be a user. */
     private static ObjectNode secret(JsonNode whole) {
         ObjectNode kept = copy(whole, "/data/tls.crt", "/data/tls.key", "/data/auth");

@@ -6,6 +6,8 @@ import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,19 +20,44 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class DroppedIngresses {
 
+    private final Set<String> incompleteNamespaces;
     private final Map<String, Set<String>> hostsByNamespace = new HashMap<>();
 
-    public void add(Contribution dropped) {
-        if (dropped.object().key().kind() == ObjectKind.INGRESS) {
-            dropped.routes()
-                    .forEach(each -> hostsByNamespace
-                            .computeIfAbsent(dropped.object().key().namespace(), unused -> new HashSet<>())
-                            .addAll(overlapping(hostOf(each))));
+    /** The highest rank of a dropped route, by its host. Lower ones of any namespace could get its requests. */
+    private final Map<String, Long> ranks = new HashMap<>();
+
+    public DroppedIngresses(Inputs inputs) {
+        incompleteNamespaces = inputs.incompleteNamespaces();
+        if (!inputs.settings().ingress().listeners().isEmpty()) {
+            for (Ingress ingress : inputs.get(new ServedIngresses.Find()).all()) {
+                if (!ingress.uncoveredHosts.isEmpty()) {
+                    close(ingress.namespace(), ingress.uncoveredHosts);
+                }
+            }
         }
     }
 
+    public void add(Contribution dropped) {
+        if (dropped.object().key().kind() == ObjectKind.INGRESS) {
+            for (Contribution.RankedRoute each : dropped.routes()) {
+                close(dropped.object().key().namespace(), overlapping(hostOf(each)));
+                ranks.merge(hostOf(each), each.rank(), Math::max);
+            }
+        }
+    }
+
+    private void close(String namespace, Collection<String> hosts) {
+        hostsByNamespace.computeIfAbsent(namespace, unused -> new HashSet<>()).addAll(hosts);
+    }
+
+    private boolean isClosed(String namespace, Contribution.RankedRoute route) {
+        return incompleteNamespaces.contains(namespace)
+                || hostsByNamespace.getOrDefault(namespace, Set.of()).contains(hostOf(route))
+                || route.rank() < ranks.getOrDefault(hostOf(route), 0L);
+    }
+
     /** The hosts of the rules that can get requests for this one. */
-    private static List<String> overlapping(String host) {
+    static List<String> overlapping(String host) {
         return List.of(host, "*" + host.substring(Math.max(0, host.indexOf('.'))), "");
     }
 
@@ -40,10 +67,10 @@ public final class DroppedIngresses {
 
     /** Returns the contribution with a refusal in place of each route that could get their requests. */
     public Contribution closeGaps(Contribution served) {
-        Set<String> hosts = hostsByNamespace.get(served.object().key().namespace());
-        if (hosts == null
+        String namespace = served.object().key().namespace();
+        if ((hostsByNamespace.isEmpty() && incompleteNamespaces.isEmpty())
                 || served.object().key().kind() != ObjectKind.INGRESS
-                || served.routes().stream().noneMatch(each -> hosts.contains(hostOf(each)))) {
+                || served.routes().stream().noneMatch(each -> isClosed(namespace, each))) {
             return served;
         }
         RouteConfig refusal;
@@ -53,7 +80,7 @@ public final class DroppedIngresses {
             throw new IllegalStateException(bug);
         }
         List<Contribution.RankedRoute> routes = served.routes().stream()
-                .map(each -> hosts.contains(hostOf(each))
+                .map(each -> isClosed(namespace, each)
                         ? new Contribution.RankedRoute(
                                 each.listener(),
                                 new RouteConfig(
@@ -67,6 +94,6 @@ public final class DroppedIngresses {
                 served.certificates(),
                 served.pools(),
                 served.status(),
-                List.of("its paths respond 503 on the hosts of an Ingress of its namespace that is not served"));
+                List.of("its paths respond 503 where they could get the requests of an Ingress that exceeds a limit"));
     }
 }

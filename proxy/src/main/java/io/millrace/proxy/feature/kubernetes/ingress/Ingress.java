@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +40,11 @@ final class Ingress {
     final boolean isCanary;
     final boolean usesRegex;
 
-    /** If so, it has its first hosts and no paths. */
+    /** If so, it has its first hosts, each with one path that covers it. */
     final boolean isTooLarge;
+
+    /** The hosts of the rules that can get the requests for its hosts beyond the limit. */
+    final Set<String> uncoveredHosts;
 
     final Map<String, List<IngressPath>> pathsByHost = new LinkedHashMap<>();
 
@@ -66,11 +71,15 @@ final class Ingress {
         forbiddenHosts.forEach(pathsByHost::remove);
         usesRegex = annotations.mayBeOn("use-regex")
                 || (annotations.mayBeOn("rewrite-target") && paths().anyMatch(this::differsFromTarget));
-        isTooLarge = pathsByHost.size() > MAX_PATHS || paths().count() > MAX_PATHS;
-        if (isTooLarge) {
-            pathsByHost.keySet().stream().skip(MAX_PATHS).toList().forEach(pathsByHost::remove);
-        }
-        pathsByHost.replaceAll((host, paths) -> isTooLarge ? List.of() : List.copyOf(paths));
+        isTooLarge = spec.has("outline") || pathsByHost.size() > MAX_PATHS || paths().count() > MAX_PATHS;
+        List<String> excess = pathsByHost.keySet().stream().skip(MAX_PATHS).toList();
+        excess.forEach(pathsByHost::remove);
+        uncoveredHosts = excess.isEmpty() || isCanary
+                ? Set.of()
+                : excess.stream()
+                        .flatMap(host -> DroppedIngresses.overlapping(host).stream())
+                        .collect(Collectors.toSet());
+        pathsByHost.replaceAll((host, paths) -> isTooLarge ? List.of(IngressPath.rest(host)) : List.copyOf(paths));
         for (JsonNode entry : spec.path("tls")) {
             String secret = entry.path("secretName").asText();
             entry.path("hosts").forEach(host -> secrets.putIfAbsent(host.asText(), secret));

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.config.schema.Refused;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -60,6 +61,11 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
                 text,
                 backend.at("/service/name").asText(),
                 port.path(port.has("name") ? "name" : "number"));
+    }
+
+    /** For the requests that no other path of the host matches. It has no backend. */
+    static IngressPath rest(String host) {
+        return of(host, Type.DEFAULT, "/", MissingNode.getInstance());
     }
 
     /** As it is read on a host with regular expressions. */

@@ -123,8 +123,7 @@ public final class IngressTranslator {
             warnings.addAll(share.warnings());
             addCertificate(share);
             if (share.isOldest() && !share.host().isEmpty()) {
-                var rest = IngressPath.of(share.host(), IngressPath.Type.DEFAULT, "/", MissingNode.getInstance());
-                addEverywhere(rest.match(), share.tooLarge() == null ? PathRoutes.error(404) : REFUSAL, 0);
+                addEverywhere(IngressPath.rest(share.host()).match(), PathRoutes.error(404), 0);
             }
         }
         return new Contribution(
@@ -138,8 +137,8 @@ public final class IngressTranslator {
 
     private void serve(HostShare share) throws InvalidException, UnresolvedException {
         if (share.tooLarge() != null) {
-            throw new InvalidException(
-                    share.tooLarge() + " has too many paths or hosts (expected: at most " + Ingress.MAX_PATHS + ")");
+            throw new InvalidException(share.tooLarge() + " is too large (expected: at most " + Ingress.MAX_PATHS
+                    + " paths and hosts, within its namespace's share of memory)");
         }
         if (ingress.isCanary) {
             for (HostShare.Claim claim : share.claims()) {

@@ -179,6 +179,11 @@ public final class Inputs {
         }
     }
 
+    /** See {@link ObjectStore#incompleteNamespaces}. A query must not read it, because its changes are not tracked. */
+    public Set<String> incompleteNamespaces() {
+        return store.incompleteNamespaces();
+    }
+
     public Config file() {
         return file;
     }

@@ -182,7 +182,50 @@ class IngressTranslatorTest {
     @Test
     void anIngressWithTooManyPathsClosesItsSiblings() {
         cluster.apply(app(""), ingress("large", "a.test", "", paths("/", Ingress.MAX_PATHS + 1)));
-        assertThat(routes()).map(route -> route.action().describe()).containsExactly("respond: 503", "respond: 503");
+        assertThat(routes()).map(route -> route.action().describe()).startsWith("respond: 503", "respond: 503");
+    }
+
+    private static List<String> openHosts(TestCluster of) {
+        return of.listener("web").routes().stream()
+                .filter(route -> route.pool() != null)
+                .map(RouteConfig::host)
+                .toList();
+    }
+
+    private static String afterHosts(int count, String ingress) {
+        String rules = IntStream.range(0, count)
+                .mapToObj(n -> "{ host: h" + n + ".test }, ")
+                .collect(Collectors.joining());
+        return ingress.replace("\"rules\":[", "\"rules\":[" + rules);
+    }
+
+    @Test
+    void aHostBeyondTheLimitClosesItsSiblings() {
+        cluster.apply(
+                app(""),
+                ingress("b", "b.test", "", "Prefix / b"),
+                afterHosts(Ingress.MAX_PATHS, ingress("large", "a.test", "", "Prefix /admin a")));
+        assertThat(openHosts(cluster)).containsExactly("b.test");
+    }
+
+    @Test
+    void anIngressThatExceedsTheMemoryClosesItsHostsOrElseItsNamespace() {
+        String large = ingress("large", "a.test", "auth-realm=" + "x".repeat(20_000), "Prefix /admin a");
+        var small = new TestCluster("", "", 32_000)
+                .apply(
+                        Ingresses.CLASS,
+                        Manifests.service("a"),
+                        Manifests.service("other/c"),
+                        app(""),
+                        ingress("b", "b.test", "", "Prefix / a"),
+                        ingress("other/c", "c.test", "", "Prefix / c"));
+        for (int round = 0; round < 3; round++) {
+            assertThat(openHosts(small.apply(large))).containsOnly("b.test", "c.test");
+            assertThat(openHosts(small.apply(large.replace("xx", "")))).containsOnly("a.test", "b.test", "c.test");
+            assertThat(openHosts(small.apply(afterHosts(200, large)))).containsOnly("c.test");
+        }
+        small.delete(large);
+        assertThat(openHosts(small)).containsOnly("a.test", "b.test", "c.test");
     }
 
     @Test
