@@ -12,15 +12,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param host an exact name, {@code *.suffix} for any number of labels, or null for all other names and for no SNI
  * @param chain the certificate itself first
+ * @param key null only in {@link #noWildcard}
  */
 @NullMarked
-public record HostCertificate(@Nullable String host, List<X509Certificate> chain, PrivateKey key) {
+public record HostCertificate(
+        @Nullable String host,
+        List<X509Certificate> chain,
+        @Nullable PrivateKey key) {
     public HostCertificate {
         host = host == null ? null : host.toLowerCase(Locale.ROOT);
         chain = List.copyOf(chain);
-        if (chain.isEmpty()) {
+        if (chain.isEmpty() && key != null) {
             throw new IllegalArgumentException("chain: empty (expected: at least one certificate)");
         }
+    }
+
+    /** An entry without a certificate, which keeps those of wider wildcards from this host. */
+    public static HostCertificate noWildcard(String host) {
+        return new HostCertificate(host, List.of(), null);
     }
 
     /** The host, or {@code *} for null. */
@@ -30,6 +39,8 @@ public record HostCertificate(@Nullable String host, List<X509Certificate> chain
 
     @Override
     public String toString() {
-        return "certificate " + chain.get(0).getSerialNumber().toString(16) + " for " + pattern();
+        return key == null
+                ? "no wildcard for " + pattern()
+                : "certificate " + chain.get(0).getSerialNumber().toString(16) + " for " + pattern();
     }
 }

@@ -117,8 +117,13 @@ final class ConfigAssembly {
     private void addCertificate(Contribution.ListenerCertificate each) {
         certificates
                 .computeIfAbsent(each.listener(), unused -> new ArrayList<>())
-                .add(new HostCertificate(
-                        each.host(), each.chain().chain(), each.chain().key()));
+                .add(
+                        each.chain() == null
+                                ? HostCertificate.noWildcard(Objects.requireNonNull(each.host()))
+                                : new HostCertificate(
+                                        each.host(),
+                                        each.chain().chain(),
+                                        each.chain().key()));
     }
 
     Translation finish(List<ListenerConfig> ofGateways) {

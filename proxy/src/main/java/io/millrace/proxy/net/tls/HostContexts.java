@@ -10,6 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +32,7 @@ final class HostContexts {
 
     private final List<HostCertificate> certificates;
     private final Map<String, List<ServerContext>> byPattern = new HashMap<>();
+    private final Set<String> noWildcard = new HashSet<>();
 
     /** Null for a pair that has failed, so that it is tried and logged once. */
     private final Map<KeyedChain, @Nullable ServerContext> byPair = new HashMap<>();
@@ -51,6 +53,10 @@ final class HostContexts {
         }
         HostContexts next = new HostContexts(wanted);
         for (HostCertificate certificate : wanted) {
+            if (certificate.key() == null) {
+                next.noWildcard.add(certificate.pattern());
+                continue;
+            }
             KeyedChain pair = new KeyedChain(certificate.chain(), certificate.key());
             ServerContext context = byPair.get(pair);
             if (context == null && !byPair.containsKey(pair)) {
@@ -115,10 +121,12 @@ final class HostContexts {
     @Nullable
     ServerContext wildcard(String name, Set<EcCurve> ecdsa) {
         ServerContext found = null;
+        String pattern = name;
         for (int dot = name.indexOf('.');
-                dot > 0 && found == null && !byPattern.isEmpty();
+                dot > 0 && found == null && !byPattern.isEmpty() && !noWildcard.contains(pattern);
                 dot = name.indexOf('.', dot + 1)) {
-            found = best("*" + name.substring(dot), name, ecdsa);
+            pattern = "*" + name.substring(dot);
+            found = best(pattern, name, ecdsa);
         }
         return found;
     }

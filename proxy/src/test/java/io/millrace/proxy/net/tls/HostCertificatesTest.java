@@ -169,4 +169,15 @@ class HostCertificatesTest {
         }
         assertThat(accepted).isBetween(1, 59);
     }
+
+    @Test
+    void aHostThatRefusesWildcardsGetsItsOwnCertificateOrTheDefault() throws Exception {
+        ServerTls tls = TlsFolder.load(TlsFolder.config(null));
+        tls.serve(Stream.concat(
+                        Stream.of("a.test", "b.test", "*.c.test").map(HostCertificate::noWildcard),
+                        Stream.of(of("*.test", "wild"), of("b.test", "own"), of(null, "default")))
+                .toList());
+        assertThat(Stream.of("a.test", "b.test", "x.c.test", "d.test").map(name -> chosen(tls, name)))
+                .containsExactly("default", "own", "default", "wild");
+    }
 }

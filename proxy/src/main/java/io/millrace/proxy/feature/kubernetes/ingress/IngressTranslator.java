@@ -18,6 +18,7 @@ import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
+import io.millrace.proxy.net.tls.KeyedChain;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the routes, certificates and status of one Ingress. If any part is not valid, all its paths refuse requests. */
 @NullMarked
@@ -224,34 +226,37 @@ public final class IngressTranslator {
     }
 
     private void addCertificate(HostShare share) {
-        ObjectKey fallback = inputs.settings().ingress().defaultCertificate();
-        try {
-            if (!share.secret().isEmpty()) {
-                addCertificate(share.host(), new ObjectKey(ObjectKind.SECRET, ingress.namespace(), share.secret()));
-            } else if (share.isOldest() && fallback != null && needsDefaultCertificate(share.host())) {
-                addCertificate(share.host(), fallback);
+        if (!share.secret().isEmpty()) {
+            try {
+                var secret = new ObjectKey(ObjectKind.SECRET, ingress.namespace(), share.secret());
+                addCertificate(share.host(), References.certificate(inputs, ingress.key(), secret));
+                return;
+            } catch (UnresolvedException e) {
+                warnings.add(share.host() + " has no certificate of its own: " + e.getMessage());
             }
-        } catch (UnresolvedException e) {
-            warnings.add(share.host() + " has no certificate of its own: " + e.getMessage());
+        }
+        if (share.isOldest() && isUnderForeignWildcard(share.host())) {
+            addCertificate(share.host(), null);
         }
     }
 
-    /** Whether a host without a Secret would otherwise get the wildcard certificate of a younger, foreign Ingress. */
-    private boolean needsDefaultCertificate(String host) {
-        return IntStream.range(0, host.length())
-                        .filter(at -> host.charAt(at) == '.')
-                        .mapToObj(at -> inputs.get(new ServedIngresses.OnHost("*" + host.substring(at))))
-                        .flatMap(all ->
-                                all.stream().filter(each -> !each.isCanary).limit(1))
-                        .anyMatch(owner -> !owner.namespace().equals(ingress.namespace())
-                                && ApiObject.OLDEST_FIRST.compare(ingress.object, owner.object) < 0)
-                && inputs.get(new HostConflicts.Resolve(host)).values().stream()
-                        .allMatch(each -> each.secret().isEmpty());
+    /** Whether the next wildcard is a younger one of another namespace, or one that the operator does not list for the host. */
+    private boolean isUnderForeignWildcard(String host) {
+        Ingress owner = IntStream.range(host.startsWith("*") ? 2 : 0, host.length())
+                .filter(at -> host.charAt(at) == '.')
+                .mapToObj(at -> inputs.get(new ServedIngresses.OnHost("*" + host.substring(at))))
+                .flatMap(List::stream)
+                .filter(each -> !each.isCanary)
+                .findFirst()
+                .orElse(ingress);
+        var settings = inputs.settings().ingress();
+        return settings.namespacesOf(host) != null
+                ? !settings.allows(host, owner.namespace())
+                : !owner.namespace().equals(ingress.namespace())
+                        && ApiObject.OLDEST_FIRST.compare(ingress.object, owner.object) < 0;
     }
 
-    /** The Secret is in the namespace of the Ingress, or the operator has named it. */
-    private void addCertificate(String host, ObjectKey secret) throws UnresolvedException {
-        var chain = References.certificate(inputs, secret, secret);
+    private void addCertificate(String host, @Nullable KeyedChain chain) {
         inputs.ingressListeners().stream()
                 .filter(listener -> listener.tls() != null)
                 .forEach(listener ->

@@ -44,9 +44,11 @@ public record Contribution(
         }
     }
 
-    /** A certificate for a listener; without a host, for every other name. */
+    /** A certificate for a listener; without a host, for every other name. Without a chain, the host refuses wildcards. */
     public record ListenerCertificate(
-            String listener, @Nullable String host, KeyedChain chain) {}
+            String listener,
+            @Nullable String host,
+            @Nullable KeyedChain chain) {}
 
     public Contribution {
         routes = List.copyOf(routes);

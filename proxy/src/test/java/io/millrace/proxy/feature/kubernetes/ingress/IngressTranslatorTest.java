@@ -145,19 +145,19 @@ class IngressTranslatorTest {
     }
 
     @Test
-    void aYoungerWildcardDoesNotReplaceTheDefaultCertificate() {
-        var fallback = Certificates.ecdsa("a.test");
-        var shared = new TestCluster("", "default-certificate: system/tls")
-                .apply(
-                        Ingresses.CLASS,
-                        Manifests.secret("system/tls", fallback),
-                        app(""),
-                        Manifests.secret("other/tls", Certificates.ecdsa("b.test")),
-                        withSpec("tls: [ { secretName: tls } ]", ingress("other/wild", "*.test", "", "Prefix / c")));
-        assertThat(shared.listener("secure").tls().hostCertificates())
-                .filteredOn(each -> "a.test".equals(each.host()))
-                .map(each -> each.chain().get(0))
-                .containsExactly(fallback.getCertificate());
+    void aYoungerForeignWildcardCertificateServesNoOlderHost() {
+        String tls = "tls: [ { secretName: tls } ]";
+        cluster.apply(
+                app(""),
+                withSpec(tls, ingress("no-secret", "b.test", "", "Prefix / a")),
+                ingress("other/own", "c.test", "", "Prefix / c"),
+                Manifests.secret("other/tls", Certificates.ecdsa("b.test")),
+                withSpec(tls, ingress("other/wild", "*.test", "", "Prefix / c")),
+                ingress("late", "d.test", "", "Prefix / a"));
+        assertThat(cluster.listener("secure").tls().hostCertificates())
+                .filteredOn(each -> each.key() == null)
+                .map(each -> each.host())
+                .containsExactly("a.test", "b.test");
     }
 
     @Test
