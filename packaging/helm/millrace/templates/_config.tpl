@@ -56,3 +56,7 @@ listeners:
 {{ $key }}: {{- toPrettyJson $section | replace "\u0085" "\\u0085" | nindent 2 }}
 {{- end }}
 {{- end }}
+
+{{- define "millrace.configName" -}}
+{{ .Release.Name }}-{{ include "millrace.config" . | sha256sum | trunc 10 }}
+{{- end }}

@@ -13,7 +13,7 @@ spec:
   template:
     metadata:
       labels: {{- merge (include "millrace.labels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
-      annotations: {{- merge (dict "checksum/config" (include "millrace.config" . | sha256sum)) .Values.podAnnotations | toYaml | nindent 8 }}
+      annotations: {{- merge (dict "millrace.io/config" (include "millrace.configName" .)) .Values.podAnnotations | toYaml | nindent 8 }}
     spec:
       serviceAccountName: {{ quote .Release.Name }}
       enableServiceLinks: false
@@ -82,7 +82,7 @@ spec:
             - {{ toJson . }}
             {{- end }}
       volumes:
-        - { name: config, configMap: { name: {{ quote .Release.Name }} } }
+        - { name: config, configMap: { name: {{ include "millrace.configName" . | quote }} } }
         - { name: secrets, secret: { secretName: {{ .Values.existingSecret | default .Release.Name | quote }}, defaultMode: 0440 } }
         - { name: state, emptyDir: {} }
         {{- range .Values.volumes }}

@@ -104,6 +104,14 @@ class ChartIT {
         assertThat(result.output()).contains(message);
     }
 
+    @Test
+    void anotherConfigurationGetsAnotherConfigMap() throws Exception {
+        assertThat(render("shutdown: { delaySeconds: 1 }").keySet())
+                .filteredOn(name -> name.startsWith("ConfigMap/"))
+                .hasSize(1)
+                .doesNotContainAnyElementsOf(render("").keySet());
+    }
+
     private Map<String, JsonNode> render(String values) throws Exception {
         return Manifests.parse(new Helm(directory).run("template", values)).stream()
                 .collect(Collectors.toMap(
@@ -111,7 +119,11 @@ class ChartIT {
     }
 
     private static String file(Map<String, JsonNode> objects) {
-        return objects.get("ConfigMap/edge").at("/data/millrace.yaml").asText();
+        String name = objects.get("Deployment/edge")
+                .findValue("configMap")
+                .get("name")
+                .asText();
+        return objects.get("ConfigMap/" + name).at("/data/millrace.yaml").asText();
     }
 
     private static JsonNode config(Map<String, JsonNode> objects) {
