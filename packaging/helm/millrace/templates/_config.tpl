@@ -26,6 +26,12 @@ listeners:
   - { name: secure, bind: "{{ $any }}:443", protocol: https }
 {{- end }}
 
+{{/* Applications from behind ingress-nginx trust these headers, so a client must not supply them. */}}
+{{- define "millrace.headers" -}}
+set: { X-Real-IP: "%{real_client}", X-Scheme: "%{scheme}", X-Forwarded-Scheme: "%{scheme}" }
+remove: [ X-Forwarded-Port, Proxy ]
+{{- end }}
+
 {{/* The configuration file. Each section is JSON, so that a string is never read as another type or as syntax. */}}
 {{- define "millrace.config" -}}
 {{- $extra := deepCopy (.Values.config | default dict) }}
@@ -50,6 +56,9 @@ listeners:
     {{- end }}
   {{- end }}
   {{- $_ := mergeOverwrite . $more }}
+  {{- $edits := get $more "request-headers" | default list }}
+  {{- $edits = ternary $edits (list $edits) (kindIs "slice" $edits) }}
+  {{- $_ := set . "request-headers" (prepend $edits (include "millrace.headers" $ | fromYaml)) }}
 {{- end }}
 {{- $_ := set $config "listeners" (concat $config.listeners ($extra.listeners | default list)) }}
 {{- range $key, $section := $config }}

@@ -112,6 +112,19 @@ class ChartIT {
                 .doesNotContainAnyElementsOf(render("").keySet());
     }
 
+    @Test
+    void theOperatorsHeaderEditsFollowThoseThatReplaceTheClientsHeaders() throws Exception {
+        Map<String, JsonNode> objects = render("""
+                listeners:
+                  web: { request-headers: { set: { X-Real-IP: one } } }
+                  secure: { request-headers: [ { set: { X-Real-IP: two } } ] }
+                """);
+
+        assertThat(config(objects).findValuesAsText("X-Real-IP"))
+                .containsExactly("%{real_client}", "one", "%{real_client}", "two");
+        check(objects, "10.0.0.1");
+    }
+
     private Map<String, JsonNode> render(String values) throws Exception {
         return Manifests.parse(new Helm(directory).run("template", values)).stream()
                 .collect(Collectors.toMap(
