@@ -218,10 +218,9 @@ class ForwardingChecksTest {
         assertThat(Stream.of(ConfigSpec.LISTENERS, ConfigSpec.POOLS)
                         .flatMap(list -> list.type().section().keys().stream())
                         .filter(key -> !key.doc().contains("(http only)"))
-                        .filter(key -> !key.doc().contains("(all but tcp and udp)"))
                         .map(Key::name))
                 .containsOnly("""
-                        name bind protocol pool routes route-order max-connections when-full connection-limit access limits tls http3
+                        name bind protocol pool split routes route-order max-connections when-full connection-limit access limits tls http3
                         proxy-protocol tcp-keepalive udp socket access-log bandwidth-group static error-pages compression
                         forwarding balance hash affinity timeouts overload health-check ejection failover connect-retry
                         close-on-down transparent via discovery endpoint-capacity zones endpoints""".split("\\s+", -1));
