@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.http.OutgoingResponse;
-import io.millrace.proxy.config.value.JsonMappers;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ final class JsonResponse implements AutoCloseable {
     /** The message of a Kubernetes Status, else the text itself. */
     static String messageOf(String text) {
         try {
-            return JsonMappers.SHARED.readTree(text).path("message").asText(text);
+            return RegistryJson.MAPPER.readTree(text).path("message").asText(text);
         } catch (JacksonException notJson) {
             // The start of a proxy's error page is only markup.
             return text.strip().startsWith("<") ? "" : text;
@@ -55,7 +54,7 @@ final class JsonResponse implements AutoCloseable {
     /** Reads a response that is an object with the array {@code items}, and returns its member {@code metadata}. */
     JsonNode readList(ItemReader reader) throws IOException {
         require(advance() == JsonToken.START_OBJECT);
-        JsonNode metadata = JsonMappers.SHARED.missingNode();
+        JsonNode metadata = RegistryJson.MAPPER.missingNode();
         boolean hasItems = false;
         while (advance() == JsonToken.FIELD_NAME) {
             String name = parser().currentName();
@@ -83,7 +82,7 @@ final class JsonResponse implements AutoCloseable {
     /** Created late, because it reads the first bytes, which a quiet watch does not send. */
     private JsonParser parser() throws IOException {
         if (parser == null) {
-            parser = JsonMappers.SHARED.createParser(body);
+            parser = RegistryJson.MAPPER.createParser(body);
         }
         return parser;
     }
@@ -99,7 +98,7 @@ final class JsonResponse implements AutoCloseable {
 
     private JsonNode value() throws IOException {
         try {
-            return JsonMappers.SHARED.readTree(parser());
+            return RegistryJson.MAPPER.readTree(parser());
         } catch (JacksonException e) {
             throw malformed();
         }

@@ -9,6 +9,8 @@ import static io.millrace.proxy.feature.kubernetes.Manifests.slice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -189,5 +191,17 @@ class ControllerIT {
         Await.until(
                 "a problem",
                 () -> String.valueOf(part().report().statusProblem()).contains("Gateway shop/edge"));
+    }
+
+    @Test
+    void anObjectWithDeepOrLongFieldsHoldsUpNoOther() throws Exception {
+        node = TestNode.start(file(""));
+        ObjectNode odd = Manifests.parse(gateway("odd", "").replace("millrace", "foreign"));
+        odd.withObject("/spec").put("a".repeat(60_000), "");
+        odd.withObject("/metadata")
+                .putRawValue("managedFields", new RawValue("{\"f:a\":".repeat(9_000) + "{}" + "}".repeat(9_000)));
+        api.announce("ADDED", odd);
+        api.announce("DELETED", Manifests.parse(EDGE));
+        Await.until("the next event of that watch", () -> status() == 404);
     }
 }

@@ -106,7 +106,8 @@ public final class FakeApi implements AutoCloseable {
         notifyAll();
     }
 
-    private void announce(String type, ObjectNode object) {
+    /** Sends an event to the watches. It does not change the lists. */
+    synchronized void announce(String type, ObjectNode object) {
         object.withObject("/metadata").put("resourceVersion", String.valueOf(changes.size() + 1));
         changes.add(
                 new Change(Manifests.keyOf(object).kind(), "{\"type\":\"" + type + "\",\"object\":" + object + "}\n"));

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.proxy.config.value.JsonMappers;
+import io.millrace.proxy.feature.discovery.RegistryJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
@@ -62,7 +62,7 @@ public final class ApiObject {
     /** Parses what this process has written. */
     public static JsonNode parse(String json) {
         try {
-            return JsonMappers.SHARED.readTree(json);
+            return RegistryJson.MAPPER.readTree(json);
         } catch (IOException bug) {
             throw new UncheckedIOException(bug);
         }
