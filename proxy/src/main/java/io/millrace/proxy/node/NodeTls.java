@@ -85,14 +85,14 @@ public final class NodeTls implements NodePart<NodeTls.Material> {
     @Override
     public Prepared<Material> refresh(Config next) throws ConfigChangeException {
         Material loaded = reuse(next, material.tls(), material.secretFiles());
-        return prepared(loaded, () -> {
+        return prepared(next, loaded, () -> {
             activate(next, loaded);
             watch.follow(watched);
         });
     }
 
     private Prepared<Material> prepared(Config next, Material loaded, Loading loading) {
-        return prepared(loaded, () -> {
+        return prepared(next, loaded, () -> {
             loading.warnings().forEach(LOG::warn);
             loaded.tls().log(material.tls());
             activate(next, loaded);
@@ -100,7 +100,9 @@ public final class NodeTls implements NodePart<NodeTls.Material> {
         });
     }
 
-    private Prepared<Material> prepared(Material loaded, Runnable commit) {
+    private Prepared<Material> prepared(Config next, Material loaded, Runnable commit) {
+        // Clients reach a listener's new TLS before this part commits.
+        loaded.tls().serveHostCertificates(next, material.tls());
         managed.attach(loaded.tls().listeners().values());
         return new Prepared<>(
                 loaded, commit, () -> managed.activate(material.tls().listeners()));
@@ -129,7 +131,7 @@ public final class NodeTls implements NodePart<NodeTls.Material> {
 
     private void activate(Config next, Material loaded) {
         TlsSetup tls = loaded.tls();
-        tls.serveHostCertificates(next);
+        tls.serveHostCertificates(next, TlsSetup.NONE);
         material = loaded;
         managed.activate(tls.listeners());
         watched = new ArrayList<>(tls.fromFiles());

@@ -196,11 +196,11 @@ public record TlsSetup(
         return new TlsSetup(allListeners, allPools, admin, cluster);
     }
 
-    /** Gives the listeners their certificates from memory. Reads no file, and cannot fail. */
-    void serveHostCertificates(Config config) {
+    /** Gives the listeners their certificates from memory, unless they share their TLS with {@code except}. Cannot fail. */
+    void serveHostCertificates(Config config, TlsSetup except) {
         for (ListenerConfig listener : config.listeners()) {
             ServerTls tls = listeners.get(listener.name());
-            if (tls != null && listener.tls() != null) {
+            if (tls != null && listener.tls() != null && !tls.equals(except.listeners.get(listener.name()))) {
                 tls.serve(listener.tls().hostCertificates());
             }
         }

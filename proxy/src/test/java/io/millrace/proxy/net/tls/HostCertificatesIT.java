@@ -24,6 +24,10 @@ final class HostCertificatesIT {
             "listeners: [ { name: web, bind: '127.0.0.1:0', protocol: http, respond: { body: ok } } ]\n";
 
     private static void serve(TestNode node, X509Bundle... bundles) throws Exception {
+        node.node().reload(config(bundles));
+    }
+
+    private static Config config(X509Bundle... bundles) {
         Config file =
                 TestNode.config(1, PLAIN.replace("http,", "https, http3: on, tls: { certificates: unused.pem },"));
         List<HostCertificate> certificates = Stream.of(bundles)
@@ -33,10 +37,8 @@ final class HostCertificatesIT {
                         bundle.getKeyPair().getPrivate()))
                 .toList();
         ListenerConfig web = file.listeners().get(0);
-        node.node()
-                .reload(file.with(
-                        List.of(web.with(web.routes(), TlsFolder.config(null).withHostCertificates(certificates))),
-                        List.of()));
+        return file.with(
+                List.of(web.with(web.routes(), TlsFolder.config(null).withHostCertificates(certificates))), List.of());
     }
 
     @Test
@@ -62,6 +64,21 @@ final class HostCertificatesIT {
             serve(node);
             assertThatThrownBy(() -> TlsClients.connect(node.web(), null)).hasMessageContaining("unrecognized_name");
             assertThat(node.meters()).doesNotContain("host:*.test");
+        }
+    }
+
+    @Test
+    void newTlsSettingsHaveTheirCertificatesBeforeAnyClientReachesThem() throws Exception {
+        Config next = config(Certificates.ecdsa("a.test"));
+        try (TestNode node = TestNode.start(1, PLAIN)) {
+            var fresh = node.node().tls().prepare(next);
+            assertThat(fresh.value().tls().listeners().get("web").hostPatterns())
+                    .containsExactly("*.test");
+            fresh.abort().run();
+            serve(node);
+            node.node().tls().prepare(next).abort().run();
+            assertThat(node.node().tls().material().tls().listeners().get("web").hostPatterns())
+                    .isEmpty();
         }
     }
 }
