@@ -4,10 +4,12 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.gateway.GatewayTranslation;
 import io.millrace.proxy.feature.kubernetes.ingress.IngressTranslator;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.RouteMemory;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -23,11 +25,16 @@ import org.jspecify.annotations.NullMarked;
 record Translation(Config config, List<Contribution> reports, List<String> warnings) {
 
     static Translation of(Inputs inputs) {
-        GatewayTranslation gateways = GatewayTranslation.of(inputs);
+        return within(RouteMemory.TOTAL_BYTES, inputs);
+    }
+
+    static Translation within(long routeBytes, Inputs inputs) {
+        NamespaceQuota memory = new NamespaceQuota(routeBytes);
+        GatewayTranslation gateways = GatewayTranslation.of(inputs, memory);
         ConfigAssembly assembly = new ConfigAssembly(inputs);
         assembly.addDefaultCertificate();
         gateways.contributions().forEach(assembly::add);
-        IngressTranslator.translateAll(inputs).forEach(assembly::add);
+        IngressTranslator.translateAll(inputs, memory).forEach(assembly::add);
         return assembly.finish(gateways.listeners());
     }
 

@@ -67,6 +67,10 @@ public final class TestCluster {
         return inputs.run(MACHINE, Translation::of);
     }
 
+    Translation translateWithin(long routeBytes) {
+        return inputs.run(MACHINE, each -> Translation.within(routeBytes, each));
+    }
+
     Translation translateAfresh() {
         return new Inputs(store, inputs.file()).run(MACHINE, Translation::of);
     }

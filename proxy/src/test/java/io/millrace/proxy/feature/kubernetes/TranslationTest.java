@@ -346,4 +346,29 @@ class TranslationTest {
         store.put(ObjectKind.SERVICE, Manifests.parse(service("s49")));
         assertThat(store.get(new ObjectKey(ObjectKind.SERVICE, "shop", "s49"))).isNotNull();
     }
+
+    @ParameterizedTest
+    @CsvSource({"a{900}, 1", "\\pL, 300", "(?=a), 1"})
+    void aRouteWithTooManyExpressionsFailsAlone(String part, int repeats) {
+        String match = "{ path: { type: RegularExpression, value: '/" + part.repeat(repeats) + "' } }, ";
+        String large = httpRoute("large", "a, b, c, d, e, f, g, h", "{ matches: [ " + match.repeat(64) + " ] }");
+        cluster.apply(large, APP);
+        assertThat(cluster.warnings()).singleElement().asString().contains("shop/large", "16 MiB");
+        assertThat(reasons(large)).contains("UnsupportedValue");
+        assertThat(routes()).hasSize(1);
+    }
+
+    @Test
+    void aNamespaceCannotFillTheMemoryWithRoutes() {
+        String rule = "{ matches: [ { path: { type: RegularExpression, value: '/a{900}' } } ] }";
+        cluster.apply(
+                gateway("edge", HTTP.replace("}", ", allowedRoutes: { namespaces: { from: All } } }")),
+                httpRoute("old", "", rule),
+                APP,
+                httpRoute("other/a", "", "{}"));
+        assertThat(cluster.translateWithin(200_000).allWarnings())
+                .containsExactly("HTTPRoute shop/app: the routes of its namespace take too much memory");
+        cluster.delete(httpRoute("old", "", rule));
+        assertThat(cluster.translateWithin(200_000).allWarnings()).isEmpty();
+    }
 }

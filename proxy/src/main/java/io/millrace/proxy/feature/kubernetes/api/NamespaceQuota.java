@@ -17,16 +17,25 @@ public final class NamespaceQuota {
 
     /** Returns false, and takes nothing, if the amount does not fit. A negative amount is given back. */
     public boolean take(String namespace, long amount) {
-        long own = used.getOrDefault(namespace, 0L) + amount;
-        if (amount > 0 && own > free - amount) {
+        if (amount > 0 && used.getOrDefault(namespace, 0L) + amount > free - amount) {
             return false;
         }
+        charge(namespace, amount);
+        return true;
+    }
+
+    public boolean hasRoom(String namespace) {
+        return used.getOrDefault(namespace, 0L) < free;
+    }
+
+    /** For an amount that is known only once it is spent. Ask {@link #hasRoom} before that. */
+    public void charge(String namespace, long amount) {
+        long own = used.getOrDefault(namespace, 0L) + amount;
         free -= amount;
         if (own == 0) {
             used.remove(namespace);
         } else {
             used.put(namespace, own);
         }
-        return true;
     }
 }

@@ -11,6 +11,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
+import io.millrace.proxy.feature.kubernetes.model.RouteMemory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,16 +28,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RouteTranslator {
 
-    /** What a route adds, and the listeners that count it as attached. */
-    record Translated(Contribution contribution, List<AttachmentPoint> attached) {}
+    /** What a route adds, the listeners that count it as attached, and its memory. */
+    record Translated(Contribution contribution, List<AttachmentPoint> attached, long bytes) {}
 
-    record Translate(ApiObject route) implements Inputs.Query<Translated> {
+    record Translate(ApiObject route, boolean hasRoom) implements Inputs.Query<Translated> {
         @Override
         public Translated compute(Inputs inputs) {
             try {
-                return new RouteTranslator(inputs, route).translate();
+                return new RouteTranslator(inputs, route, new RouteMemory(hasRoom)).translate();
             } catch (RuntimeException bug) {
-                return new Translated(Contribution.failed(route, bug), List.of());
+                return new Translated(Contribution.failed(route, bug), List.of(), 0);
             }
         }
     }
@@ -51,14 +52,16 @@ final class RouteTranslator {
     private final ObjectKey key;
     private final JsonNode spec;
     private final RuleBackends backends;
+    private final RouteMemory memory;
     private final Set<Target> targets = new LinkedHashSet<>();
     private final List<Contribution.RankedRoute> routes = new ArrayList<>();
     private final Map<String, Integer> routesByListener = new HashMap<>();
     private final Map<Integer, String> invalidRules = new TreeMap<>();
 
-    private RouteTranslator(Inputs inputs, ApiObject route) {
+    private RouteTranslator(Inputs inputs, ApiObject route, RouteMemory memory) {
         this.inputs = inputs;
         this.route = route;
+        this.memory = memory;
         this.key = route.key();
         this.spec = route.json().path("spec");
         this.backends = new RuleBackends(inputs, key);
@@ -90,7 +93,8 @@ final class RouteTranslator {
         return new Translated(
                 new Contribution(
                         route, routes, List.of(), routes.isEmpty() ? List.of() : backends.pools, status, warnings),
-                ofRules.holds() ? targets.stream().map(Target::point).distinct().toList() : List.of());
+                ofRules.holds() ? targets.stream().map(Target::point).distinct().toList() : List.of(),
+                routes.isEmpty() ? 0 : memory.bytes());
     }
 
     private StatusCondition attach(JsonNode reference, List<AttachmentPoint> listeners) {
@@ -158,6 +162,10 @@ final class RouteTranslator {
                     if (!addRoute(index, target, match, policies)) {
                         addRoute(index, target, match, backends.refusal());
                     }
+                    if (memory.isExceeded()) {
+                        routes.clear();
+                        return refused("UnsupportedValue", memory.problem());
+                    }
                 }
             }
         }
@@ -201,7 +209,7 @@ final class RouteTranslator {
             Map<String, Object> keys = new HashMap<>(policies);
             keys.put("match", conditions);
             keys.put("name", ObjectNames.of(key, routesByListener.getOrDefault(listener, 0)));
-            RouteConfig built = Fragments.route(
+            RouteConfig built = memory.route(
                     keys, inputs.settings().ingress().listeners().getOrDefault(listener, PathForm.NORMALIZED));
             routes.add(Contribution.RankedRoute.of(listener, built, key.kind(), match.rank()));
             routesByListener.merge(listener, 1, Integer::sum);

@@ -9,6 +9,7 @@ import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
+import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
@@ -17,6 +18,7 @@ import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import io.millrace.proxy.feature.kubernetes.model.References;
+import io.millrace.proxy.feature.kubernetes.model.RouteMemory;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import io.millrace.proxy.net.tls.KeyedChain;
 import java.util.ArrayList;
@@ -34,13 +36,16 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class IngressTranslator {
 
-    private record Translate(Ingress ingress) implements Inputs.Query<Contribution> {
+    private record Translated(Contribution contribution, long bytes) {}
+
+    private record Translate(Ingress ingress, boolean hasRoom) implements Inputs.Query<Translated> {
         @Override
-        public Contribution compute(Inputs inputs) {
+        public Translated compute(Inputs inputs) {
             try {
-                return new IngressTranslator(inputs, ingress).translate();
+                var translator = new IngressTranslator(inputs, ingress, hasRoom);
+                return new Translated(translator.translate(), translator.memory.bytes());
             } catch (RuntimeException bug) {
-                return Contribution.failed(ingress.object, bug);
+                return new Translated(Contribution.failed(ingress.object, bug), 0);
             }
         }
     }
@@ -66,9 +71,6 @@ public final class IngressTranslator {
     private static final int MAX_WARNINGS = 16;
     private static final long FIRST_RANK = 1L << 47;
 
-    /** For the keys of all its routes, as text. Each route has a copy of the source ranges and users. */
-    private static final int MAX_CHARACTERS = 4 << 20;
-
     /** This action protects its route, so that no other spelling of the path reaches a sibling. */
     static final Map<String, Object> REFUSAL = Map.of("respond", Map.of("status", 503));
 
@@ -86,11 +88,12 @@ public final class IngressTranslator {
     /** The names of listeners with those of their routes. */
     private final Set<List<String>> placed = new HashSet<>();
 
-    private long characters;
+    private final RouteMemory memory;
 
-    private IngressTranslator(Inputs inputs, Ingress ingress) {
+    private IngressTranslator(Inputs inputs, Ingress ingress, boolean hasRoom) {
         this.inputs = inputs;
         this.ingress = ingress;
+        memory = new RouteMemory(hasRoom);
         shares = ingress.pathsByHost.keySet().stream()
                 .map(host -> inputs.get(new HostShare.Find(ingress, host)))
                 .toList();
@@ -98,12 +101,16 @@ public final class IngressTranslator {
     }
 
     /** One contribution for each Ingress of our class, oldest first. */
-    public static List<Contribution> translateAll(Inputs inputs) {
-        return inputs.settings().ingress().listeners().isEmpty()
-                ? List.of()
-                : inputs.get(new ServedIngresses.Find()).all().stream()
-                        .map(each -> inputs.get(new Translate(each)))
-                        .toList();
+    public static List<Contribution> translateAll(Inputs inputs, NamespaceQuota memory) {
+        List<Contribution> all = new ArrayList<>();
+        if (!inputs.settings().ingress().listeners().isEmpty()) {
+            for (Ingress each : inputs.get(new ServedIngresses.Find()).all()) {
+                Translated translated = inputs.get(new Translate(each, memory.hasRoom(each.namespace())));
+                memory.charge(each.namespace(), translated.bytes());
+                all.add(translated.contribution());
+            }
+        }
+        return all;
     }
 
     private Contribution translate() {
@@ -156,12 +163,11 @@ public final class IngressTranslator {
             var path = new PathRoutes(inputs, backends, claim, warnings);
             for (ListenerConfig listener : inputs.ingressListeners()) {
                 for (Map<String, Object> keys : path.on(listener, share.hasTls())) {
-                    add(listener, keys, claim.rank());
+                    add(listener, keys, claim.rank(), true);
                 }
             }
-            if (routes.size() > MAX_ROUTES || characters > MAX_CHARACTERS) {
-                throw new InvalidException(
-                        "it needs too many routes (expected: at most " + MAX_ROUTES + ", with 4 MiB of settings)");
+            if (routes.size() > MAX_ROUTES) {
+                throw new InvalidException("it needs too many routes (expected: at most " + MAX_ROUTES + ")");
             }
         }
     }
@@ -176,7 +182,8 @@ public final class IngressTranslator {
             add(
                     listener,
                     PathRoutes.route(root.match(), new UrlAnnotations(ingress.annotations).appRoot()),
-                    FIRST_RANK);
+                    FIRST_RANK,
+                    true);
         }
     }
 
@@ -201,7 +208,8 @@ public final class IngressTranslator {
     private boolean addEverywhere(Map<String, Object> match, Map<String, Object> action, long rank) {
         try {
             for (ListenerConfig listener : inputs.ingressListeners()) {
-                add(listener, PathRoutes.route(match, action), rank);
+                // A path must be closed even above the limit, and then without a regular expression.
+                add(listener, PathRoutes.route(match, action), rank, match.containsKey("path-regex"));
             }
             return true;
         } catch (InvalidException e) {
@@ -209,16 +217,16 @@ public final class IngressTranslator {
         }
     }
 
-    private void add(ListenerConfig listener, Map<String, Object> keys, long rank) throws InvalidException {
+    private void add(ListenerConfig listener, Map<String, Object> keys, long rank, boolean counted)
+            throws InvalidException {
         PathForm form =
                 Objects.requireNonNull(inputs.settings().ingress().listeners().get(listener.name()));
         List<Object> identity = List.of(keys, form, rank);
         RouteConfig route = built.get(identity);
         if (route == null) {
-            route = Fragments.route(
-                    PathRoutes.merged(keys, Map.of("name", ObjectNames.of(ingress.key(), built.size()))), form);
+            var named = PathRoutes.merged(keys, Map.of("name", ObjectNames.of(ingress.key(), built.size())));
+            route = counted ? memory.route(named, form) : Fragments.route(named, form);
             built.put(identity, route);
-            characters += keys.toString().length();
         }
         if (placed.add(List.of(listener.name(), route.name()))) {
             routes.add(Contribution.RankedRoute.of(listener.name(), route, ObjectKind.INGRESS, rank));

@@ -55,6 +55,22 @@ class IngressTranslatorTest {
     }
 
     @Test
+    void tooManyExpressionsCloseTheirPathsWithoutKeepingThem() {
+        cluster.apply(ingress(
+                "app",
+                "a.test",
+                "use-regex=true",
+                IntStream.range(0, 150)
+                        .mapToObj(i -> "ImplementationSpecific /" + i + "/a{950} a")
+                        .toArray(String[]::new)));
+        assertThat(cluster.warnings()).singleElement().asString().contains("503", "16 MiB");
+        assertThat(routes())
+                .hasSize(151)
+                .allMatch(route ->
+                        route.pool() == null && route.match().pathRegexes().isEmpty());
+    }
+
+    @Test
     void theStatusHasThePublishedAddresses() {
         String status = "{\"loadBalancer\":{\"ingress\":[{\"ip\":\"192.0.2.1\"},{\"hostname\":\"lb.test\"}]}}";
         cluster.apply(app(""), Manifests.object("Service", "system/edge", "status: " + status));

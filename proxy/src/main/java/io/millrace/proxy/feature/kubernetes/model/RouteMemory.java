@@ -1,0 +1,93 @@
+package io.millrace.proxy.feature.kubernetes.model;
+
+import com.google.re2j.Pattern;
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.policy.ValueMatch;
+import io.millrace.proxy.config.spec.Fragments;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Builds the routes of one object, and estimates their memory. That can be many thousand times the object's size,
+ * because each host and listener gets its own copy of the settings and the compiled regular expressions.
+ */
+@NullMarked
+public final class RouteMemory {
+
+    /** For the routes of all objects. */
+    public static final long TOTAL_BYTES = Runtime.getRuntime().maxMemory() / 2;
+
+    private static final long OBJECT_BYTES = Math.min(16 << 20, TOTAL_BYTES / 4);
+    private static final long ROUTE_BYTES = 1536;
+    private static final long CHARACTER_BYTES = 4;
+    private static final long INSTRUCTION_BYTES = 128;
+
+    /** A class such as {@code \pL} is one instruction with a large table. */
+    private static final long UNICODE_CLASS_BYTES = 8 << 10;
+
+    /** Not kept, but this bounds the time spent on them. */
+    private static final long REFUSED_REGEX_BYTES = 32 << 10;
+
+    private final boolean hasRoom;
+    private long bytes;
+
+    /** @param hasRoom false if the object's namespace has used up its share */
+    public RouteMemory(boolean hasRoom) {
+        this.hasRoom = hasRoom;
+    }
+
+    /** As {@link Fragments#route}, but fails once the limit {@link #isExceeded}. */
+    public RouteConfig route(Map<String, ?> keys, PathForm form) throws Fragments.InvalidException {
+        if (isExceeded()) {
+            throw new Fragments.InvalidException(problem());
+        }
+        String text = keys.toString();
+        bytes += ROUTE_BYTES
+                + CHARACTER_BYTES * text.length()
+                + UNICODE_CLASS_BYTES * (count("\\p", text) + count("\\P", text));
+        if (isExceeded()) {
+            throw new Fragments.InvalidException(problem());
+        }
+        try {
+            RouteConfig route = Fragments.route(keys, form);
+            bytes += INSTRUCTION_BYTES
+                    * regexes(route.match()).mapToLong(Pattern::programSize).sum();
+            return route;
+        } catch (Fragments.InvalidException e) {
+            bytes += REFUSED_REGEX_BYTES * count("regex=", text);
+            throw e;
+        }
+    }
+
+    private static int count(String part, String text) {
+        return (text.length() - text.replace(part, "").length()) / part.length();
+    }
+
+    private static Stream<Pattern> regexes(MatchConfig match) {
+        return Stream.concat(
+                Stream.concat(match.hostRegexes().stream(), match.pathRegexes().stream()),
+                Stream.concat(match.headers().stream(), match.query().stream())
+                        .map(ValueMatch::regex)
+                        .filter(Objects::nonNull));
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    public boolean isExceeded() {
+        return !hasRoom || bytes > OBJECT_BYTES;
+    }
+
+    /** Why the limit is exceeded. */
+    public String problem() {
+        return hasRoom
+                ? "its routes need more than " + (OBJECT_BYTES >> 20)
+                        + " MiB (expected: fewer hosts, paths or regular expressions)"
+                : "the routes of its namespace take too much memory";
+    }
+}
