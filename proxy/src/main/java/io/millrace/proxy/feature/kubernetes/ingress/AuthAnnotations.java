@@ -44,7 +44,12 @@ record AuthAnnotations(Inputs inputs, Annotations annotations, ObjectKey ingress
         if (basic && external) {
             throw new InvalidException("it has both basic and external authentication (expected: one of them)");
         } else if (basic) {
-            return Map.of("auth", Map.of(annotations.oneOf("auth-type", "basic"), basic()));
+            // As in ingress-nginx, the backend does not get the password.
+            return Map.of(
+                    "auth",
+                    Map.of(annotations.oneOf("auth-type", "basic"), basic()),
+                    "request-headers",
+                    Map.of("remove", List.of("Authorization")));
         }
         return external ? Map.of("auth", Map.of("forward", forward(host))) : Map.of();
     }

@@ -336,4 +336,21 @@ class IngressIT {
         node.reload(file("", "hosts: [ { host: '*', namespaces: '*' } ]"));
         expect("x.b.test/ -> other/c /\nx.b.test/api -> b /api");
     }
+
+    @Test
+    void thePasswordReachesNoBackendAndItsResponseNoOtherUser() throws Exception {
+        service(
+                "page",
+                BackendScript.http(request -> Answers.ok(
+                        request.fields().all("X-User") + " " + request.fields().all("Authorization"),
+                        "Cache-Control: max-age=60\r\n")));
+        String hash = Md5Crypt.apr1Crypt("pw");
+        api.apply(
+                Ingresses.secret("users", "auth", "ann:" + hash + "\nbob:" + hash),
+                ingress("one", "a.test", "auth-type=basic; auth-secret=users", "Prefix / page"));
+        node = TestNode.start(file("cache: on, request-headers: { set: { X-User: '%{user}' } }", ""));
+        assertThat(List.of("ann", "bob"))
+                .map(user -> get("a.test/", "Authorization: Basic " + Manifests.base64(user + ":pw")))
+                .containsExactly("[ann] []", "[bob] []");
+    }
 }
