@@ -58,6 +58,9 @@ final class Controller implements AutoCloseable {
     /** Between two updates, so that a flood of changes leaves CPU time for the traffic. */
     private static final long SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** After an outage, changes wait this long at most for the lists of the other kinds. */
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     private static final long RECHECK_SECONDS = 5;
     private static final int MAX_WARNINGS = 100;
 
@@ -169,7 +172,8 @@ final class Controller implements AutoCloseable {
 
     private void onChange() {
         if (watches.listed() && scheduled.compareAndSet(false, true)) {
-            var unused = thread.schedule(this::apply, COLLECT_NANOS, TimeUnit.NANOSECONDS);
+            long sinceNanos = NanoClock.now();
+            var unused = thread.schedule(() -> apply(sinceNanos), COLLECT_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -180,10 +184,11 @@ final class Controller implements AutoCloseable {
         }
     }
 
-    private void apply() {
-        long waitNanos = lastUpdateNanos + SPACING_NANOS - NanoClock.now();
+    private void apply(long sinceNanos) {
+        boolean held = watches.catchingUp() && NanoClock.now() - sinceNanos < CATCH_UP_NANOS;
+        long waitNanos = held ? SPACING_NANOS : lastUpdateNanos + SPACING_NANOS - NanoClock.now();
         if (waitNanos > 0) {
-            var unused = thread.schedule(this::apply, waitNanos, TimeUnit.NANOSECONDS);
+            var unused = thread.schedule(() -> apply(sinceNanos), waitNanos, TimeUnit.NANOSECONDS);
             return;
         }
         scheduled.set(false);

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -25,6 +26,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -203,5 +205,28 @@ class ControllerIT {
         api.announce("ADDED", odd);
         api.announce("DELETED", Manifests.parse(EDGE));
         Await.until("the next event of that watch", () -> status() == 404);
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void theChangesOfAnOutageAreAppliedTogether() throws Exception {
+        node = TestNode.start(file(""));
+        api.fail(".*/(services|endpointslices|httproutes|secrets)", 503);
+        Await.until(
+                "the outage",
+                () -> Stream.of(ObjectKind.SERVICE, ObjectKind.ENDPOINT_SLICE, ObjectKind.HTTP_ROUTE)
+                        .allMatch(api::hasRefused));
+        api.apply(
+                service("other/next"),
+                slice("other/next", Integer.parseInt(app.address().replaceFirst(".*:", ""))),
+                APP.replace("app, namespace", "next, namespace"));
+        api.delete(service("other/app"));
+        api.fail(".*/secrets", 403);
+        Await.until("the new Service, although one kind still fails", () -> {
+            boolean moved = node.node().inForce().config().pools().stream()
+                    .anyMatch(pool -> pool.name().equals("other.next.80"));
+            assertThat(status()).isEqualTo(200);
+            return moved;
+        });
     }
 }

@@ -14,9 +14,11 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -32,6 +34,7 @@ public final class FakeApi implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
     private String failingPaths = "";
+    private final Set<String> refusedPaths = new HashSet<>();
     private int failure;
     private int statusWrites;
 
@@ -95,6 +98,10 @@ public final class FakeApi implements AutoCloseable {
                 .toList();
     }
 
+    synchronized boolean hasRefused(ObjectKind kind) {
+        return refusedPaths.contains(kind.path(""));
+    }
+
     public synchronized int statusWrites() {
         return statusWrites;
     }
@@ -154,6 +161,7 @@ public final class FakeApi implements AutoCloseable {
 
     private synchronized Reply reply(String method, String path, JsonNode body) {
         if (path.matches(failingPaths)) {
+            refusedPaths.add(path);
             return new Reply(failure, Map.of("message", "refused"));
         }
         if (!path.contains("/namespaces/") && method.equals("GET")) {

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -48,6 +49,7 @@ public final class Watches implements AutoCloseable {
     private final Runnable onChange;
     private final Runnable onEvent;
     private final List<OfKind> all;
+    private final AtomicInteger recoveries = new AtomicInteger();
     private final CountDownLatch firstAttempts = new CountDownLatch(ObjectKind.values().length);
 
     /**
@@ -77,6 +79,11 @@ public final class Watches implements AutoCloseable {
         return all.stream().allMatch(each -> each.listed);
     }
 
+    /** Whether the server is back, but some kinds have not tried it yet. Their old objects may not suit the new ones. */
+    public boolean catchingUp() {
+        return all.stream().anyMatch(each -> each.problem != null && each.recoveriesTried != recoveries.get());
+    }
+
     /** Why the store may be out of date; null if it is current. */
     public @Nullable String problem() {
         return all.stream()
@@ -99,6 +106,9 @@ public final class Watches implements AutoCloseable {
         final KubernetesWatch watch;
         volatile boolean listed;
         volatile @Nullable String problem;
+
+        /** The value of {@link #recoveries} when its last failed attempt began. */
+        volatile int recoveriesTried;
 
         private final ObjectKind kind;
         private final RandomGenerator random = new SplittableRandom(Seeds.next());
@@ -126,6 +136,7 @@ public final class Watches implements AutoCloseable {
         void poll() {
             long revision = store.revision(kind);
             boolean wasListed = listed;
+            int recoveriesBefore = recoveries.get();
             long pauseNanos;
             try {
                 listing = false;
@@ -133,12 +144,16 @@ public final class Watches implements AutoCloseable {
                 // A server that lists but refuses to watch must get the back-off too.
                 failures = listing ? failures : 0;
                 misses = 0;
+                if (problem != null) {
+                    recoveries.incrementAndGet();
+                }
                 problem = null;
                 pauseNanos = watch.pauseNanos();
             } catch (InterruptedException stopping) {
                 Thread.currentThread().interrupt();
                 return;
             } catch (IOException | RuntimeException | VirtualMachineError e) {
+                recoveriesTried = recoveriesBefore;
                 onFailure(e);
                 pauseNanos = BACKOFF.nanos(++failures, random);
             }
