@@ -371,4 +371,16 @@ class TranslationTest {
         cluster.delete(httpRoute("old", "", rule));
         assertThat(cluster.translateWithin(200_000).allWarnings()).isEmpty();
     }
+
+    @Test
+    void aRuleKeepsServingWhenItsMirrorBecomesABackend() {
+        cluster.apply(
+                httpRoute(
+                        "app",
+                        "",
+                        "{ " + TO_APP
+                                + ", filters: [ { type: RequestMirror, requestMirror: { backendRef: { name: app, port: 80 } } } ] }"));
+        assertThat(routes().get(0).pool()).isEqualTo("shop.app.80");
+        assertThat(cluster.warnings()).singleElement().asString().contains("mirror to shop.app.80 is left out");
+    }
 }

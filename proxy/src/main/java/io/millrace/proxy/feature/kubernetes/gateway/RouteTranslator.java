@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Attaches one HTTPRoute, GRPCRoute or TLSRoute to the listeners of its Gateways, and translates its rules. */
@@ -88,8 +89,9 @@ final class RouteTranslator {
         attachments.forEach((reference, attachment) ->
                 parents.put(reference, conditions(attachment.holds() ? ofRules : attachment)));
         var status = new RouteStatus(route.generation(), parents, Set.copyOf(foreign));
-        List<String> warnings =
-                parents.values().stream().flatMap(StatusCondition::warnings).toList();
+        List<String> warnings = Stream.concat(
+                        parents.values().stream().flatMap(StatusCondition::warnings), backends.warnings.stream())
+                .toList();
         return new Translated(
                 new Contribution(
                         route, routes, List.of(), routes.isEmpty() ? List.of() : backends.pools, status, warnings),

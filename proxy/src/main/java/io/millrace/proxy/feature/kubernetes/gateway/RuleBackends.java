@@ -10,8 +10,10 @@ import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +21,14 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class RuleBackends {
 
+    /** The keys of a route, and the pools that get its requests. */
+    record Action(Map<String, Object> keys, List<String> pools) {}
+
     private static final int MAX_WEIGHT = 1_000_000;
 
     final List<ServicePool> pools = new ArrayList<>();
     final List<UnresolvedException> unresolved = new ArrayList<>();
+    final Set<String> warnings = new LinkedHashSet<>();
 
     private final Inputs inputs;
     private final ObjectKey route;
@@ -60,7 +66,7 @@ final class RuleBackends {
     }
 
     /** The action of a rule. The share of an invalid backend gets an error, and so does a rule without backends. */
-    Map<String, Object> action(JsonNode references) throws Fragments.InvalidException {
+    Action action(JsonNode references) throws Fragments.InvalidException {
         Map<Map.Entry<String, Object>, Integer> weights = new LinkedHashMap<>();
         for (JsonNode reference : references) {
             String pool = pool(reference);
@@ -73,14 +79,18 @@ final class RuleBackends {
         if (weights.isEmpty()) {
             weights.put(error(), 1);
         }
+        List<String> targets = weights.keySet().stream()
+                .filter(target -> !target.equals(error()))
+                .map(target -> target.getValue().toString())
+                .toList();
         if (weights.size() == 1 && !weights.containsKey(error())) {
-            return Map.ofEntries(weights.keySet().iterator().next());
+            return new Action(Map.of("pool", targets.get(0)), targets);
         }
         double scale = Math.min(1, (double) MAX_WEIGHT / Collections.max(weights.values()));
         List<Object> shares = new ArrayList<>();
         weights.forEach((target, weight) ->
                 shares.add(Map.ofEntries(target, Map.entry("weight", Math.max(1, Math.round(weight * scale))))));
-        return Map.of("split", shares);
+        return new Action(Map.of("split", shares), targets);
     }
 
     /** The action of a rule that cannot be served. Its requests must not reach another rule, which may lack its filters. */

@@ -36,9 +36,7 @@ final class RulePolicies {
 
     /** The port is that of the Gateway's listener. */
     static Map<String, Object> of(JsonNode rule, int port, RuleBackends backends) throws Fragments.InvalidException {
-        int poolsBefore = backends.pools.size();
-        Map<String, Object> action = backends.action(rule.path("backendRefs"));
-        boolean forwards = backends.pools.size() > poolsBefore;
+        RuleBackends.Action action = backends.action(rule.path("backendRefs"));
         for (Map.Entry<String, JsonNode> field : rule.properties()) {
             if (!FIELDS.contains(field.getKey())) {
                 throw new Fragments.InvalidException(field.getKey() + " is not supported");
@@ -54,17 +52,17 @@ final class RulePolicies {
                     add(keys, "response-headers", headerEdits(filter.path("responseHeaderModifier")));
                 case "RequestRedirect" -> add(keys, "redirect", redirect(filter.path("requestRedirect"), port));
                 case "URLRewrite" -> add(keys, "rewrite", rewrite(filter.path("urlRewrite")));
-                case "RequestMirror" -> add(keys, "mirror", mirror(filter.path("requestMirror"), backends));
+                case "RequestMirror" -> add(keys, "mirror", mirror(filter.path("requestMirror"), action, backends));
                 case "CORS" -> add(keys, "cors", cors(filter.path("cors")));
                 default -> throw new Fragments.InvalidException("the filter " + type + " is not supported");
             }
         }
-        if (!forwards) {
+        if (action.pools().isEmpty()) {
             keys.remove("mirror");
         }
         if (!keys.containsKey("redirect")) {
             add(keys, "timeouts", timeouts(rule.path("timeouts")));
-            keys.putAll(action);
+            keys.putAll(action.keys());
         }
         return keys;
     }
@@ -134,9 +132,13 @@ final class RulePolicies {
     }
 
     /** A mirror without a valid backend is left out. */
-    private static Map<String, Object> mirror(JsonNode filter, RuleBackends backends)
+    private static Map<String, Object> mirror(JsonNode filter, RuleBackends.Action action, RuleBackends backends)
             throws Fragments.InvalidException {
         String pool = backends.pool(filter.path("backendRef"));
+        if (pool != null && action.pools().contains(pool)) {
+            backends.warnings.add("the mirror to " + pool + " is left out, because that is a backend of its rule");
+            return Map.of();
+        }
         double percent = filter.has("fraction")
                 ? 100.0
                         * filter.at("/fraction/numerator").asInt()
