@@ -138,14 +138,31 @@ record AuthAnnotations(Inputs inputs, Annotations annotations, ObjectKey ingress
         return backends.pool(target.path(), new ProxyAnnotations(target.ingress().annotations).poolKeys(target.path()));
     }
 
-    /** Other namespaces do not count: they could add a longer path, and then decide who is admitted. */
+    /**
+     * The path of this namespace that serves the URL. Null if a longer path may be meant, because the wrong backend could
+     * admit everybody. One of another namespace casts doubt only on a catch-all.
+     */
     private HostShare.@Nullable Entry serving(String host, String path) {
-        return inputs.get(new ServedIngresses.OnHost(host)).stream()
-                .filter(each -> !each.isCanary && each.namespace().equals(ingress.namespace()))
+        List<HostShare.Entry> candidates = inputs.get(new ServedIngresses.OnHost(host)).stream()
+                .filter(each -> !each.isCanary)
                 .flatMap(each -> each.paths(host).stream().map(own -> new HostShare.Entry(each, own)))
-                .filter(entry -> entry.path().covers(path))
-                .max(Comparator.comparingInt(entry -> entry.path().start().length()))
+                .filter(entry -> entry.path().mayCover(path))
+                .toList();
+        return candidates.stream()
+                .filter(entry -> isOwn(entry) && entry.path().covers(path))
+                .max(Comparator.comparingInt(AuthAnnotations::length))
+                .filter(best -> candidates.stream()
+                        .filter(other -> isOwn(other) || length(best) <= 1)
+                        .noneMatch(other -> length(other) > length(best) || other.ingress().isTooLarge))
                 .orElse(null);
+    }
+
+    private boolean isOwn(HostShare.Entry entry) {
+        return entry.ingress().namespace().equals(ingress.namespace());
+    }
+
+    private static int length(HostShare.Entry entry) {
+        return entry.path().start().length();
     }
 
     /** Millrace appends the requested URL itself, so the parameter that asks for it is taken out. */

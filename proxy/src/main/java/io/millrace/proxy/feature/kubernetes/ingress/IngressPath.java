@@ -140,6 +140,13 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
         };
     }
 
+    /** Whether it matches this path, or might as an expression. */
+    boolean mayCover(String path) {
+        return covers(path)
+                || (!PLAIN.matcher(text).matches()
+                        && path.toLowerCase(Locale.ROOT).startsWith(literalStart()));
+    }
+
     /** The keys of a route's match. */
     Map<String, Object> match() {
         return onHost(

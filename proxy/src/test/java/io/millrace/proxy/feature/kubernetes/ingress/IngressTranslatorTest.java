@@ -306,4 +306,13 @@ class IngressTranslatorTest {
         }
         assertThat(accepted).isBetween(20, 180);
     }
+
+    @ParameterizedTest
+    @CsvSource({"sso, use-regex=true, ImplementationSpecific /oauth2/.* b", "other/sso, '', Prefix /oauth2 c"})
+    void aCatchAllNeverStandsInForTheAuthenticationService(String name, String annotations, String path) {
+        cluster.apply(app("auth-url=https://b.test/oauth2/auth"), ingress("site", "b.test", "", "Prefix / a"));
+        assertThat(openHosts(cluster)).contains("a.test");
+        cluster.apply(ingress(name, "b.test", annotations, path));
+        assertThat(openHosts(cluster)).doesNotContain("a.test");
+    }
 }
