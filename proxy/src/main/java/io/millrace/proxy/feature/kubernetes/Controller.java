@@ -92,7 +92,7 @@ final class Controller implements AutoCloseable {
         this.departed = new DepartedOverrides(node);
         this.settings = settings;
         this.api = (method, path, body) -> clients.callKubernetes(server, method, path, body);
-        this.watches = new Watches(clients, server, store, this::onChange, this::onEvent);
+        this.watches = new Watches(clients, server, store, NanoClock::now, this::onChange, this::onEvent);
     }
 
     /** Starts to watch, and waits a while for the first lists. Returns why they are missing; null if they have arrived. */

@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -42,10 +43,14 @@ public final class Watches implements AutoCloseable {
     /** An API server that is starting may not know its CRDs yet, so objects are dropped only after this many responses. */
     private static final int MISSES_UNTIL_REMOVED = 10;
 
+    /** An object that did not fit is not kept, so only a new list can bring it back. */
+    private static final long RETRY_IGNORED_NANOS = TimeUnit.MINUTES.toNanos(2);
+
     private static final String WITHOUT_UNUSED_SECRETS =
             "?fieldSelector=type!%3Dhelm.sh/release.v1,type!%3Dkubernetes.io/service-account-token";
 
     private final ObjectStore store;
+    private final LongSupplier clock;
     private final Runnable onChange;
     private final Runnable onEvent;
     private final List<OfKind> all;
@@ -59,8 +64,14 @@ public final class Watches implements AutoCloseable {
      * @param onEvent called after any change, such as that of a status
      */
     public Watches(
-            RegistryClients clients, RegistryServer server, ObjectStore store, Runnable onChange, Runnable onEvent) {
+            RegistryClients clients,
+            RegistryServer server,
+            ObjectStore store,
+            LongSupplier clock,
+            Runnable onChange,
+            Runnable onEvent) {
         this.store = store;
+        this.clock = clock;
         this.onChange = onChange;
         this.onEvent = onEvent;
         this.all = Stream.of(ObjectKind.values())
@@ -120,6 +131,7 @@ public final class Watches implements AutoCloseable {
         private boolean listing;
         private int failures;
         private int misses;
+        private long retryIgnoredNanos = clock.getAsLong() + RETRY_IGNORED_NANOS;
 
         OfKind(ObjectKind kind, RegistryClients clients, RegistryServer server) {
             this.kind = kind;
@@ -140,6 +152,7 @@ public final class Watches implements AutoCloseable {
             long pauseNanos;
             try {
                 listing = false;
+                retryIgnored();
                 watch.next();
                 // A server that lists but refuses to watch must get the back-off too.
                 failures = listing ? failures : 0;
@@ -163,6 +176,15 @@ public final class Watches implements AutoCloseable {
             }
             (revision != store.revision(kind) || wasListed != listed ? onChange : onEvent).run();
             var unused = thread.schedule(this::poll, pauseNanos, TimeUnit.NANOSECONDS);
+        }
+
+        private void retryIgnored() {
+            if (clock.getAsLong() - retryIgnoredNanos > 0) {
+                retryIgnoredNanos = clock.getAsLong() + RETRY_IGNORED_NANOS;
+                if (store.ignored().stream().anyMatch(key -> key.kind() == kind)) {
+                    watch.reset();
+                }
+            }
         }
 
         private void onFailure(Throwable failure) {

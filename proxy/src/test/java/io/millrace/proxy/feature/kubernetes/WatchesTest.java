@@ -1,0 +1,44 @@
+package io.millrace.proxy.feature.kubernetes;
+
+import static io.millrace.proxy.feature.kubernetes.Manifests.service;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.healthcheck.http.OutgoingHttp;
+import io.millrace.proxy.feature.discovery.RegistryClients;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
+import io.millrace.proxy.feature.kubernetes.api.Watches;
+import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
+import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.TestNode;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class WatchesTest {
+
+    @Test
+    void anIgnoredObjectReturnsOnceThereIsRoom() throws Exception {
+        ObjectStore store = new ObjectStore(2000);
+        ObjectKey second = new ObjectKey(ObjectKind.SERVICE, "shop", "b");
+        AtomicLong clock = new AtomicLong();
+        OutgoingHttp http = new OutgoingHttp();
+        http.stopLingering();
+        try (FakeApi api = new FakeApi()) {
+            api.apply(service("a"), service("b"));
+            var settings = TestNode.config(1, "kubernetes: { server: '" + api.url() + "' }\n")
+                    .find(KubernetesConfig.class);
+            try (Watches watches =
+                    new Watches(new RegistryClients(http), settings.server(), store, clock::get, () -> {}, () -> {})) {
+                watches.start(Duration.ofSeconds(20));
+                assertThat(store.ignored()).containsExactly(second);
+                api.delete(service("a"));
+                Await.until("the deletion", () -> store.count(ObjectKind.SERVICE) == 0);
+                clock.set(Duration.ofMinutes(3).toNanos());
+                api.announce("BOOKMARK", Manifests.parse(service("a")));
+                Await.until("the second Service", () -> store.get(second) != null);
+            }
+        }
+    }
+}
