@@ -383,4 +383,12 @@ class TranslationTest {
         assertThat(routes().get(0).pool()).isEqualTo("shop.app.80");
         assertThat(cluster.warnings()).singleElement().asString().contains("mirror to shop.app.80 is left out");
     }
+
+    @ParameterizedTest
+    @CsvSource({"8080, 1", "8081, 0"})
+    void aRenamedPortKeepsItsPodsUntilTheSliceFollows(int targetPort, int pods) {
+        cluster.apply(
+                APP, slice("app", 8080), service("app").replace("name: http", "name: web, targetPort: " + targetPort));
+        assertThat(endpoints()).hasSize(pods);
+    }
 }

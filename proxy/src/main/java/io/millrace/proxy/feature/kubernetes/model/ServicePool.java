@@ -138,10 +138,11 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
             return !isOwn;
         };
         try {
+            List<JsonNode> slices = slices(inputs, service);
             pool = ServiceEndpoints.addTo(
                     pool,
-                    slices(inputs, service),
-                    portName,
+                    slices,
+                    portNameIn(slices, inputs),
                     inputs.file().names().families(),
                     annotations.backupZones(),
                     allowed);
@@ -152,6 +153,27 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
                 pool,
                 pool.zones().stream().mapToInt(zone -> zone.endpoints().size()).sum(),
                 List.copyOf(warnings));
+    }
+
+    /** A Service and its slices rename a port at different times. Meanwhile the number of its target identifies it. */
+    private String portNameIn(List<JsonNode> slices, Inputs inputs) {
+        List<JsonNode> offered = slices.stream()
+                .flatMap(slice -> slice.path("ports").valueStream())
+                .toList();
+        Predicate<JsonNode> named = port -> port.path("name").asText().equals(portName);
+        if (offered.stream().anyMatch(named)) {
+            return portName;
+        }
+        return Objects.requireNonNull(inputs.object(service))
+                .json()
+                .at("/spec/ports")
+                .valueStream()
+                .filter(named)
+                .flatMap(
+                        own -> offered.stream().filter(port -> port.path("port").equals(own.path("targetPort"))))
+                .map(port -> port.path("name").asText())
+                .findFirst()
+                .orElse(portName);
     }
 
     /** A mistake in the health check takes no Service out of use. */
