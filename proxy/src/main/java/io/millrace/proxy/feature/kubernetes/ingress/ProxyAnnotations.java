@@ -98,16 +98,10 @@ record ProxyAnnotations(Annotations annotations) {
         keys.put("wildcard-labels", "one");
         keys.put("credentials", credentials);
         keys.put("unsafe-any-origin", origins.contains("null"));
-        keys.put("methods", names("cors-allow-methods", "GET,PUT,POST,DELETE,PATCH,OPTIONS", credentials));
-        keys.put("headers", names("cors-allow-headers", CORS_HEADERS, credentials));
-        keys.put("expose-headers", names("cors-expose-headers", "", credentials));
+        keys.put("methods", annotations.list("cors-allow-methods", "GET,PUT,POST,DELETE,PATCH,OPTIONS"));
+        keys.put("headers", annotations.list("cors-allow-headers", CORS_HEADERS));
+        keys.put("expose-headers", annotations.list("cors-expose-headers", ""));
         keys.put("max-age", annotations.number("cors-max-age", 20 * DAY_SECONDS) + "s");
         return Map.of("cors", keys);
-    }
-
-    private List<String> names(String name, String fallback, boolean credentials) {
-        return annotations.list(name, fallback).stream()
-                .filter(each -> !credentials || !each.equals("*"))
-                .toList();
     }
 }

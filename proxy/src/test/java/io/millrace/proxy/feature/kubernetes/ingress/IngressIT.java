@@ -353,4 +353,20 @@ class IngressIT {
                 .map(user -> get("a.test/", "Authorization: Basic " + Manifests.base64(user + ":pw")))
                 .containsExactly("[ann] []", "[bob] []");
     }
+
+    @Test
+    void anAsteriskAllowsAListedOriginAnyHeader() throws Exception {
+        start(ingress(
+                "one",
+                "a.test",
+                "enable-cors=true; cors-allow-origin=https://x.test; cors-allow-headers=*; cors-expose-headers=*, X-A",
+                "Prefix / a"));
+        WireResponse preflight = send(
+                "OPTIONS",
+                "a.test/",
+                "Origin: https://x.test",
+                "Access-Control-Request-Method: PUT",
+                "Access-Control-Request-Headers: content-type");
+        assertThat(preflight.fields().all("Access-Control-Allow-Headers")).containsExactly("content-type");
+    }
 }
