@@ -53,6 +53,7 @@ class ChartIT {
     void extraConfigurationIsMergedAndIpv6IsBracketed() throws Exception {
         Map<String, JsonNode> objects = render("""
                 ipFamilies: [ IPv6, IPv4 ]
+                listeners: { secure: { tls: { hsts: "on" }, buffering: { response: "off" }, path-form: decoded } }
                 config:
                   node: { memory-budget: 16000000 }
                   kubernetes: { pool-defaults: { overload: off } }

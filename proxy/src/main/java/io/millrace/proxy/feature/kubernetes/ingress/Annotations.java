@@ -6,6 +6,7 @@ import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +57,13 @@ record Annotations(Map<String, String> values) {
             auth-keepalive auth-keepalive-requests auth-keepalive-timeout auth-always-set-cookie
             """);
 
+    /** With these values they ask for nothing. */
+    private static final Set<String> INACTIVE = Set.copyOf(words("""
+            ssl-passthrough=false enable-modsecurity=false enable-owasp-core-rules=false enable-global-auth=false
+            from-to-www-redirect=false proxy-ssl-verify=off satisfy=all
+            custom-http-errors= configuration-snippet= server-snippet=
+            """));
+
     private static List<String> words(String text) {
         return List.of(text.strip().split("\\s+"));
     }
@@ -74,6 +82,7 @@ record Annotations(Map<String, String> values) {
             }
         });
         values.keySet().removeIf(HARMLESS::contains);
+        values.entrySet().removeIf(each -> INACTIVE.contains(each.getKey() + "=" + each.getValue()));
         return new Annotations(values.isEmpty() ? Map.of() : values);
     }
 
@@ -142,6 +151,13 @@ record Annotations(Map<String, String> values) {
             throw invalid(name, "a whole number without a unit");
         }
         return has(name) ? Integer.parseInt(text(name)) : fallback;
+    }
+
+    int seconds(String name, int fallback) throws InvalidException {
+        if (has(name) && !text(name).matches("[1-9][0-9]{0,8}s?")) {
+            throw invalid(name, "a number of seconds above 0");
+        }
+        return has(name) ? Integer.parseInt(text(name).replace("s", "")) : fallback;
     }
 
     /** Sizes above 1 TiB count as that. */

@@ -33,7 +33,7 @@ record AuthAnnotations(Inputs inputs, Annotations annotations, ObjectKey ingress
             Pattern.compile("([a-z0-9-]+)\\.([a-z0-9-]+)\\.svc(?:\\.cluster\\.local\\.?)?");
     private static final Pattern RETURN_PARAMETER =
             Pattern.compile("([\\w.-]+)=(?:(?:https?|\\$scheme|\\$pass_access_scheme)(?:://|(?i:%3A%2F%2F))" + OWN_HOST
-                    + ")?\\$(?:escaped_)?request_uri");
+                    + ")?\\$(?:escaped_)?request_uri(?:\\$is_args\\$args)?");
 
     /** A hash of the Secret's that would take more than some tenths of a second to verify. */
     private static final Pattern COSTLY_HASH = Pattern.compile("\\$2.\\$(?:1[3-9]|[2-9][0-9])\\$|\\$rounds=[0-9]{6}");

@@ -23,8 +23,8 @@ record ProxyAnnotations(Annotations annotations) {
     Map<String, Object> routeKeys() throws InvalidException {
         Map<String, Object> keys = new HashMap<>();
         if (annotations.has("proxy-read-timeout") || annotations.has("proxy-send-timeout")) {
-            int read = annotations.number("proxy-read-timeout", DEFAULT_TIMEOUT_SECONDS);
-            String idle = timeout(Math.max(read, annotations.number("proxy-send-timeout", read)));
+            int read = annotations.seconds("proxy-read-timeout", DEFAULT_TIMEOUT_SECONDS);
+            String idle = timeout(Math.max(read, annotations.seconds("proxy-send-timeout", read)));
             keys.put("timeouts", Map.of("response-head", timeout(read), "stream-idle", idle, "tunnel-idle", idle));
         }
         if (annotations.has("proxy-buffering") || annotations.has("proxy-request-buffering")) {
@@ -52,7 +52,7 @@ record ProxyAnnotations(Annotations annotations) {
             keys.put("upstream-protocol", "h1");
         }
         if (annotations.has("proxy-connect-timeout")) {
-            long seconds = annotations.number("proxy-connect-timeout", 0);
+            long seconds = annotations.seconds("proxy-connect-timeout", 0);
             keys.put(
                     "timeouts",
                     Map.of("connect", timeout(seconds), "connect-budget", timeout(CONNECT_ATTEMPTS * seconds)));

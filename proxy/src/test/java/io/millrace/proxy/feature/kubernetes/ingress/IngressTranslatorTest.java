@@ -98,6 +98,9 @@ class IngressTranslatorTest {
             proxy-body-size=8M | max-body: 8388608
             proxy-read-timeout=3600 | timeouts:
             proxy-connect-timeout=30 | PT30S
+            proxy-connect-timeout=31s | PT31S
+            ssl-passthrough=false; custom-http-errors= | shop.a.80
+            auth-url=http://a.shop.svc/; auth-signin=/in?rd=$request_uri$is_args$args | auth: forward
             proxy-buffering=on | buffering:
             proxy-request-buffering=off | buffering: off
             backend-protocol=GRPC | shop.a.80.h2
@@ -126,6 +129,8 @@ class IngressTranslatorTest {
             whitelist-source-range=10.0.0.0/33 | blocks
             whitelist-source-range=office | blocks
             ssl-redirect=yes | true or false
+            ssl-passthrough=true | not supported
+            proxy-read-timeout=0 | above 0
             limit-rps=off | whole number
             upstream-vhost=${HOME} | no variable
             auth-type=digest; auth-secret=slow | basic
