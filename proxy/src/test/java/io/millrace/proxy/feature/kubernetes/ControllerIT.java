@@ -202,6 +202,8 @@ class ControllerIT {
         odd.withObject("/spec").put("a".repeat(60_000), "");
         odd.withObject("/metadata")
                 .putRawValue("managedFields", new RawValue("{\"f:a\":".repeat(9_000) + "{}" + "}".repeat(9_000)));
+        // A later write of its status would announce the Gateway again.
+        awaitReason(EDGE, "Programmed");
         api.announce("ADDED", odd);
         api.announce("DELETED", Manifests.parse(EDGE));
         Await.until("the next event of that watch", () -> status() == 404);
