@@ -24,12 +24,21 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Adds the contributions of objects to the file's configuration, within one limit. */
+/** Adds the contributions of objects to the file's configuration, within its limits. */
 @NullMarked
 final class ConfigAssembly {
 
     /** Routes, certificates, pools and endpoints together. */
     private static final int MAX_ITEMS = 100_000;
+
+    /** For all pools and their endpoints. */
+    static final long TOTAL_POOL_BYTES = Runtime.getRuntime().maxMemory() / 3 * 2;
+
+    private static final long POOL_BYTES = 8 << 10;
+    private static final long ENDPOINT_BYTES = 4 << 10;
+
+    /** A pool that is not served still has its configuration in {@link Inputs}, which is this many times smaller. */
+    private static final long UNSERVED_DIVISOR = 16;
 
     private static final Comparator<Contribution.RankedRoute> BY_RANK =
             (one, other) -> Long.compare(other.rank(), one.rank());
@@ -37,6 +46,7 @@ final class ConfigAssembly {
     private final Inputs inputs;
     private final DroppedIngresses dropped;
     private final NamespaceQuota quota = new NamespaceQuota(MAX_ITEMS);
+    private final NamespaceQuota poolMemory;
     private final Map<String, List<Contribution.RankedRoute>> routes = new HashMap<>();
     private final Map<String, List<HostCertificate>> certificates = new HashMap<>();
     private final Map<String, PoolConfig> pools = new LinkedHashMap<>();
@@ -44,7 +54,8 @@ final class ConfigAssembly {
     private final List<Contribution> reports = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    ConfigAssembly(Inputs inputs) {
+    ConfigAssembly(Inputs inputs, long poolBytes) {
+        this.poolMemory = new NamespaceQuota(poolBytes);
         this.inputs = inputs;
         dropped = new DroppedIngresses(inputs);
         inputs.file().pools().forEach(pool -> pools.put(pool.name(), pool));
@@ -88,12 +99,19 @@ final class ConfigAssembly {
 
     /** Returns false, and adds nothing, if the contribution does not fit. */
     private boolean addPools(Contribution contribution) {
+        String namespace = contribution.object().key().namespace();
+        long bytes = 0;
         long items = (long) contribution.routes().size()
                 + contribution.certificates().size();
         List<PoolConfig> added = new ArrayList<>();
         for (ServicePool pool : contribution.pools()) {
             if (!pools.containsKey(pool.name())) {
+                bytes += POOL_BYTES;
+                if (!poolMemory.fits(namespace, bytes)) {
+                    break;
+                }
                 ServicePool.Built built = inputs.get(pool);
+                bytes += ENDPOINT_BYTES * built.endpoints();
                 items += 1 + built.endpoints();
                 added.add(built.pool());
                 if (!built.warnings().isEmpty()) {
@@ -103,9 +121,11 @@ final class ConfigAssembly {
                 }
             }
         }
-        if (!quota.take(contribution.object().key().namespace(), items)) {
+        if (!poolMemory.fits(namespace, bytes) || !quota.take(namespace, items)) {
+            poolMemory.charge(namespace, added.isEmpty() ? 0 : bytes / UNSERVED_DIVISOR);
             return false;
         }
+        poolMemory.charge(namespace, bytes);
         added.forEach(pool -> pools.put(pool.name(), pool));
         return true;
     }

@@ -25,13 +25,13 @@ import org.jspecify.annotations.NullMarked;
 record Translation(Config config, List<Contribution> reports, List<String> warnings) {
 
     static Translation of(Inputs inputs) {
-        return within(RouteMemory.TOTAL_BYTES, inputs);
+        return within(RouteMemory.TOTAL_BYTES, ConfigAssembly.TOTAL_POOL_BYTES, inputs);
     }
 
-    static Translation within(long routeBytes, Inputs inputs) {
+    static Translation within(long routeBytes, long poolBytes, Inputs inputs) {
         NamespaceQuota memory = new NamespaceQuota(routeBytes);
         GatewayTranslation gateways = GatewayTranslation.of(inputs, memory);
-        ConfigAssembly assembly = new ConfigAssembly(inputs);
+        ConfigAssembly assembly = new ConfigAssembly(inputs, poolBytes);
         assembly.addDefaultCertificate();
         gateways.contributions().forEach(assembly::add);
         IngressTranslator.translateAll(inputs, memory).forEach(assembly::add);
@@ -40,7 +40,7 @@ record Translation(Config config, List<Contribution> reports, List<String> warni
 
     /** Before the first lists, nobody knows whether a route exists, so the response is 503 and not 404. */
     static Translation waiting(Inputs inputs) {
-        ConfigAssembly assembly = new ConfigAssembly(inputs);
+        ConfigAssembly assembly = new ConfigAssembly(inputs, 0);
         inputs.settings().ingress().listeners().forEach((listener, form) -> {
             try {
                 RouteConfig route =

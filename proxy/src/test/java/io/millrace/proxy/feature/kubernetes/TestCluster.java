@@ -67,8 +67,8 @@ public final class TestCluster {
         return inputs.run(MACHINE, Translation::of);
     }
 
-    Translation translateWithin(long routeBytes) {
-        return inputs.run(MACHINE, each -> Translation.within(routeBytes, each));
+    Translation translateWithin(long bytes) {
+        return inputs.run(MACHINE, each -> Translation.within(bytes, bytes, each));
     }
 
     Translation translateAfresh() {

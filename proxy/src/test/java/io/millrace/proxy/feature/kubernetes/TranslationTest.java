@@ -391,4 +391,16 @@ class TranslationTest {
                 APP, slice("app", 8080), service("app").replace("name: http", "name: web, targetPort: " + targetPort));
         assertThat(endpoints()).hasSize(pods);
     }
+
+    @Test
+    void aRouteWithMoreEndpointsThanTheHeapHoldsFailsAlone() {
+        List<String> pods = IntStream.range(1, 30)
+                .mapToObj(i -> "{ addresses: [ 10.1.0." + i + " ] }")
+                .toList();
+        cluster.apply(
+                service("large"), slice("large", 8080, String.join(", ", pods)), APP.replace("app", "large"), APP);
+        Translation result = cluster.translateWithin(200_000);
+        assertThat(result.allWarnings()).singleElement().asString().startsWith("HTTPRoute shop/large: not served");
+        assertThat(result.config().pools()).map(PoolConfig::name).containsExactly("shop.internal.80", "shop.app.80");
+    }
 }

@@ -17,15 +17,19 @@ public final class NamespaceQuota {
 
     /** Returns false, and takes nothing, if the amount does not fit. A negative amount is given back. */
     public boolean take(String namespace, long amount) {
-        if (amount > 0 && used.getOrDefault(namespace, 0L) + amount > free - amount) {
+        if (!fits(namespace, amount)) {
             return false;
         }
         charge(namespace, amount);
         return true;
     }
 
+    public boolean fits(String namespace, long amount) {
+        return amount <= 0 || used.getOrDefault(namespace, 0L) + amount <= free - amount;
+    }
+
     public boolean hasRoom(String namespace) {
-        return used.getOrDefault(namespace, 0L) < free;
+        return fits(namespace, 1);
     }
 
     /** For an amount that is known only once it is spent. Ask {@link #hasRoom} before that. */
