@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.HealthCheckConfig;
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.value.IpLiteral;
@@ -58,6 +59,28 @@ class TranslationTest {
                         .map(each -> zone.tier() + " " + each.address().getHostString() + " "
                                 + (each.reportedDown() ? "DOWN" : each.state())))
                 .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "80, a.pay.test, false",
+        "80, *.pay.test, false",
+        "80, shop.pay.test, true",
+        "80, b.test, true",
+        "81, a.pay.test, true"
+    })
+    void reservedHostsHoldForRoutesOnAnIngressListener(int port, String host, boolean served) {
+        String route = httpRoute("app", "'" + host + "'", "{ " + TO_APP + " }");
+        TestCluster reserved = new TestCluster(
+                        "",
+                        "hosts: [ { host: '*.pay.test', namespaces: pay }, { host: shop.pay.test, namespaces: shop } ]")
+                .apply(CLASS, gateway("edge", HTTP.replace("80", "" + port)), service("app"), route);
+
+        assertThat(reserved.config().listeners())
+                .flatMap(ListenerConfig::routes)
+                .hasSize(served ? 1 : 0);
+        assertThat(reserved.status(route).findValuesAsText("reason"))
+                .startsWith(served ? "Accepted" : "NotAllowedByListeners");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import io.millrace.proxy.feature.kubernetes.model.RouteMemory;
 import java.util.ArrayList;
@@ -115,10 +116,25 @@ final class RouteTranslator {
                 .flatMap(point ->
                         point.intersect(spec.path("hostnames")).stream().map(host -> new Target(point, host)))
                 .toList();
+        List<Target> reserved = found.stream().filter(this::isReservedForOthers).toList();
+        if (!reserved.isEmpty()) {
+            return refused(
+                    "NotAllowedByListeners",
+                    "kubernetes.ingress.hosts reserves " + reserved.get(0).host() + " for other namespaces");
+        }
         targets.addAll(found);
         return found.isEmpty()
                 ? refused("NoMatchingListenerHostname", none + " has one of these host names")
                 : StatusCondition.met(StatusCondition.ACCEPTED);
+    }
+
+    /** On an Ingress listener, the route would go before the Ingresses of its host. */
+    private boolean isReservedForOthers(Target target) {
+        KubernetesConfig.IngressConfig ingress = inputs.settings().ingress();
+        String listener = target.point().served();
+        return listener != null
+                && ingress.listeners().containsKey(listener)
+                && !ingress.allows(target.host(), key.namespace());
     }
 
     private static StatusCondition refused(String reason, String message) {
