@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -195,6 +196,12 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             } else {
                 answer(channel, TOO_MUCH_UNSENT, keepAlive);
             }
+        } else if (answer instanceof Answer.Large large) {
+            if (server.unsent().hasRoomFor(large.body().heldBytes())) {
+                send(channel, large, keepAlive && mayGoOn() && !server.upgrading());
+            } else {
+                answer(channel, TOO_MUCH_UNSENT, keepAlive);
+            }
         } else if (answer instanceof Answer.Streamed streamed) {
             streaming = call.fields();
             feedOrNull = new FeedWriter(channel.channel(), streamed.feed(), server.unsent());
@@ -225,10 +232,25 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             HttpUtil.setKeepAlive(response, false);
         }
         int size = response.content().readableBytes();
-        ChannelFuture answered = channel.writeAndFlush(response);
+        continueAfter(channel, channel.writeAndFlush(response), size, keepAlive && !last);
+    }
+
+    private void send(ChannelHandlerContext channel, Answer.Large large, boolean keepAlive) {
+        awaitClient(channel);
+        DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        setCommonFields(head.headers(), large.type());
+        HttpUtil.setContentLength(head, large.body().length());
+        HttpUtil.setKeepAlive(head, keepAlive);
+        channel.write(head);
+        ChannelPromise sent = channel.newPromise();
+        large.body().send(sent);
+        continueAfter(channel, sent, large.body().heldBytes(), keepAlive);
+    }
+
+    private void continueAfter(ChannelHandlerContext channel, ChannelFuture answered, int size, boolean keepAlive) {
         server.unsent().add(size, answered);
         answered.addListener(written -> {
-            if (written.isSuccess() && keepAlive && !last && !ahead && mayGoOn()) {
+            if (written.isSuccess() && keepAlive && !ahead && mayGoOn()) {
                 busy = false;
                 next(channel);
             } else {

@@ -13,6 +13,9 @@ public sealed interface Answer {
     /** A complete body with status 200, in a buffer that its owner reuses. Each connection retains it until it has been sent. */
     record Buffered(String type, ByteBuf body) implements Answer {}
 
+    /** A body with status 200 that is too large to hold uncompressed. */
+    record Large(String type, CompressedBody body) implements Answer {}
+
     /**
      * Events as they come, until the client leaves.
      *

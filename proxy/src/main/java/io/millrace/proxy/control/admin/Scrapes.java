@@ -4,7 +4,7 @@ import io.millrace.proxy.stats.metrics.PrometheusText;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,10 +14,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Scrapes {
-    private final Consumer<ByteBuf> writer;
+    /** A larger scrape is held compressed, because it could exhaust the heap. */
+    static final int MAX_PLAIN_BYTES = 15 << 20;
+
+    private final BiConsumer<ByteBuf, Runnable> writer;
     private ByteBuf buffer = newBuffer();
 
-    public Scrapes(Consumer<ByteBuf> writer) {
+    /** @param writer runs its second argument after each line */
+    public Scrapes(BiConsumer<ByteBuf, Runnable> writer) {
         this.writer = writer;
     }
 
@@ -27,7 +31,16 @@ public final class Scrapes {
             buffer.release();
             buffer = newBuffer();
         }
-        writer.accept(buffer.clear());
+        CompressedBody large = new CompressedBody();
+        writer.accept(buffer.clear(), () -> {
+            if (buffer.readableBytes() > MAX_PLAIN_BYTES) {
+                large.moveFrom(buffer);
+            }
+        });
+        if (large.length() > 0) {
+            large.moveFrom(buffer);
+            return new Answer.Large(PrometheusText.CONTENT_TYPE, large);
+        }
         return new Answer.Buffered(PrometheusText.CONTENT_TYPE, buffer);
     }
 

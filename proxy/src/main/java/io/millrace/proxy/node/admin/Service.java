@@ -61,7 +61,7 @@ public final class Service {
 
     Service(Node node, ReloadRoutes reloading) {
         this.node = node;
-        this.scrapes = new Scrapes(out -> PrometheusText.write(node.meters(), out));
+        this.scrapes = new Scrapes((out, afterLine) -> PrometheusText.write(node.meters(), out, afterLine));
         this.reloading = reloading;
         this.reporter = new Reporter(node, reloading);
         this.steering = new Steering(node == null ? null : node.decisions());

@@ -38,18 +38,20 @@ public final class PrometheusText {
             .toArray(byte[][]::new);
 
     private final ByteBuf out;
+    private final Runnable afterLine;
     private final Map<String, Family> families = new TreeMap<>();
 
     /** The meters of one name: the first one's id, and what writes the samples of each, given the name. */
     private record Family(Meter.Id id, List<Consumer<byte[]>> samples) {}
 
-    private PrometheusText(ByteBuf out) {
+    private PrometheusText(ByteBuf out, Runnable afterLine) {
         this.out = out;
+        this.afterLine = afterLine;
     }
 
-    /** Writes all meters of {@code registry}, those of one name together, in the order of names. */
-    public static void write(TableRegistry registry, ByteBuf out) {
-        PrometheusText writer = new PrometheusText(out);
+    /** Writes all meters of {@code registry}, those of one name together, in the order of names. {@code afterLine} may empty {@code out}. */
+    public static void write(TableRegistry registry, ByteBuf out, Runnable afterLine) {
+        PrometheusText writer = new PrometheusText(out, afterLine);
         registry.registered().forEach(meter -> writer.add(meter.getId(), name -> writer.writeMeter(name, meter)));
         registry.tables().forEach(writer::addTable);
         writer.families.forEach(writer::writeFamily);
@@ -161,6 +163,7 @@ public final class PrometheusText {
             out.writeCharSequence(text(value), StandardCharsets.US_ASCII);
         }
         out.writeByte('\n');
+        afterLine.run();
     }
 
     private void writeDigits(long value) {

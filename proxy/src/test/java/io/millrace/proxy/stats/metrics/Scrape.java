@@ -10,7 +10,7 @@ public final class Scrape {
 
     public static String text(TableRegistry registry) {
         ByteBuf text = Unpooled.buffer();
-        PrometheusText.write(registry, text);
+        PrometheusText.write(registry, text, () -> {});
         return text.toString(StandardCharsets.UTF_8);
     }
 }
