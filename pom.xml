@@ -91,7 +91,8 @@
     <jvm.opens>--add-opens java.base/java.io=ALL-UNNAMED --add-opens java.base/java.net=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true</jvm.opens>
     <jvm.unsafe></jvm.unsafe>
     <!-- Tests end before it pays to compile them early or well, or to collect garbage on several threads. -->
-    <jvm.short>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC</jvm.short>
+    <!-- MarkSweepDeadRatio: a full collection leaves no garbage, so that tests can measure the live heap. -->
+    <jvm.short>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0</jvm.short>
     <!-- Every buffer is checked for leaks. A report names the allocation; raise targetRecords to see the last accesses too. -->
     <jvm.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</jvm.leaks>
     <!-- Each TLS key passes through a key store in memory, whose password hashing would dominate the TLS tests. -->

@@ -3,6 +3,7 @@ package io.millrace.proxy.testing;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -28,7 +29,11 @@ public final class Memory {
     /** Bytes of live objects, after a collection. */
     public static long liveHeapBytes() {
         System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        // The current usage would include the whole allocation buffer of each thread that has run since.
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
     }
 
     /** Objects of exactly this class that somebody can reach, after a collection. */
