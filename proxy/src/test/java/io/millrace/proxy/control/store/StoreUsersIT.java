@@ -192,6 +192,16 @@ class StoreUsersIT {
             upgrade.pause();
             if (succeeds) {
                 upgrade.release();
+                // The successor stores what it serves, and may read the changed source later than its predecessor.
+                await(
+                        () -> upgrade.successor()
+                                .context()
+                                .active()
+                                .pools()
+                                .get(0)
+                                .config()
+                                .zones(),
+                        zones -> zones.contains("weight=7"));
                 upgrade.successor().stop(Duration.ZERO);
             } else {
                 upgrade.fail();
