@@ -66,7 +66,7 @@ final class InstanceContext implements PluginContext {
     @Override
     public String string(String key) {
         if (!values.containsKey(key)) {
-            throw new BadSetting(key, "missing setting", "it under settings");
+            throw new BadSetting(key, "missing setting", "this key under settings");
         }
         return string(key, "");
     }
