@@ -184,6 +184,11 @@ final class FlowTracker {
         for (FlowKey key : keys) {
             FlowRecord record = Objects.requireNonNull(log.get(key));
             Stored stored = found.get(key);
+            if (stored != null && stored.flow().isClosed() && !record.flow().isClosed() && record.carrier() == self) {
+                // No report may come: a start can load a flow that then closes while it is still in the set fresh.
+                put(new FlowRecord(Flow.closed(key), record.version() + 1, self, nowMillis), FlowLog.LOCAL);
+                continue;
+            }
             long left = record.flow().isClosed() ? 0 : deadline(record) - nowMillis;
             Stored wanted = new Stored(record.flow(), closing(record) ? left : left + Policy.SLACK_MILLIS);
             if (stored != null && stored.flow().equals(record.flow())) {

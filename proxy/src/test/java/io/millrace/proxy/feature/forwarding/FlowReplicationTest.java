@@ -210,6 +210,29 @@ class FlowReplicationTest {
     }
 
     @Test
+    void aCloseWithoutAReportEndsTheFlowOnAllNodes() throws IOException {
+        Flow flow = open(a, 1);
+        run(5_000);
+        a.kernel.packet(closed(flow), 10_000);
+        a.kernel.take();
+        run(15_000);
+        assertAllHave(List.of());
+        assertThat(a.tracker.sweep(now).open()).isZero();
+    }
+
+    @Test
+    void aClosedEntryOnAnotherNodeDoesNotEndAFlow() throws IOException {
+        Flow flow = open(a, 1);
+        b.kernel.add(List.of(new FlowStore.Stored(closed(flow), 10_000)));
+        run(5_000);
+        assertAllHave(List.of(flow));
+    }
+
+    private static Flow closed(Flow flow) {
+        return new Flow(flow.key(), flow.endpoint(), flow.sourcePort(), Flow.CLOSED);
+    }
+
+    @Test
     void aLateCloseLeavesANewConnectionFromTheSamePort() throws IOException {
         Flow old = open(a, 1);
         run(5_000);
