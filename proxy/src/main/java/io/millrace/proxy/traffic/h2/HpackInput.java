@@ -5,17 +5,17 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads the integers and literals of one HPACK block.
+ * Reads the integers and literals of one HPACK block, or of a QPACK field section.
  *
  * <p>Threading: each thread has one for all its connections, since a block is decoded within one call. So an idle
  * connection holds no buffer. Spec: RFC 7541 section 5.
  */
 @NullMarked
-final class HpackInput {
+public final class HpackInput {
 
     private static final ThreadLocal<HpackInput> OF_THREAD = ThreadLocal.withInitial(HpackInput::new);
 
-    private static final int HUFFMAN = 0x80;
+    private static final int STRING_PREFIX_BITS = 7;
     private static final int MORE = 0x80;
     private static final int LAST_SHIFT = 56;
 
@@ -28,7 +28,7 @@ final class HpackInput {
     private HpackInput() {}
 
     /** Consumes {@code compressed}. Ownership: the result is the caller's until {@link #release}. */
-    static HpackInput of(ByteBuf compressed) {
+    public static HpackInput of(ByteBuf compressed) {
         HpackInput input = OF_THREAD.get();
         input.position = 0;
         input.end = compressed.readableBytes();
@@ -37,18 +37,18 @@ final class HpackInput {
     }
 
     /** Frees what an unusually large block has allocated. */
-    void release() {
+    public void release() {
         block.clear();
         text.clear();
         literal.view(text.bytes(), 0, 0, 0, 0);
     }
 
-    boolean hasMore() {
+    public boolean hasMore() {
         return position < end;
     }
 
     /** The next byte, without consuming it. */
-    int peek() throws Http2Error {
+    public int peek() throws Http2Error {
         if (position == end) {
             throw truncated();
         }
@@ -61,7 +61,7 @@ final class HpackInput {
         return octet;
     }
 
-    int integer(int prefixBits) throws Http2Error {
+    public int integer(int prefixBits) throws Http2Error {
         int full = (1 << prefixBits) - 1;
         long value = next() & full;
         boolean more = value == full;
@@ -78,13 +78,18 @@ final class HpackInput {
 
     /** Reads a name and a value. Ownership: valid until the next literal. */
     DecodedHeader literal() throws Http2Error {
+        return literal(STRING_PREFIX_BITS);
+    }
+
+    /** As {@link #literal()}, for a name whose length has a prefix of so many bits. */
+    public DecodedHeader literal(int namePrefixBits) throws Http2Error {
         text.restart();
-        string();
+        string(namePrefixBits);
         return value();
     }
 
     /** Reads a value for the name of {@code entry}. Ownership: valid until the next literal. */
-    DecodedHeader literal(DecodedHeader entry) throws Http2Error {
+    public DecodedHeader literal(DecodedHeader entry) throws Http2Error {
         text.restart();
         text.add(entry.bytes(), entry.start(), entry.nameLength());
         return value();
@@ -93,15 +98,15 @@ final class HpackInput {
     private DecodedHeader value() throws Http2Error {
         int nameLength = text.length();
         text.add(':').add(' ');
-        string();
+        string(STRING_PREFIX_BITS);
         text.add('\r').add('\n');
         literal.inspect(text.bytes(), nameLength, text.length() - nameLength - DecodedHeader.SYNTAX_BYTES);
         return literal;
     }
 
-    private void string() throws Http2Error {
-        boolean huffman = (peek() & HUFFMAN) != 0;
-        int length = integer(7);
+    private void string(int prefixBits) throws Http2Error {
+        boolean huffman = (peek() & (1 << prefixBits)) != 0;
+        int length = integer(prefixBits);
         if (length > end - position) {
             throw truncated();
         }

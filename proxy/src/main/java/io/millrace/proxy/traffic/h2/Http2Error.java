@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.h2;
 
 /** The peer has broken a rule for which the whole connection ends. Why: no stack trace, since peers can provoke as many as they like. */
-final class Http2Error extends Exception {
+public final class Http2Error extends Exception {
 
     private static final long serialVersionUID = 1L;
 
