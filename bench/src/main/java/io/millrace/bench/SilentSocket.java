@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
  * <p>Threading: its worker. Why: it has nothing but the fields that it needs, since the heap of 100,000 of them is measured; a fake of the proxy's
  * tests, which keeps what is written, would be most of the figure.
  */
-final class SilentSocket extends TcpSocket {
+public class SilentSocket extends TcpSocket {
 
     private static final InetSocketAddress REMOTE = new InetSocketAddress("127.0.0.2", 40_000);
     private static final InetSocketAddress LOCAL = new InetSocketAddress("127.0.0.1", 8080);
@@ -21,7 +21,7 @@ final class SilentSocket extends TcpSocket {
     private boolean outputEnded;
     private boolean open = true;
 
-    SilentSocket(Worker worker) {
+    protected SilentSocket(Worker worker) {
         this.worker = worker;
     }
 

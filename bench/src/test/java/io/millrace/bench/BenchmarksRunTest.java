@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.proxy.traffic.listener.RequestBenchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.net.loop.DeadlineWheelBenchmark;
@@ -57,7 +58,8 @@ class BenchmarksRunTest {
                         HeadWriterBenchmark.class.getSimpleName(),
                         NetworksBenchmark.class.getSimpleName(),
                         PickBenchmark.class.getSimpleName(),
-                        RouteTableBenchmark.class.getSimpleName(),
+                        RequestBenchmark.class.getSimpleName(),
+RouteTableBenchmark.class.getSimpleName(),
                         SessionBondBenchmark.class.getSimpleName(),
                         SessionSeatBenchmark.class.getSimpleName(),
                         SessionSyncBenchmark.class.getSimpleName(),

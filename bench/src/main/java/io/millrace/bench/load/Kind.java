@@ -3,7 +3,7 @@ package io.millrace.bench.load;
 import java.util.Locale;
 
 /** What a run sends. */
-enum Kind {
+public enum Kind {
     /** HTTP/1.1 GET, connections kept. */
     HTTP1,
     /** HTTP/1.1 GET with {@code Connection: close}, a new connection for each. */

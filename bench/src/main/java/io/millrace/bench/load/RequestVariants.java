@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * than an HPACK table holds.
  */
 @NullMarked
-final class RequestVariants<T> implements Supplier<T> {
+public final class RequestVariants<T> implements Supplier<T> {
     /** A prime, so that a connection sees all variants whatever the number of connections. */
     private static final int VARIANTS = 2003;
 
@@ -36,7 +36,8 @@ final class RequestVariants<T> implements Supplier<T> {
                 .toList();
     }
 
-    private static String filled(String text, Random random) {
+    /** Replaces each placeholder in {@code text}. */
+public static String filled(String text, Random random) {
         return PLACEHOLDER.matcher(text).replaceAll(placeholder -> {
             char[] characters = new char[Integer.parseInt(placeholder.group(1))];
             for (int i = 0; i < characters.length; i++) {

@@ -19,13 +19,13 @@ import javax.net.ssl.SSLException;
  * <p>It offers no post-quantum key exchange. Why: OpenSSL has it from 3.5 on only, and a server that can would be charged for work
  * that the others beside it are spared.
  */
-final class Tls {
+public final class Tls {
 
     private static final String[] GROUPS = {"X25519", "P-256", "P-384"};
 
     private Tls() {}
 
-    static SslContext context(Kind kind) throws SSLException {
+    public static SslContext context(Kind kind) throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
                 .trustManager(InsecureTrustManagerFactory.INSTANCE)
