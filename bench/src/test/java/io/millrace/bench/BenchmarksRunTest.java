@@ -1,6 +1,5 @@
 package io.millrace.bench;
 
-import io.millrace.proxy.traffic.listener.RequestBenchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.net.loop.DeadlineWheelBenchmark;
@@ -10,6 +9,7 @@ import io.millrace.proxy.traffic.http.ExchangeCountsBenchmark;
 import io.millrace.proxy.traffic.http.ExchangeHeadsBenchmark;
 import io.millrace.proxy.traffic.http.HeadWriterBenchmark;
 import io.millrace.proxy.traffic.http.SessionBondBenchmark;
+import io.millrace.proxy.traffic.listener.RequestBenchmark;
 import java.util.Collection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ class BenchmarksRunTest {
                         NetworksBenchmark.class.getSimpleName(),
                         PickBenchmark.class.getSimpleName(),
                         RequestBenchmark.class.getSimpleName(),
-RouteTableBenchmark.class.getSimpleName(),
+                        RouteTableBenchmark.class.getSimpleName(),
                         SessionBondBenchmark.class.getSimpleName(),
                         SessionSeatBenchmark.class.getSimpleName(),
                         SessionSyncBenchmark.class.getSimpleName(),

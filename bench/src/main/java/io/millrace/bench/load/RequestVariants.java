@@ -37,7 +37,7 @@ public final class RequestVariants<T> implements Supplier<T> {
     }
 
     /** Replaces each placeholder in {@code text}. */
-public static String filled(String text, Random random) {
+    public static String filled(String text, Random random) {
         return PLACEHOLDER.matcher(text).replaceAll(placeholder -> {
             char[] characters = new char[Integer.parseInt(placeholder.group(1))];
             for (int i = 0; i < characters.length; i++) {

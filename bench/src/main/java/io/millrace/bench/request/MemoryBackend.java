@@ -1,20 +1,22 @@
 package io.millrace.bench.request;
 
-import io.millrace.proxy.backend.upstream.Endpoint;
-import io.netty.buffer.ByteBuf;
-import io.millrace.proxy.traffic.http.upstream.HttpUpstreams;
-import java.util.Random;
-import io.millrace.proxy.traffic.http.HttpWorker;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.millrace.bench.load.RequestVariants;
-import java.util.Arrays;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.net.loop.Worker;
-import java.util.ArrayList;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.http.HttpWorker;
+import io.millrace.proxy.traffic.http.upstream.HttpUpstreams;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
-import java.util.ArrayDeque;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.util.Random;
+import org.jspecify.annotations.NullMarked;
+
 /** The endpoints of a pool, as idle connections that respond like the backend of the production workload. Threading: the worker. */
 @NullMarked
 final class MemoryBackend {
@@ -45,7 +47,8 @@ final class MemoryBackend {
     private int next;
 
     MemoryBackend(Random random) {
-        Arrays.setAll(responses, i -> (RequestVariants.filled(HEAD, random) + "x".repeat(BODY_BYTES)).getBytes(ISO_8859_1));
+        Arrays.setAll(
+                responses, i -> (RequestVariants.filled(HEAD, random) + "x".repeat(BODY_BYTES)).getBytes(ISO_8859_1));
     }
 
     /** Gives each endpoint as many idle connections as it keeps, so that the node opens none. */
@@ -59,7 +62,10 @@ final class MemoryBackend {
                     request.skipBytes(bytes);
                     asked.add(sockets.get(index));
                 }));
-                upstreams.open(sockets.get(index), endpoint, pool, null).newStream().release(pool);
+                upstreams
+                        .open(sockets.get(index), endpoint, pool, null)
+                        .newStream()
+                        .release(pool);
             }
         }
     }

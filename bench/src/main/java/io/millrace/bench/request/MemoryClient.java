@@ -1,19 +1,21 @@
 package io.millrace.bench.request;
 
-import io.netty.buffer.ByteBuf;
-import java.util.concurrent.BlockingQueue;
-import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
-import io.netty.buffer.ByteBufUtil;
-import org.jspecify.annotations.NullMarked;
-import java.util.concurrent.TimeUnit;
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.proxy.net.loop.Worker;
-import javax.net.ssl.SSLEngine;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.Queue;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import static java.util.Objects.requireNonNull;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /** One client connection. It prepares its requests outside the worker, and only counts the bytes of the responses. */
 @NullMarked
 final class MemoryClient {
@@ -58,7 +60,8 @@ final class MemoryClient {
                 }
                 case NEED_UNWRAP -> {
                     if (!reply.hasRemaining()) {
-                        reply = ByteBuffer.wrap(requireNonNull(handshakeReplies.poll(30, TimeUnit.SECONDS), "no TLS reply"));
+                        reply = ByteBuffer.wrap(
+                                requireNonNull(handshakeReplies.poll(30, TimeUnit.SECONDS), "no TLS reply"));
                     }
                     tls.unwrap(reply, plain.clear());
                 }

@@ -1,33 +1,34 @@
 package io.millrace.bench.request;
 
-import java.lang.management.ThreadMXBean;
-import java.lang.management.ThreadInfo;
-import java.util.Arrays;
-import java.lang.management.ManagementFactory;
-import io.millrace.proxy.node.Node;
+import io.millrace.bench.compare.fixture.ServerCertificate;
 import io.millrace.bench.load.Kind;
 import io.millrace.bench.load.Tls;
-import io.millrace.proxy.stats.outcome.Outcome;
-import io.netty.buffer.ByteBuf;
-import io.millrace.bench.compare.fixture.ServerCertificate;
-import java.util.ArrayList;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import javax.net.ssl.SSLException;
-import io.millrace.proxy.net.loop.Worker;
-import java.time.Duration;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.util.Random;
-import io.millrace.proxy.net.socket.TcpSocket;
-import io.millrace.proxy.traffic.listener.Listener;
-import org.jspecify.annotations.NullMarked;
-import io.netty.handler.ssl.SslContext;
-import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.node.Node;
+import io.millrace.proxy.stats.outcome.Outcome;
+import io.millrace.proxy.traffic.listener.Listener;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.NullMarked;
+
 /** A running node with one worker, between clients and backends in memory. It has no health checks, and its access log is discarded. */
 @NullMarked
 public final class MemorySite implements AutoCloseable {
@@ -35,7 +36,7 @@ public final class MemorySite implements AutoCloseable {
     /** The requests of one {@link #run}. */
     public static final int BATCH = 512;
 
-private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     /** Gives a connection to a listener. */
     public interface Acceptor {
@@ -50,7 +51,9 @@ private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private final ByteBuf receiveBuffer;
     private final MemoryBackend backend;
     private final int rounds;
-    private final long[] threads; private long requests; private long cpuNanos;
+    private final long[] threads;
+    private long requests;
+    private long cpuNanos;
 
     public MemorySite(Workload workload, Acceptor acceptor) throws Exception {
         Random random = new Random(1);
@@ -70,7 +73,12 @@ private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
                 client.startTls(worker, tls.newEngine(worker.allocator()));
             }
         }
-        onWorker(() -> backend.connect(worker, receiveBuffer, node.inForce().pools().get(0))); threads = Arrays.stream(THREADS.dumpAllThreads(false, false, 0)).filter(thread -> thread.getThreadName().matches("worker-.*|access-log .*|millrace-tally")).mapToLong(ThreadInfo::getThreadId).toArray();
+        onWorker(() ->
+                backend.connect(worker, receiveBuffer, node.inForce().pools().get(0)));
+        threads = Arrays.stream(THREADS.dumpAllThreads(false, false, 0))
+                .filter(thread -> thread.getThreadName().matches("worker-.*|access-log .*|millrace-tally"))
+                .mapToLong(ThreadInfo::getThreadId)
+                .toArray();
     }
 
     private Config config(Workload workload) {
@@ -90,10 +98,13 @@ private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
                     idle-connections: { max: 128, age: 1h }
                     zones: [ { name: here, endpoints: %s } ]
                 """.formatted(
-                workload.tls ? "https" : "http",
-                workload.tls ? "tls: { certificates: [ { certificate: server.pem, key: server.key } ] }" : "",
-                IntStream.rangeClosed(1, 8).mapToObj(i -> "127.0.0." + i + ":9401").toList());
-        ConfigReader.Result result = ConfigReader.read(directory.resolve("millrace.yaml").toString(), text);
+                        workload.tls ? "https" : "http",
+                        workload.tls ? "tls: { certificates: [ { certificate: server.pem, key: server.key } ] }" : "",
+                        IntStream.rangeClosed(1, 8)
+                                .mapToObj(i -> "127.0.0." + i + ":9401")
+                                .toList());
+        ConfigReader.Result result =
+                ConfigReader.read(directory.resolve("millrace.yaml").toString(), text);
         if (result instanceof ConfigReader.Valid valid) {
             return valid.config();
         }
@@ -110,7 +121,7 @@ private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     }
 
     /** Passes the prepared requests and their responses through the node. Returns the CPU time of its threads since the last run. */
-public long run() {
+    public long run() {
         for (int round = 0; round < rounds; round++) {
             onWorker(() -> {
                 clients.forEach(MemoryClient::send);
@@ -119,14 +130,18 @@ public long run() {
         }
         requests += BATCH;
         // HTTP/2 flushes in tasks of its own, which this one follows.
-        onWorker(this::verify); long before = cpuNanos; cpuNanos = Arrays.stream(threads).map(THREADS::getThreadCpuTime).sum(); return cpuNanos - before;
+        onWorker(this::verify);
+        long before = cpuNanos;
+        cpuNanos = Arrays.stream(threads).map(THREADS::getThreadCpuTime).sum();
+        return cpuNanos - before;
     }
 
     private void verify() {
         long served = listener.outcomes().count(Outcome.SERVED);
         long bytes = clients.stream().mapToLong(MemoryClient::receivedBytes).sum();
         if (served != requests || bytes < requests * MemoryBackend.BODY_BYTES) {
-            throw new IllegalStateException(served + " of " + requests + " requests were served, with " + bytes + " bytes");
+            throw new IllegalStateException(
+                    served + " of " + requests + " requests were served, with " + bytes + " bytes");
         }
     }
 

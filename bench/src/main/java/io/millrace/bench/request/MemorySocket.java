@@ -1,10 +1,11 @@
 package io.millrace.bench.request;
 
-import java.util.function.ObjIntConsumer;
-import io.netty.buffer.ByteBuf;
-import org.jspecify.annotations.NullMarked;
-import io.millrace.proxy.net.loop.Worker;
 import io.millrace.bench.SilentSocket;
+import io.millrace.proxy.net.loop.Worker;
+import io.netty.buffer.ByteBuf;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.NullMarked;
+
 /** A socket whose peer is a callback. Threading: its worker. */
 @NullMarked
 final class MemorySocket extends SilentSocket {

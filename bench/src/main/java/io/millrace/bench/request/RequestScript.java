@@ -1,25 +1,27 @@
 package io.millrace.bench.request;
 
-import io.netty.handler.codec.http2.Http2HeadersEncoder;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.millrace.bench.compare.fixture.BrowserRequest;
+import io.millrace.bench.load.RequestVariants;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameTypes;
-import io.netty.buffer.ByteBuf;
-import io.millrace.bench.compare.fixture.BrowserRequest;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersEncoder;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.nio.ByteBuffer;
-import io.netty.handler.codec.http2.Http2Exception;
-import java.util.Set;
-import io.millrace.bench.load.RequestVariants;
 import java.util.Locale;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 /** The bytes that one client sends, before TLS. The requests are encoded in advance and repeat. */
 @NullMarked
 final class RequestScript {
@@ -37,7 +39,8 @@ final class RequestScript {
         this.workload = workload;
         // As h2load does, the repeated workload keeps the path and the token out of the HPACK table.
         Set<String> unindexed = workload.varied ? Set.of() : Set.of(":path", "authorization");
-        Http2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder((name, value) -> unindexed.contains(name.toString()), false, 64, 0);
+        Http2HeadersEncoder encoder =
+                new DefaultHttp2HeadersEncoder((name, value) -> unindexed.contains(name.toString()), false, 64, 0);
         BrowserRequest request = workload.varied ? BrowserRequest.varied() : BrowserRequest.repeated();
         for (int i = 0; i < REQUESTS; i++) {
             if (i > 1 && !workload.varied) {
@@ -45,18 +48,26 @@ final class RequestScript {
                 continue;
             }
             String path = RequestVariants.filled(request.path(), random);
-            List<String> headers = request.headers().stream().map(header -> RequestVariants.filled(header, random)).toList();
+            List<String> headers = request.headers().stream()
+                    .map(header -> RequestVariants.filled(header, random))
+                    .toList();
             requests.add(workload.http2 ? headerBlock(encoder, path, headers) : head(path, headers));
         }
     }
 
     private static byte[] head(String path, List<String> headers) {
-        return ("GET " + path + " HTTP/1.1\r\nHost: " + HOST + "\r\n" + String.join("\r\n", headers) + "\r\n\r\n").getBytes(ISO_8859_1);
+        return ("GET " + path + " HTTP/1.1\r\nHost: " + HOST + "\r\n" + String.join("\r\n", headers) + "\r\n\r\n")
+                .getBytes(ISO_8859_1);
     }
 
     /** The blocks can repeat, because an encoder refers only to entries that it has inserted itself. */
-    private static byte[] headerBlock(Http2HeadersEncoder encoder, String path, List<String> lines) throws Http2Exception {
-        Http2Headers headers = new DefaultHttp2Headers().method("GET").scheme("https").authority(HOST).path(path);
+    private static byte[] headerBlock(Http2HeadersEncoder encoder, String path, List<String> lines)
+            throws Http2Exception {
+        Http2Headers headers = new DefaultHttp2Headers()
+                .method("GET")
+                .scheme("https")
+                .authority(HOST)
+                .path(path);
         for (String line : lines) {
             int colon = line.indexOf(':');
             headers.add(line.substring(0, colon).toLowerCase(Locale.ROOT), line.substring(colon + 2));
@@ -86,7 +97,8 @@ final class RequestScript {
         }
         for (int i = 0; i < workload.streams(); i++) {
             byte[] block = requests.get(sent % REQUESTS);
-            frame(out, block.length, Http2FrameTypes.HEADERS, END_STREAM_AND_HEADERS, 2 * sent + 1).put(block);
+            frame(out, block.length, Http2FrameTypes.HEADERS, END_STREAM_AND_HEADERS, 2 * sent + 1)
+                    .put(block);
             sent++;
         }
     }

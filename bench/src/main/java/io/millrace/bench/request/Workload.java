@@ -1,6 +1,7 @@
 package io.millrace.bench.request;
 
 import org.jspecify.annotations.NullMarked;
+
 /** The studies of {@code bench/compare --studies production} that run over TCP. */
 @NullMarked
 public enum Workload {

@@ -75,7 +75,7 @@ public class AccessLogBenchmark {
         writer.about(listener, nanos / 1_000_000);
         lines.write(record, writer);
         boolean taken = ring.tryOffer(writer.line().bytes(), writer.line().length());
-        ring.taken(writer.line().length());
+        ring.taken(writer.line().length(), ring.end());
         return taken;
     }
 }

@@ -8,13 +8,13 @@ import java.util.ArrayDeque;
  * Direct buffers in which what leaves together is gathered, kept for reuse from one turn of a worker to the next.
  *
  * <p>Threading: that worker. Limits: at most {@value #MOST} are kept, of {@value #BUFFER_BYTES} bytes each: a head as browsers
- * send it with what the proxy adds, or a small answer with its head. Larger ones are made for the occasion.
+ * send it with what the proxy adds, or small responses that fill a TLS record. Larger ones are made for the occasion.
  *
  * <p>Why: a message needs one for a moment only, and taking it from a pooled arena costs more than filling it.
  */
 public final class SpareBuffers implements MemoryHolder {
 
-    private static final int BUFFER_BYTES = 8 * 1024;
+    private static final int BUFFER_BYTES = 16 * 1024;
     private static final int MOST = 64;
 
     private final ByteBufAllocator allocator;

@@ -161,6 +161,12 @@ public abstract class TcpSocket implements Carrier {
 
     public abstract void flush();
 
+    /** Writes all of {@code source} and flushes. That saves TLS a copy. */
+    public void writeAndFlush(ByteBuf source) {
+        write(source, source.readableBytes());
+        flush();
+    }
+
     /**
      * Starts or ends a run of writes that may leave in one system call. Nothing but this socket's writes and {@link
      * #writable} may happen on the worker in between.

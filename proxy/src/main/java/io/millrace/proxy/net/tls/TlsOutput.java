@@ -149,6 +149,18 @@ final class TlsOutput {
         out.clear();
     }
 
+    /** Encrypts {@code source} where it is, unless it shares a record with earlier writes. */
+    void writeAndFlush(ByteBuf source) {
+        if (gathered == null && !batching && records != null && !ended() && TlsInput.isDirect(source)) {
+            share.cipher.clear();
+            encrypt(source, source.readableBytes());
+            send(share.cipher);
+        } else {
+            write(source, source.readableBytes());
+        }
+        flush();
+    }
+
     void flush() {
         if (gathered != null && records != null) {
             share.cipher.clear();

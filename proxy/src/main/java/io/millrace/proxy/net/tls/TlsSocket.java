@@ -423,6 +423,11 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
     }
 
     @Override
+    public void writeAndFlush(ByteBuf source) {
+        output.writeAndFlush(source);
+    }
+
+    @Override
     public boolean writable() {
         return lower.writable();
     }

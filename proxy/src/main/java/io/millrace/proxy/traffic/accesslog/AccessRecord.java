@@ -6,6 +6,7 @@ import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.ShortText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -152,27 +153,16 @@ public final class AccessRecord {
     }
 
     private static int fieldOrNone(RequestHead head, byte[] lowerCase) {
+        if (!head.mayHaveNameOfLength(lowerCase.length)) {
+            return -1;
+        }
         for (int field = 0; field < head.fieldCount(); field++) {
-            if (!head.dropped(field) && isNamed(head, field, lowerCase)) {
+            if (ShortText.equalAnyCase(lowerCase, head.bytes(), head.nameStart(field), head.nameEnd(field))
+                    && !head.dropped(field)) {
                 return field;
             }
         }
         return -1;
-    }
-
-    private static boolean isNamed(RequestHead head, int field, byte[] lowerCase) {
-        int start = head.nameStart(field);
-        if (head.nameEnd(field) - start != lowerCase.length) {
-            return false;
-        }
-        byte[] bytes = head.bytes();
-        for (int at = 0; at < lowerCase.length; at++) {
-            byte octet = bytes[start + at];
-            if ((octet >= 'A' && octet <= 'Z' ? octet | 0x20 : octet) != lowerCase[at]) {
-                return false;
-            }
-        }
-        return true;
     }
 
     void makeRoom(int count) {
@@ -311,6 +301,10 @@ public final class AccessRecord {
 
     byte[] text() {
         return text;
+    }
+
+    int textLength() {
+        return start(texts);
     }
 
     int start(int slot) {

@@ -3,44 +3,42 @@ package io.millrace.proxy.traffic.accesslog;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Constant text of a log format, such as a JSON key. A line has dozens of them. Most fit into two longs, and storing
- * those costs less than a call to copy a few bytes.
+ * those costs less than a call to copy a few bytes. As a record, a constant of this type is folded into the compiled code.
  */
 @NullMarked
-final class FixedText {
+record FixedText(String text, int length, long first, long second) {
 
     /** How many bytes after the text {@link #copyTo} may overwrite. */
     static final int SLACK_BYTES = 2 * Long.BYTES;
 
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
-    private final byte[] bytes;
-    private final int length;
-    private final long first;
-    private final long second;
-
     FixedText(String ascii) {
-        bytes = LineFormat.ascii(ascii);
-        length = bytes.length;
-        byte[] padded = Arrays.copyOf(bytes, SLACK_BYTES);
-        first = (long) WORDS.get(padded, 0);
-        second = (long) WORDS.get(padded, Long.BYTES);
+        this(LineFormat.ascii(ascii));
     }
 
-    int length() {
-        return length;
+    private FixedText(byte[] bytes) {
+        this(new String(bytes, StandardCharsets.US_ASCII), bytes.length, word(bytes, 0), word(bytes, Long.BYTES));
     }
 
-    void copyTo(byte[] target, int at) {
+    private static long word(byte[] bytes, int at) {
+        return (long) WORDS.get(Arrays.copyOf(bytes, SLACK_BYTES), at);
+    }
+
+    /** Returns the offset after the copy. */
+    int copyTo(byte[] target, int at) {
         if (length <= SLACK_BYTES) {
             WORDS.set(target, at, first);
             WORDS.set(target, at + Long.BYTES, second);
         } else {
-            System.arraycopy(bytes, 0, target, at, length);
+            LineText.word(target, at, text);
         }
+        return at + length;
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.accesslog;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -12,9 +11,6 @@ final class LineBuffer {
 
     /** Room for ten of the longest texts that a record keeps, where each of their bytes takes as many as it may. */
     static final int MAX_BYTES = 10 * AccessRecord.MAX_TEXT_BYTES * Escape.LONGEST;
-
-    private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
-    private static final int LONGEST_NUMBER = 20;
 
     private byte[] bytes = new byte[1024];
     private int length;
@@ -32,8 +28,13 @@ final class LineBuffer {
     }
 
     /** Makes room for {@code count} bytes and the slack of a {@link FixedText}. Returns whether they may be added. */
-    private boolean room(int count) {
+    boolean room(int count) {
         return length + count + FixedText.SLACK_BYTES <= bytes.length || grow(length + count);
+    }
+
+    /** Takes in what the caller has written into its {@link #room}. */
+    void extendTo(int end) {
+        length = end;
     }
 
     private boolean grow(int needed) {
@@ -46,8 +47,7 @@ final class LineBuffer {
 
     void add(FixedText text) {
         if (room(text.length())) {
-            text.copyTo(bytes, length);
-            length += text.length();
+            length = text.copyTo(bytes, length);
         }
     }
 
@@ -71,10 +71,7 @@ final class LineBuffer {
     /** Adds a word of this program or of its configuration, which is ASCII and needs no escape. */
     void add(String word) {
         if (room(word.length())) {
-            for (int at = 0; at < word.length(); at++) {
-                bytes[length + at] = (byte) word.charAt(at);
-            }
-            length += word.length();
+            length = LineText.word(bytes, length, word);
         }
     }
 
@@ -85,53 +82,22 @@ final class LineBuffer {
 
     /** Adds a decimal number. */
     void add(long number) {
-        if (!room(LONGEST_NUMBER)) {
-            return;
+        if (room(LineText.LONGEST_NUMBER)) {
+            length = LineText.number(bytes, length, number);
         }
-        if (number >= 0 && number < 10) {
-            bytes[length++] = (byte) ('0' + number);
-            return;
-        }
-        if (number < 0) {
-            bytes[length++] = '-';
-        }
-        int digits = digits(number);
-        long rest = number;
-        for (int at = length + digits - 1; at >= length; at--) {
-            bytes[at] = (byte) ('0' + Math.abs(rest % 10));
-            rest /= 10;
-        }
-        length += digits;
-    }
-
-    private static int digits(long number) {
-        int digits = 1;
-        for (long rest = number / 10; rest != 0; rest /= 10) {
-            digits++;
-        }
-        return digits;
     }
 
     /** Adds a decimal point and three digits. */
     void addThousandths(int thousandths) {
         if (room(4)) {
-            int hundredths = thousandths / 10;
-            int tenths = hundredths / 10;
-            bytes[length] = '.';
-            bytes[length + 1] = (byte) ('0' + tenths);
-            bytes[length + 2] = (byte) ('0' + hundredths - 10 * tenths);
-            bytes[length + 3] = (byte) ('0' + thousandths - 10 * hundredths);
-            length += 4;
+            length = LineText.thousandths(bytes, length, thousandths);
         }
     }
 
     /** Adds 16 hexadecimal digits. */
     void addHex(long number) {
-        if (!room(16)) {
-            return;
-        }
-        for (int shift = 60; shift >= 0; shift -= 4) {
-            bytes[length++] = HEX[(int) (number >>> shift) & 0xf];
+        if (room(16)) {
+            length = LineText.hex(bytes, length, number);
         }
     }
 

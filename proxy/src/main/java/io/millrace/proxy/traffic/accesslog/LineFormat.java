@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.accesslog;
 
+import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.value.LogField;
 import io.millrace.proxy.config.value.LogFormat;
 import io.millrace.proxy.config.value.LogPart;
@@ -33,12 +34,14 @@ public final class LineFormat {
     private final List<String> known = new ArrayList<>();
     private final FixedText after;
     private final boolean json;
+    private final boolean isDefault;
     private final boolean showsRealClient;
     private final boolean showsScheme;
     private final boolean showsListenerPort;
 
     public LineFormat(LogFormat format) {
         json = format.json();
+        isDefault = format.equals(LogFormat.of("json", Protocol.HTTP));
         showsRealClient = format.parts().contains(new LogPart.Known(LogField.REAL_CLIENT));
         showsScheme = format.parts().contains(new LogPart.Known(LogField.SCHEME));
         showsListenerPort = format.parts().contains(new LogPart.Known(LogField.LISTENER_PORT));
@@ -119,6 +122,19 @@ public final class LineFormat {
     }
 
     void write(AccessRecord record, LineWriter out) {
+        if (isDefault) {
+            out.begin(json);
+            out.asItStands(steps[0].before());
+            if (out.tryDefault(record)) {
+                out.asItStands(after);
+                out.end();
+                return;
+            }
+        }
+        writeSteps(record, out);
+    }
+
+    void writeSteps(AccessRecord record, LineWriter out) {
         out.begin(json);
         for (Step step : steps) {
             out.asItStands(step.before());

@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Searches log text eight bytes at a time. */
 @NullMarked
@@ -52,10 +53,37 @@ final class LineScan {
         return ((marks | copyWord(text, lastWord, target, lastWord + shift)) & EACH_HIGH_BIT) == 0;
     }
 
-    /** Each term of the result sets the high bit of a byte of its kind: control, DEL or above, quote, backslash. */
+    /** Whether no byte before {@code end} needs an {@link Escape}. */
+    static boolean isPlain(byte[] text, int end) {
+        long marks = 0;
+        int at = 0;
+        for (; at <= end - Long.BYTES; at += Long.BYTES) {
+            marks |= marks((long) WORDS.get(text, at));
+        }
+        while (at < end && !Escape.needs(text[at])) {
+            at++;
+        }
+        return at == end && (marks & EACH_HIGH_BIT) == 0;
+    }
+
+    static boolean isPlain(@Nullable String text) {
+        for (int i = 0; text != null && i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c > '~' || Escape.needs((byte) c)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private static long copyWord(byte[] text, int at, byte[] target, int targetAt) {
         long word = (long) WORDS.get(text, at);
         WORDS.set(target, targetAt, word);
+        return marks(word);
+    }
+
+    /** Each term of the result sets the high bit of a byte of its kind: control, DEL or above, quote, backslash. */
+    private static long marks(long word) {
         return (word - (EACH_ONE * ' '))
                 | (word + EACH_ONE)
                 | ((word ^ (EACH_ONE * '"')) - EACH_ONE)

@@ -172,13 +172,13 @@ public final class LineSink {
         ByteBuffer next = ring.peek(end);
         boolean some = next.hasRemaining();
         while (next.hasRemaining()) {
-            write(ring, next);
+            write(ring, next, end);
             next = ring.peek(end);
         }
         return some;
     }
 
-    private void write(LineRing ring, ByteBuffer next) throws IOException {
+    private void write(LineRing ring, ByteBuffer next, long end) throws IOException {
         int lost = 0;
         try {
             destination.write(next);
@@ -186,9 +186,8 @@ public final class LineSink {
             lost = 1;
             throw e;
         } finally {
-            lines.add(LineScan.countLines(next, next.position()) - lost);
+            lines.add(ring.taken(next.position(), end) - lost);
             dropped.add(lost);
-            ring.taken(next.position());
         }
     }
 
@@ -197,8 +196,8 @@ public final class LineSink {
         for (LineRing ring : rings) {
             long end = ring.end();
             for (ByteBuffer next = ring.peek(end); next.hasRemaining(); next = ring.peek(end)) {
-                dropped.add(LineScan.countLines(next, next.limit()));
-                ring.taken(next.limit());
+                dropped.add(ring.taken(next.limit(), end));
+
                 lastLinesLost = true;
             }
         }

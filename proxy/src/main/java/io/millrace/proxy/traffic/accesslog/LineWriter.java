@@ -23,6 +23,7 @@ final class LineWriter {
     private static final FixedText DASH = new FixedText("-");
 
     private final LineBuffer out = new LineBuffer();
+    private final DefaultLine defaultLine = new DefaultLine();
     private final TimeText iso = new TimeText(TimeText.Style.ISO);
     private final TimeText common = new TimeText(TimeText.Style.COMMON);
     private final TimeText haproxy = new TimeText(TimeText.Style.HAPROXY);
@@ -59,6 +60,12 @@ final class LineWriter {
 
     void end() {
         out.end();
+    }
+
+    /** Writes all values of the default format of HTTP listeners, from the time on. Returns false if the line must begin anew. */
+    boolean tryDefault(AccessRecord record) {
+        time(iso, record);
+        return defaultLine.tryAppend(out, record, listener);
     }
 
     /** A text of the request. */
@@ -218,14 +225,11 @@ final class LineWriter {
 
     /** The default format has the route, so a usual name is written without allocation. */
     private void route(String labelOrNull) {
-        for (int i = 0; labelOrNull != null && i < labelOrNull.length(); i++) {
-            char c = labelOrNull.charAt(i);
-            if (c < ' ' || c > '~' || c == '"' || c == '\\') {
-                name(labelOrNull);
-                return;
-            }
+        if (LineScan.isPlain(labelOrNull)) {
+            word(labelOrNull);
+        } else {
+            name(labelOrNull);
         }
-        word(labelOrNull);
     }
 
     private void user(String userOrNull) {

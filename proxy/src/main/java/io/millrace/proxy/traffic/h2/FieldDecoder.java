@@ -23,6 +23,7 @@ final class FieldDecoder {
     private static final int TABLE_SIZE = 0x20;
 
     private final HpackTable table = new HpackTable();
+    private final LastCredentials credentials = new LastCredentials();
     private final int maxListBytes;
 
     FieldDecoder(int maxListBytes) {
@@ -47,9 +48,9 @@ final class FieldDecoder {
         }
     }
 
-    /** The memory of the table. */
+    /** The memory of the table and of the last credentials. */
     long heldBytes() {
-        return table.heldBytes();
+        return table.heldBytes() + credentials.heldBytes();
     }
 
     private void readTableSizes(HpackInput in) throws Http2Error {
@@ -71,7 +72,9 @@ final class FieldDecoder {
         }
         boolean inserted = (first & INSERTED) != 0;
         int nameIndex = in.integer(inserted ? 6 : 4);
-        DecodedHeader line = nameIndex == 0 ? in.literal() : in.literal(table.get(nameIndex));
+        DecodedHeader line = nameIndex == 0
+                ? in.literal()
+                : inserted ? in.literal(table.get(nameIndex)) : in.literal(table.get(nameIndex), credentials);
         if (inserted) {
             table.insert(line);
         } else if ((first & NEVER_INDEXED) != 0) {

@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.h2;
 
+import io.millrace.proxy.traffic.wire.Head;
+import io.millrace.proxy.traffic.wire.ShortText;
 import io.netty.buffer.ByteBuf;
 
 /**
@@ -27,6 +29,9 @@ public final class FieldEncoder {
     private static final int[] INDEXED_STATUS = {200, 204, 206, 304, 400, 404, 500};
     private static final int AUTHORIZATION = StaticNames.index(FieldOctets.ascii("authorization"), 0, 13);
     private static final int COOKIE = StaticNames.index(FieldOctets.ascii("cookie"), 0, 6);
+
+    /** Headers are put together here and then copied, because each write to a buffer has several checks. */
+    private static final ThreadLocal<Text> SCRATCH = ThreadLocal.withInitial(Text::new);
 
     private FieldEncoder() {}
 
@@ -80,7 +85,7 @@ public final class FieldEncoder {
             return;
         }
         out.writeByte(literal(neverIndexed) | StaticNames.PATH);
-        integer(out, 0, 7, length);
+        length(out, length);
         if (prefix != 0) {
             out.writeByte(prefix);
         }
@@ -109,18 +114,48 @@ public final class FieldEncoder {
             int valueFrom,
             int valueTo,
             boolean neverIndexed) {
-        int index = StaticNames.index(name, nameFrom, nameTo);
-        if (index == 0) {
-            out.writeByte(literal(neverIndexed));
-            integer(out, 0, 7, nameTo - nameFrom);
-            for (int p = nameFrom; p < nameTo; p++) {
-                out.writeByte(FieldOctets.lower(name[p]));
+        Text scratch = SCRATCH.get();
+        byte[] bytes = scratch.room(nameTo - nameFrom + FIELD_OVERHEAD_BYTES);
+        out.writeBytes(bytes, 0, beforeValue(bytes, 0, name, nameFrom, nameTo, valueTo - valueFrom, neverIndexed));
+        out.writeBytes(value, valueFrom, valueTo - valueFrom);
+        scratch.clear();
+    }
+
+    /** Writes each header that is not dropped, as {@link #field} does. */
+    public static void fields(ByteBuf out, Head head) {
+        Text scratch = SCRATCH.get();
+        byte[] bytes = scratch.room(head.length() + head.fieldCount() * FIELD_OVERHEAD_BYTES);
+        int at = 0;
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (!head.dropped(field)) {
+                int valueStart = head.valueStart(field);
+                int valueLength = head.valueEnd(field) - valueStart;
+                at = beforeValue(
+                        bytes,
+                        at,
+                        head.bytes(),
+                        head.nameStart(field),
+                        head.nameEnd(field),
+                        valueLength,
+                        head.neverIndexed(field));
+                System.arraycopy(head.bytes(), valueStart, bytes, at, valueLength);
+                at += valueLength;
             }
-        } else {
-            boolean secret = index == AUTHORIZATION || index == COOKIE && valueTo - valueFrom < 20;
-            integer(out, literal(neverIndexed || secret), 4, index);
         }
-        string(out, value, valueFrom, valueTo);
+        out.writeBytes(bytes, 0, at);
+        scratch.clear();
+    }
+
+    /** Writes a name and the length of its value. Returns the offset for the value. */
+    private static int beforeValue(
+            byte[] out, int start, byte[] name, int from, int to, int valueLength, boolean neverIndexed) {
+        int index = StaticNames.index(name, from, to);
+        boolean secret = index == AUTHORIZATION || index == COOKIE && valueLength < 20;
+        int at = integer(out, start, literal(neverIndexed || secret), 4, index);
+        if (index == 0) {
+            at = ShortText.copyLowerCase(name, from, to, out, integer(out, at, 0, 7, to - from));
+        }
+        return integer(out, at, 0, 7, valueLength);
     }
 
     /** Writes a line of HTTP/1.1, without the space around its value, as a regular field. */
@@ -141,22 +176,28 @@ public final class FieldEncoder {
     }
 
     private static void string(ByteBuf out, byte[] b, int from, int to) {
-        integer(out, 0, 7, to - from);
+        length(out, to - from);
         out.writeBytes(b, from, to - from);
     }
 
-    private static void integer(ByteBuf out, int pattern, int prefixBits, int value) {
+    private static void length(ByteBuf out, int length) {
+        byte[] bytes = SCRATCH.get().room(FIELD_OVERHEAD_BYTES);
+        out.writeBytes(bytes, 0, integer(bytes, 0, 0, 7, length));
+    }
+
+    private static int integer(byte[] out, int start, int pattern, int prefixBits, int value) {
         int full = (1 << prefixBits) - 1;
+        out[start] = (byte) (pattern | Math.min(value, full));
+        int at = start + 1;
         if (value < full) {
-            out.writeByte(pattern | value);
-            return;
+            return at;
         }
-        out.writeByte(pattern | full);
         int rest = value - full;
         while (rest >= 0x80) {
-            out.writeByte(rest & 0x7f | 0x80);
+            out[at++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        out.writeByte(rest);
+        out[at] = (byte) rest;
+        return at + 1;
     }
 }

@@ -14,8 +14,4 @@ final class FieldOctets {
     static boolean isSpace(byte octet) {
         return octet == ' ' || octet == '\t';
     }
-
-    static byte lower(byte octet) {
-        return octet >= 'A' && octet <= 'Z' ? (byte) (octet | 0x20) : octet;
-    }
 }

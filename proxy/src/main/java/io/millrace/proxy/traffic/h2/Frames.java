@@ -14,8 +14,7 @@ final class Frames {
     private Frames() {}
 
     static void header(ByteBuf out, int length, int type, int flags, int streamId) {
-        out.writeMedium(length);
-        out.writeByte(type);
+        out.writeInt(length << Byte.SIZE | type);
         out.writeByte(flags);
         out.writeInt(streamId);
     }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.h2;
 
 import io.millrace.proxy.traffic.wire.DecodedHeader;
+import io.millrace.proxy.traffic.wire.FieldName;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 
@@ -85,22 +86,36 @@ public final class HpackInput {
     public DecodedHeader literal(int namePrefixBits) throws Http2Error {
         text.restart();
         string(namePrefixBits);
-        return value();
+        return value(0);
     }
 
     /** Reads a value for the name of {@code entry}. Ownership: valid until the next literal. */
     public DecodedHeader literal(DecodedHeader entry) throws Http2Error {
         text.restart();
         text.add(entry.bytes(), entry.start(), entry.nameLength());
-        return value();
+        return value(entry.traits());
     }
 
-    private DecodedHeader value() throws Http2Error {
+    /** As {@link #literal(DecodedHeader)}, but credentials that equal the connection's last ones are not decoded again. */
+    public DecodedHeader literal(DecodedHeader entry, LastCredentials last) throws Http2Error {
+        if (entry.kind() != FieldName.AUTHORIZATION) {
+            return literal(entry);
+        }
+        int start = position;
+        position += last.recall(block.bytes(), start, end, literal);
+        if (position == start) {
+            last.remember(literal(entry), block.bytes(), start, position);
+        }
+        return literal;
+    }
+
+    private DecodedHeader value(int sameNameTraits) throws Http2Error {
         int nameLength = text.length();
         text.add(':').add(' ');
         string(STRING_PREFIX_BITS);
         text.add('\r').add('\n');
-        literal.inspect(text.bytes(), nameLength, text.length() - nameLength - DecodedHeader.SYNTAX_BYTES);
+        literal.inspect(
+                text.bytes(), nameLength, text.length() - nameLength - DecodedHeader.SYNTAX_BYTES, sameNameTraits);
         return literal;
     }
 

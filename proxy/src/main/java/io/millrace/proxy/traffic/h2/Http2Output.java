@@ -111,8 +111,14 @@ final class Http2Output {
     /** Lets all that is gathered leave. */
     void flushNow() {
         flushScheduled = false;
-        writeGathered();
-        if (unflushed) {
+        if (gathered != null) {
+            ByteBuf last = gathered;
+            gathered = null;
+            lastFrameOf = null;
+            unflushed = false;
+            socket.writeAndFlush(last);
+            worker.spareBuffers().giveBack(last);
+        } else if (unflushed) {
             unflushed = false;
             socket.flush();
         }
@@ -167,8 +173,7 @@ final class Http2Output {
         if (written == gathered) {
             int length = written.writerIndex() - fieldsAt - FrameType.HEADER_BYTES;
             int flags = FrameType.FLAG_END_HEADERS | (endStream ? FrameType.FLAG_END_STREAM : 0);
-            written.setMedium(fieldsAt, length);
-            written.setByte(fieldsAt + 3, FrameType.HEADERS);
+            written.setInt(fieldsAt, length << Byte.SIZE | FrameType.HEADERS);
             written.setByte(fieldsAt + 4, flags);
             written.setInt(fieldsAt + 5, stream.id);
             noteFrame(stream, fieldsAt + 4);

@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.h2;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -40,10 +41,10 @@ final class Huffman {
     private static final int LONGEST = 30;
     private static final int LONGEST_IN_PAIR = 7;
     private static final int STEP_INDEX_BITS = LONGEST_IN_PAIR + SHORTEST;
+
     private static final int STEPS_PER_WORD = 4;
-    private static final int MOST_BITS_PER_WORD = STEPS_PER_WORD * 2 * LONGEST_IN_PAIR;
-    private static final int FIRST_LENGTH_SHIFT = 6;
-    private static final int STEP_BITS_MASK = (1 << FIRST_LENGTH_SHIFT) - 1;
+    private static final int PAIR_INDEX_BITS = 2 * LONGEST_IN_PAIR;
+    private static final VarHandle TEXT = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -56,14 +57,14 @@ final class Huffman {
     /** By length: what to add to a code to get its index in {@link #SORTED}. */
     private static final int[] CODE_OFFSET = new int[LONGEST + 1];
 
-    /** By the next eight bits: the symbol, if its code is no longer. */
-    private static final byte[] SHORT_SYMBOLS = new byte[1 << Byte.SIZE];
+    /** By the next fourteen bits: the symbols of their step, the first one lowest. */
+    private static final char[] SYMBOLS = new char[1 << PAIR_INDEX_BITS];
 
     /**
-     * By the next twelve bits: the length of one or two codes, and above it the first one's length less five. 0 if the
-     * first code is longer than eight bits.
+     * By the next twelve bits: the length of one or two codes, and in the byte above it the bits of their text. Steps can be added up. 0 if
+     * the first code is longer than eight bits.
      */
-    private static final byte[] STEPS = new byte[1 << STEP_INDEX_BITS];
+    private static final char[] STEPS = new char[1 << STEP_INDEX_BITS];
 
     static {
         int code = 0;
@@ -79,23 +80,37 @@ final class Huffman {
             }
             CODE_LIMIT[length] = code;
         }
-        for (int prefix = 0; prefix < STEPS.length; prefix++) {
-            long bits = (long) prefix << (Long.SIZE - STEP_INDEX_BITS);
-            int first = codeLength(bits);
-            if (first <= Byte.SIZE) {
-                int second = codeLength(bits << first);
-                int total = first <= LONGEST_IN_PAIR && second <= LONGEST_IN_PAIR ? first + second : first;
-                STEPS[prefix] = (byte) (((first - SHORTEST) << FIRST_LENGTH_SHIFT) | total);
-                SHORT_SYMBOLS[top(bits, Byte.SIZE)] = (byte) symbol(bits, first);
+        for (int first = 0; LENGTHS[SORTED[first]] <= Byte.SIZE; first++) {
+            int length = LENGTHS[SORTED[first]];
+            long bits = codeAt(first);
+            fill(STEPS, STEP_INDEX_BITS, bits, length, (Byte.SIZE << Byte.SIZE) | length);
+            fill(SYMBOLS, PAIR_INDEX_BITS, bits, length, SORTED[first]);
+            for (int second = 0; Math.max(length, LENGTHS[SORTED[second]]) <= LONGEST_IN_PAIR; second++) {
+                int total = length + LENGTHS[SORTED[second]];
+                long pair = bits | (codeAt(second) >>> length);
+                fill(STEPS, STEP_INDEX_BITS, pair, total, (Short.SIZE << Byte.SIZE) | total);
+                fill(SYMBOLS, PAIR_INDEX_BITS, pair, total, SORTED[first] | (SORTED[second] << Byte.SIZE));
             }
         }
     }
 
     private Huffman() {}
 
-    /** How much room {@link #decode} needs for a string of this length. It may write one byte past the text. */
+    /** The code of an entry of {@link #SORTED}, in the highest bits. */
+    private static long codeAt(int index) {
+        int length = LENGTHS[SORTED[index]];
+        return (long) (index - CODE_OFFSET[length]) << (Long.SIZE - length);
+    }
+
+    /** Sets the entries whose index begins like the first {@code length} of {@code bits}. */
+    private static void fill(char[] table, int indexBits, long bits, int length, int value) {
+        int from = top(bits, indexBits);
+        Arrays.fill(table, from, from + (1 << Math.max(0, indexBits - length)), (char) value);
+    }
+
+    /** How much room {@link #decode} needs for a string of this length. It may write eight bytes past the text. */
     static int bound(int encodedBytes) {
-        return (int) ((long) encodedBytes * Byte.SIZE / SHORTEST) + 1;
+        return (int) ((long) encodedBytes * Byte.SIZE / SHORTEST) + Long.BYTES;
     }
 
     /** Decodes {@code in[from, to)} to {@code out} at {@code start}. Returns the end of the text, or {@link #INVALID}. */
@@ -105,19 +120,22 @@ final class Huffman {
         int written = start;
         while (position < end) {
             long bits = peek(in, position);
-            if (end - position >= MOST_BITS_PER_WORD && STEPS[top(bits, STEP_INDEX_BITS)] != 0) {
-                // At a long code the step is 0, so the remaining steps stand still.
-                for (int i = 0; i < STEPS_PER_WORD; i++) {
-                    int step = STEPS[top(bits, STEP_INDEX_BITS)] & 0xff;
-                    int stepBits = step & STEP_BITS_MASK;
-                    out[written] = SHORT_SYMBOLS[top(bits, Byte.SIZE)];
-                    out[written + 1] =
-                            SHORT_SYMBOLS[top(bits << (SHORTEST + (step >>> FIRST_LENGTH_SHIFT)), Byte.SIZE)];
-                    // One code has 5 to 8 bits, and two have 10 to 14.
-                    written += (stepBits + 7) >>> 3;
-                    position += stepBits;
-                    bits <<= stepBits;
-                }
+            // At a long code the step is 0, so the remaining steps stand still. A shift uses only six bits of its
+            // count.
+            int first = STEPS[top(bits, STEP_INDEX_BITS)];
+            long text = SYMBOLS[top(bits, PAIR_INDEX_BITS)];
+            int sum = first;
+            long rest = bits << first;
+            for (int i = 1; i < STEPS_PER_WORD; i++) {
+                int step = STEPS[top(rest, STEP_INDEX_BITS)];
+                text |= (long) SYMBOLS[top(rest, PAIR_INDEX_BITS)] << (sum >>> Byte.SIZE);
+                sum += step;
+                rest <<= step;
+            }
+            TEXT.set(out, written, text);
+            if (first != 0 && (sum & 0xff) <= end - position) {
+                written += sum >>> (Byte.SIZE + 3);
+                position += sum & 0xff;
                 continue;
             }
             int length = codeLength(bits);
@@ -144,10 +162,7 @@ final class Huffman {
     }
 
     private static int codeLength(long bits) {
-        int step = STEPS[top(bits, STEP_INDEX_BITS)] & 0xff;
-        if (step != 0) {
-            return SHORTEST + (step >>> FIRST_LENGTH_SHIFT);
-        }
+
         int length = SHORTEST;
         while (top(bits, length) >= CODE_LIMIT[length]) {
             length++;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.traffic.h2;
 
 import io.millrace.proxy.traffic.wire.DecodedHeader;
-import java.nio.charset.StandardCharsets;
+import io.millrace.proxy.traffic.wire.NameIndex;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,12 +34,9 @@ final class StaticNames {
         "via", "www-authenticate"
     };
 
-    private static final int LONGEST = 27;
-    private static final Entry[][] BY_LENGTH = byLength();
+    private static final NameIndex INDEX = new NameIndex(List.of(REGULAR));
 
     private StaticNames() {}
-
-    private record Entry(byte[] name, int index) {}
 
     /** The whole static table. Index 1 comes first. */
     static DecodedHeader[] table() {
@@ -61,38 +58,9 @@ final class StaticNames {
         }
     }
 
-    private static Entry[][] byLength() {
-        List<List<Entry>> lists = new ArrayList<>();
-        for (int length = 0; length <= LONGEST; length++) {
-            lists.add(new ArrayList<>());
-        }
-        for (int i = 0; i < REGULAR.length; i++) {
-            byte[] name = REGULAR[i].getBytes(StandardCharsets.US_ASCII);
-            lists.get(name.length).add(new Entry(name, FIRST + i));
-        }
-        return lists.stream().map(list -> list.toArray(Entry[]::new)).toArray(Entry[][]::new);
-    }
-
     /** The index of a regular field's name in any case; 0 for one that is not in the table. */
     static int index(byte[] bytes, int from, int to) {
-        int length = to - from;
-        if (length > LONGEST) {
-            return 0;
-        }
-        for (Entry entry : BY_LENGTH[length]) {
-            if (same(entry.name, bytes, from)) {
-                return entry.index;
-            }
-        }
-        return 0;
-    }
-
-    private static boolean same(byte[] lowerCase, byte[] bytes, int from) {
-        for (int i = 0; i < lowerCase.length; i++) {
-            if (FieldOctets.lower(bytes[from + i]) != lowerCase[i]) {
-                return false;
-            }
-        }
-        return true;
+        int position = INDEX.find(bytes, from, to);
+        return position < 0 ? 0 : FIRST + position;
     }
 }

@@ -36,6 +36,9 @@ final class EndpointErrors {
         if (response.status() >= 400) {
             return countClientErrors || response.status() >= 500;
         }
+        if (!response.mayHaveNameOfLength(GRPC_STATUS.length)) {
+            return false;
+        }
         for (int field = 0; field < response.fieldCount(); field++) {
             if (FieldLines.isNamed(GRPC_STATUS, response, field)) {
                 return isGrpcError(

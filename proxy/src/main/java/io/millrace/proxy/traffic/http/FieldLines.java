@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.Head;
+import io.millrace.proxy.traffic.wire.ShortText;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
@@ -51,17 +52,7 @@ public final class FieldLines {
 
     /** Whether the name from {@code from} to {@code to} is {@code lowerCase} in any case. */
     public static boolean sameName(byte[] lowerCase, byte[] b, int from, int to) {
-        if (to - from != lowerCase.length) {
-            return false;
-        }
-        for (int i = 0; i < lowerCase.length; i++) {
-            byte octet = b[from + i];
-            boolean upperCase = octet >= 'A' && octet <= 'Z';
-            if ((upperCase ? octet | 0x20 : octet) != lowerCase[i]) {
-                return false;
-            }
-        }
-        return true;
+        return ShortText.equalAnyCase(lowerCase, b, from, to);
     }
 
     /** Whether the content of a message is that of gRPC. */

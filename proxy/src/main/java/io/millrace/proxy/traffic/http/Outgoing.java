@@ -69,8 +69,12 @@ public final class Outgoing {
     }
 
     public void flush() {
-        writeGathered();
-        if (unflushed) {
+        if (gathered != null) {
+            writes++;
+            unflushed = false;
+            socket.writeAndFlush(gathered);
+            discard();
+        } else if (unflushed) {
             unflushed = false;
             socket.flush();
         }

@@ -55,7 +55,7 @@ final class RequestHeadWriter {
             Client client,
             byte[] endpointAddress,
             Marks marks) {
-        writeRequestLine(out, head);
+
         byte[] certificateLines = client.certificateLines();
         long present = writeKeptFields(out, head, policy, trusted, certificateLines.length > 0, marks);
         if ((present & bit(FieldName.HOST)) == 0) {
@@ -86,7 +86,9 @@ final class RequestHeadWriter {
         if (!head.suppressed(FieldName.TRACEPARENT)) {
             marks.writeTrace(out);
         }
-        writeCertificate(out, head, certificateLines);
+        if (certificateLines.length > 0) {
+            writeCertificate(out, head, certificateLines);
+        }
         FieldLines.endLine(out);
     }
 
@@ -124,7 +126,7 @@ final class RequestHeadWriter {
     }
 
     /**
-     * Copies the fields that stay, in runs as long as possible; returns which names were among them, as bits.
+     * Copies the request line and the fields that stay, in runs as long as possible; returns which names were among them, as bits.
      *
      * @param asked whether the client was asked for a certificate here, so that nobody else tells of it
      */
@@ -133,6 +135,12 @@ final class RequestHeadWriter {
         long present = 0;
         int runStart = -1;
         int runEnd = -1;
+        if (head.keepsRequestLine()) {
+            runStart = head.methodStart();
+            runEnd = head.targetEnd() + VERSION.length;
+        } else {
+            writeRequestLine(out, head);
+        }
         for (int field = 0; field < head.fieldCount(); field++) {
             FieldName name = head.kind(field);
             if (head.dropped(field)

@@ -134,9 +134,13 @@ final class RequestSampling {
         int part = 0;
         boolean identifier = false;
         boolean value = false;
-        for (int at = head.pathStart(); at <= head.targetEnd(); at++) {
-            int next = at == head.targetEnd() ? '&' : bytes[at];
-            if (next == '&' || at == head.pathEnd() || (next == '/' && at < head.pathEnd())) {
+        int pathEnd = head.pathEnd();
+        int end = head.targetEnd();
+        for (int at = head.pathStart(); at < end; at++) {
+            int next = bytes[at];
+            if (next > '?' && !value) {
+                part = 31 * part + next;
+            } else if (next == '&' || at == pathEnd || (next == '/' && at < pathEnd)) {
                 kind = 131 * kind + (identifier ? 0 : part);
                 part = 0;
                 identifier = false;
@@ -147,6 +151,6 @@ final class RequestSampling {
                 value = next == '=';
             }
         }
-        return kind;
+        return 131 * kind + (identifier ? 0 : part);
     }
 }

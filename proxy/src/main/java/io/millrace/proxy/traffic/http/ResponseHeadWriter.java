@@ -69,15 +69,24 @@ public final class ResponseHeadWriter {
         FieldLines.endLine(out);
     }
 
-    private static void writeStatusAndFields(ByteBuf out, ResponseHead head) {
+    private static void writeStatusLine(ByteBuf out, ResponseHead head) {
         int status = head.status();
         out.writeBytes(VERSION);
         out.writeByte('0' + status / 100).writeByte('0' + status / 10 % 10).writeByte('0' + status % 10);
         out.writeByte(' ');
         FieldLines.writeRun(out, head, head.reasonStart(), head.reasonEnd());
         FieldLines.endLine(out);
+    }
+
+    private static void writeStatusAndFields(ByteBuf out, ResponseHead head) {
         int runStart = -1;
         int runEnd = -1;
+        if (head.keepsStatusLine()) {
+            runStart = 0;
+            runEnd = head.reasonEnd() + 2;
+        } else {
+            writeStatusLine(out, head);
+        }
         for (int field = 0; field < head.fieldCount(); field++) {
             if (head.dropped(field)) {
                 continue;

@@ -80,13 +80,14 @@ public final class ResponseReceiver {
             call.fail(Failure.BAD_ANSWER);
             return false;
         }
-        noteAnswer(response);
+        long nowNanos = call.worker.nowNanos();
+        noteAnswer(response, nowNanos);
         if (call.repeats.tryRetry(response.status())) {
             return false;
         }
         call.onAnswering();
         responder.buffer(response);
-        if (!exchange.sendHead(response, framing, bind(response))) {
+        if (!exchange.sendHead(response, framing, bind(response, nowNanos))) {
             exchange.complete(false, null, 0);
             return false;
         }
@@ -98,9 +99,8 @@ public final class ResponseReceiver {
         return true;
     }
 
-    private void noteAnswer(ResponseHead response) {
+    private void noteAnswer(ResponseHead response, long nowNanos) {
         int status = response.status();
-        long nowNanos = call.worker.nowNanos();
         call.passage.answered(Answer.ofStatus(status), nowNanos);
         if (EndpointErrors.isError(response, call.pool().keyRuleOrNull() == null)) {
             call.passage.countError();
@@ -118,12 +118,12 @@ public final class ResponseReceiver {
     }
 
     /** Ties the client's session to the endpoint. Returns the value of the affinity cookie to set, or null. */
-    private byte @Nullable [] bind(ResponseHead response) {
+    private byte @Nullable [] bind(ResponseHead response, long nowNanos) {
         if (call.sampling.keepsSession()) {
             return null;
         }
         byte[] cookie = call.bond.answeredOrNull(
-                response, call.upstream().endpoint(), request.client().secure(), call.worker.nowNanos());
+                response, call.upstream().endpoint(), request.client().secure(), nowNanos);
         recorder.affinity(call.bond.outcomeOrNull());
         return cookie;
     }
@@ -144,9 +144,10 @@ public final class ResponseReceiver {
             call.fail(Failure.BAD_ANSWER);
             return false;
         }
-        noteAnswer(response);
+        long nowNanos = call.worker.nowNanos();
+        noteAnswer(response, nowNanos);
         recorder.upgraded();
-        responder.editUpgrade(response, bind(response));
+        responder.editUpgrade(response, bind(response, nowNanos));
         UpstreamStream switched = call.takeUpstream();
         exchange.release(true);
         downstream.answerSwitched(

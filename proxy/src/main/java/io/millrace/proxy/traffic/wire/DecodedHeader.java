@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.wire;
 
-import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -24,7 +23,8 @@ public final class DecodedHeader {
     private static final int VALID_PSEUDO = 1 << 1;
     private static final int ODD_NAME = 1 << 2;
     private static final int NEVER_INDEXED = 1 << 3;
-    private static final int KIND_SHIFT = 4;
+    private static final int CONNECTION_AUTH = 1 << 4;
+    private static final int KIND_SHIFT = 5;
 
     private byte[] bytes = {};
     private int start;
@@ -41,11 +41,21 @@ public final class DecodedHeader {
 
     /** Views the line at the start of {@code bytes}, and validates and classifies it. */
     public void inspect(byte[] bytes, int nameLength, int valueLength) {
+        inspect(bytes, nameLength, valueLength, 0);
+    }
+
+    /** The same with the {@link #traits} of another line of this name, or 0. A name that was valid there is not read again. */
+    public void inspect(byte[] bytes, int nameLength, int valueLength, int sameNameTraits) {
         view(bytes, 0, nameLength, valueLength, 0);
         if (nameLength > 0 && bytes[0] == ':') {
             traits = hasVisibleValue() ? VALID_PSEUDO : 0;
         } else if (hasValidValue()) {
-            traits = nameTraits();
+            traits = (sameNameTraits & VALID_REGULAR) == 0
+                    ? nameTraits()
+                    : sameNameTraits & ~(NEVER_INDEXED | CONNECTION_AUTH);
+            if (kind().authenticates() && AuthSchemes.connectionBased(bytes, valueStart(), valueEnd())) {
+                traits |= CONNECTION_AUTH;
+            }
         }
     }
 
@@ -77,11 +87,11 @@ public final class DecodedHeader {
         return from == to
                 || (!Octets.space(bytes[from])
                         && !Octets.space(bytes[to - 1])
-                        && Octets.fieldValueEnd(bytes, from, to) == to);
+                        && Octets.fieldValueEnd(bytes, Math.min(to, Octets.skipPrintable(bytes, from, to)), to) == to);
     }
 
     private boolean hasVisibleValue() {
-        for (int p = valueStart(); p < valueEnd(); p++) {
+        for (int p = Octets.targetEnd(bytes, valueStart(), valueEnd()); p < valueEnd(); p++) {
             if (bytes[p] <= Octets.SP || bytes[p] == 0x7f) {
                 return false;
             }
@@ -165,12 +175,16 @@ public final class DecodedHeader {
         return (traits & NEVER_INDEXED) != 0;
     }
 
+    boolean authenticatesConnection() {
+        return (traits & CONNECTION_AUTH) != 0;
+    }
+
     boolean hasOddName() {
         return (traits & ODD_NAME) != 0;
     }
 
     public boolean nameIs(byte[] name) {
-        return nameLength == name.length && Arrays.equals(bytes, start, start + nameLength, name, 0, nameLength);
+        return nameLength == name.length && ShortText.startsWith(name, bytes, start);
     }
 
     /** Whether the value is {@code other[0, length)} in any case. */

@@ -4,6 +4,7 @@ import static io.millrace.proxy.traffic.wire.FieldName.Reach.END_TO_END;
 import static io.millrace.proxy.traffic.wire.FieldName.Reach.HOP_BY_HOP;
 import static io.millrace.proxy.traffic.wire.FieldName.Reach.PINNED;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -51,30 +52,21 @@ public enum FieldName {
     private static final FieldName[] ALL = values();
     private static final int LONGEST = 19;
     private static final FieldName[][] BY_LENGTH = byLength();
+    private static final NameIndex INDEX = new NameIndex(Arrays.stream(ALL)
+            .map(name -> new String(name.lowerCase, StandardCharsets.US_ASCII))
+            .toList());
 
     private final Reach reach;
     private final byte[] lowerCase;
-    private final long firstWord;
 
     FieldName(Reach reach) {
         this.reach = reach;
         this.lowerCase = Octets.ascii(name().toLowerCase(Locale.ROOT).replace('_', '-'));
-        this.firstWord = Octets.lowerCaseWord(lowerCase, 0, lowerCase.length);
     }
 
     /** The constant for a token in any case. */
     public static FieldName of(byte[] bytes, int from, int to) {
-        int length = to - from;
-        if (length <= LONGEST) {
-            FieldName[] candidates = BY_LENGTH[length];
-            long word = candidates.length == 0 ? 0 : Octets.lowerCaseWord(bytes, from, to);
-            for (FieldName candidate : candidates) {
-                if (candidate.firstWord == word && candidate.endsAlike(bytes, from)) {
-                    return candidate;
-                }
-            }
-        }
-        return OTHER;
+        return ALL[Math.max(0, INDEX.find(bytes, from, to))];
     }
 
     /** A small number for packed storage within this process; 0 for {@link #OTHER}. */
@@ -84,15 +76,6 @@ public enum FieldName {
 
     static FieldName ofCode(int code) {
         return ALL[code];
-    }
-
-    private boolean endsAlike(byte[] bytes, int from) {
-        for (int i = Long.BYTES; i < lowerCase.length; i++) {
-            if (Octets.lower(bytes[from + i]) != lowerCase[i]) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /**

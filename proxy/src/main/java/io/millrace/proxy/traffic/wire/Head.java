@@ -63,6 +63,12 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     /** A bit for each header; those from the 64th on share the last one, since a needless mark costs only compression. */
     private long neverIndexed;
 
+    /** A bit for the length, modulo 64, of each name, so that most searches for a missing header end at once. */
+    private long nameLengths;
+
+    /** A bit for the kind of each header that was parsed. */
+    private long seenKinds;
+
     private boolean oddNames;
     private boolean connectionAuth;
     private boolean bareLineFeeds;
@@ -151,16 +157,21 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
             return;
         }
         System.arraycopy(line.bytes(), line.start(), room(line.length()), filled, line.length());
-        beginField(filled);
-        endName(filled + line.nameLength(), line.kind());
         oddNames |= line.hasOddName();
         if (line.neverIndexed()) {
             markNeverIndexed(fieldCount);
         }
-        offsets[OFFSETS_PER_FIELD * fieldCount + 2] = filled + line.nameLength() + 2;
+        int start = filled;
         filled += line.length();
         position = filled;
-        endValue(bytes, filled - 2);
+        int end = filled - 2;
+        // Cookies that were joined with an empty one have a space at the end.
+        addField(
+                start,
+                start + line.nameLength(),
+                line.valueLength() > 0 && bytes[end - 1] == Octets.SP ? end - 1 : end,
+                line.kind(),
+                line.authenticatesConnection());
     }
 
     /** Makes the object ready for the next message and forgets all bytes fed, those beyond the head too. */
@@ -173,6 +184,8 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         fieldCount = 0;
         addedFields = 0;
         neverIndexed = 0;
+        nameLengths = 0;
+        seenKinds = 0;
         oddNames = false;
         connectionAuth = false;
         bareLineFeeds = false;
@@ -207,6 +220,8 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         fieldCount = other.fieldCount;
         addedFields = other.addedFields;
         neverIndexed = other.neverIndexed;
+        nameLengths = other.nameLengths;
+        seenKinds = other.seenKinds;
         oddNames = other.oddNames;
         connectionAuth = other.connectionAuth;
         bareLineFeeds = other.bareLineFeeds;
@@ -344,12 +359,20 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
 
     /** The index of the first header with this name that is not dropped, or -1. */
     public final int find(HeaderName name) {
+        if (!mayHaveNameOfLength(name.spelling().length)) {
+            return NONE;
+        }
         for (int index = 0; index < fieldCount; index++) {
             if (!dropped[index] && name.matches(this, index)) {
                 return index;
             }
         }
         return NONE;
+    }
+
+    /** False if no header has a name of this length. */
+    public final boolean mayHaveNameOfLength(int nameLength) {
+        return (nameLengths & (1L << nameLength)) != 0;
     }
 
     /** The value of a header, one character for each byte. */
@@ -445,6 +468,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         dropped[fieldCount] = false;
         fieldCount++;
         addedFields++;
+        nameLengths |= 1L << spelling.length;
         // Credentials from a policy log in a whole connection too.
         connectionAuth |= name.kind().authenticates()
                 && this instanceof RequestHead
@@ -472,6 +496,10 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         boolean taken = octet == Octets.LF && this instanceof ResponseHead;
         bareLineFeeds |= taken;
         return taken;
+    }
+
+    final boolean hasSeen(FieldName kind) {
+        return (seenKinds & (1L << kind.code())) != 0;
     }
 
     final HeadRules rules() {
@@ -507,13 +535,53 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     private int step(byte[] b, int from, int end) {
         return switch (part) {
             case START_LINE -> startLine(b, from, end);
-            case LINE_START -> lineStart(b, from, end);
+            case LINE_START -> lineStart(b, plainLines(b, from, end), end);
             case NAME -> name(b, from, end);
             case BEFORE_VALUE -> beforeValue(b, from, end);
             case VALUE -> value(b, from, end);
             case LINE_FEED -> lineFeed(b, from);
             case LAST_LINE_FEED -> lastLineFeed(b, from);
         };
+    }
+
+    /**
+     * Takes whole lines of the usual form: letters and hyphens, a colon and one space, printable ASCII, CRLF. Returns the offset, before
+     * {@code end}, of the first line that it leaves to the state machine.
+     */
+    private int plainLines(byte[] b, int from, int end) {
+        int start = from;
+        while (fieldCount < rules.maxFields()) {
+            int colon = Octets.lettersEnd(b, start, end);
+            int value = colon + 2;
+            if (colon == start
+                    || value >= end
+                    || b[colon] != ':'
+                    || b[colon + 1] != Octets.SP
+                    || b[value] == Octets.SP) {
+                break;
+            }
+            int cr = Octets.skipPrintable(b, value, end);
+            if (cr + 2 >= end || b[cr] != Octets.CR || b[cr + 1] != Octets.LF || b[cr - 1] == Octets.SP) {
+                break;
+            }
+            FieldName kind = FieldName.of(b, start, colon);
+            addField(
+                    start,
+                    colon,
+                    cr,
+                    kind,
+                    kind != FieldName.OTHER && kind.authenticates() && AuthSchemes.connectionBased(b, value, cr));
+            start = cr + 2;
+        }
+        return start;
+    }
+
+    /** Indexes a line whose value follows the colon after one space. */
+    private void addField(int start, int colon, int valueEnd, FieldName kind, boolean authenticatesConnection) {
+        beginField(start);
+        endName(colon, kind);
+        offsets[OFFSETS_PER_FIELD * fieldCount + 2] = colon + 2;
+        endField(valueEnd, authenticatesConnection);
     }
 
     private int lineStart(byte[] b, int from, int end) {
@@ -622,6 +690,8 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     private void endName(int end, FieldName kind) {
         offsets[OFFSETS_PER_FIELD * fieldCount + 1] = end;
         kinds[fieldCount] = kind;
+        seenKinds |= 1L << kind.code();
+        nameLengths |= 1L << (end - nameStart(fieldCount));
         dropped[fieldCount] = kind.hopByHop();
     }
 
@@ -631,8 +701,12 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         while (p > start && Octets.space(b[p - 1])) {
             p--;
         }
-        offsets[OFFSETS_PER_FIELD * fieldCount + 3] = p;
-        if (kinds[fieldCount].authenticates() && AuthSchemes.connectionBased(b, start, p)) {
+        endField(p, kinds[fieldCount].authenticates() && AuthSchemes.connectionBased(b, start, p));
+    }
+
+    private void endField(int valueEnd, boolean authenticatesConnection) {
+        offsets[OFFSETS_PER_FIELD * fieldCount + 3] = valueEnd;
+        if (authenticatesConnection) {
             connectionAuth = true;
             dropped[fieldCount] = false;
         }

@@ -74,9 +74,17 @@ final class Meaning {
 
     /** Reads the framing and connection fields; returns why the head is refused, or null. */
     Refusal read() {
+        if (!head.hasSeen(FieldName.CONTENT_LENGTH)
+                && !head.hasSeen(FieldName.TRANSFER_ENCODING)
+                && !head.hasSeen(FieldName.CONNECTION)) {
+            return null;
+        }
         int lengthField = Head.NONE;
         int codingField = Head.NONE;
         for (int i = 0; i < head.fieldCount(); i++) {
+            if (head.kind(i) == FieldName.OTHER) {
+                continue;
+            }
             switch (head.kind(i)) {
                 case CONTENT_LENGTH -> {
                     if (lengthField != Head.NONE) {
@@ -145,6 +153,11 @@ final class Meaning {
         byte[] b = head.bytes();
         int end = head.valueEnd(field);
         int from = head.valueStart(field);
+        if (Octets.equalAnyCase(KEEP_ALIVE, b, from, end)) {
+            options++;
+            keepAlive = true;
+            return;
+        }
         while (from < end && options <= head.rules().maxFields()) {
             int comma = from;
             while (comma < end && b[comma] != ',') {

@@ -76,6 +76,43 @@ final class Octets {
         return (word - EACH_SPACE | word + EACH_ONE) & ~word & EACH_HIGH_BIT;
     }
 
+    /**
+     * Skips printable ASCII, 32 bytes at a time. It may stop early near the end of the array, and may pass {@code to}, so the caller
+     * must check the result.
+     */
+    static int skipPrintable(byte[] bytes, int from, int to) {
+        int last = Math.min(to, bytes.length - 4 * Long.BYTES);
+        int p = from;
+        for (; p <= last; p += 4 * Long.BYTES) {
+            long marks = outside(' ', word(bytes, p));
+            if (marks != 0) {
+                return p + firstMarked(marks);
+            }
+            marks = outside(' ', word(bytes, p + Long.BYTES));
+            if (marks != 0) {
+                return p + Long.BYTES + firstMarked(marks);
+            }
+            marks = outside(' ', word(bytes, p + 2 * Long.BYTES));
+            if (marks != 0) {
+                return p + 2 * Long.BYTES + firstMarked(marks);
+            }
+            marks = outside(' ', word(bytes, p + 3 * Long.BYTES));
+            if (marks != 0) {
+                return p + 3 * Long.BYTES + firstMarked(marks);
+            }
+        }
+        return p;
+    }
+
+    /** Sets the high bit of the first byte that is below {@code lowest} or above the tilde, and perhaps those of later bytes. */
+    private static long outside(char lowest, long word) {
+        return ((word - EACH_ONE * lowest) | (word + EACH_ONE)) & EACH_HIGH_BIT;
+    }
+
+    private static int firstMarked(long marks) {
+        return Long.numberOfTrailingZeros(marks) >>> 3;
+    }
+
     /** Whether the range holds a comma. It is searched eight bytes at a time. */
     static boolean hasComma(byte[] bytes, int from, int to) {
         int p = from;
@@ -119,21 +156,17 @@ final class Octets {
         return (long) WORDS.get(bytes, at);
     }
 
-    /**
-     * The bytes of a range of 1 to 8, or the first 8 of a longer one, with bit 5 of each set, the first one lowest: the lower case of a name, and different for
-     * names that differ in more than case. That holds for the characters of tokens only.
-     */
-    static long lowerCaseWord(byte[] bytes, int from, int to) {
-        int length = to - from;
-        if (from + Long.BYTES <= bytes.length) {
-            long word = (long) WORDS.get(bytes, from) | EACH_CASE_BIT;
-            return length < Long.BYTES ? word & (1L << Byte.SIZE * length) - 1 : word;
+    /** Offset of the first byte that may not stand by itself in a request target, or the end of the range. */
+    static int targetEnd(byte[] bytes, int from, int to) {
+        int p = from;
+        // Eight at a time while all are above the percent sign.
+        while (p <= to - Long.BYTES && outside('&', word(bytes, p)) == 0) {
+            p += Long.BYTES;
         }
-        long word = 0;
-        for (int i = 0; i < Math.min(length, Long.BYTES); i++) {
-            word |= (bytes[from + i] & 0xffL | CASE_BIT) << Byte.SIZE * i;
+        while (p < to && target(bytes[p])) {
+            p++;
         }
-        return word;
+        return p;
     }
 
     /** Whether the byte may stand by itself in a request target: visible ASCII, neither {@code #} nor {@code %}. */
@@ -182,7 +215,7 @@ final class Octets {
 
     /** Whether a range holds a lower-case ASCII word in any case. */
     static boolean equalAnyCase(byte[] lowerCase, byte[] bytes, int from, int to) {
-        return to - from == lowerCase.length && startsAnyCase(lowerCase, bytes, from, to);
+        return ShortText.equalAnyCase(lowerCase, bytes, from, to);
     }
 
     /** Whether a range begins with a lower-case ASCII word in any case. */

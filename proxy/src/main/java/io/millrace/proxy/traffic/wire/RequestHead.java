@@ -149,6 +149,11 @@ public final class RequestHead extends Head {
         return pathEnd() > pathStart() && bytes()[pathStart()] == '/';
     }
 
+    /** Whether the request line can be forwarded as it was received. */
+    public boolean keepsRequestLine() {
+        return rewrittenEnd == 0 && target.form() != TargetForm.ABSOLUTE && minorVersion() == 1;
+    }
+
     /** The array that holds the target to forward. */
     public byte[] requestTargetBytes() {
         return rewrittenEnd == 0 ? bytes() : rewritten;
@@ -379,10 +384,7 @@ public final class RequestHead extends Head {
 
     private int target(byte[] b, int from, int end) {
         int limit = (int) Math.min(end, (long) targetStart + rules().maxTargetBytes());
-        int p = from;
-        while (p < limit && Octets.target(b[p])) {
-            p++;
-        }
+        int p = Octets.targetEnd(b, from, limit);
         if (p == end) {
             noteQuery(b, from, p);
             return end;
@@ -477,6 +479,10 @@ public final class RequestHead extends Head {
         int expect = NONE;
         Refusal why = null;
         for (int i = 0; i < fieldCount() && why == null; i++) {
+            if (kind(i) == FieldName.OTHER) {
+                why = oddNames() ? judgeName(i) : null;
+                continue;
+            }
             switch (kind(i)) {
                 case HOST -> {
                     why = host == NONE ? null : Refusal.SEVERAL_HOSTS;
@@ -490,7 +496,7 @@ public final class RequestHead extends Head {
                         expect = i;
                     }
                 }
-                case OTHER -> why = oddNames() ? judgeName(i) : null;
+
                 default -> {}
             }
         }

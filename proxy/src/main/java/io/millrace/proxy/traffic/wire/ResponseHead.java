@@ -48,6 +48,11 @@ public final class ResponseHead extends Head {
         return status;
     }
 
+    /** Whether the status line can be forwarded as it was received. */
+    public boolean keepsStatusLine() {
+        return minorVersion() == 1 && reasonStart > STATUS_END && !bareLineFeeds();
+    }
+
     /** Offset of the reason phrase, which may be empty. */
     public int reasonStart() {
         return reasonStart;
@@ -197,9 +202,9 @@ public final class ResponseHead extends Head {
         if (why != null) {
             return why;
         }
-        for (int i = 0; i < fieldCount(); i++) {
-            keepAliveHeader |= kind(i) == FieldName.KEEP_ALIVE;
-            if (kind(i) == FieldName.CONTENT_LENGTH && (status < 200 || status == NO_CONTENT)) {
+        keepAliveHeader = hasSeen(FieldName.KEEP_ALIVE);
+        for (int i = 0; (status < 200 || status == NO_CONTENT) && i < fieldCount(); i++) {
+            if (kind(i) == FieldName.CONTENT_LENGTH) {
                 drop(i);
             }
         }

@@ -18,7 +18,7 @@ class LineRingTest {
         ByteBuffer next = ring.peek(ring.end());
         byte[] bytes = new byte[Math.min(most, next.remaining())];
         next.get(bytes);
-        ring.taken(bytes.length);
+        ring.taken(bytes.length, ring.end());
         return new String(bytes, US_ASCII);
     }
 

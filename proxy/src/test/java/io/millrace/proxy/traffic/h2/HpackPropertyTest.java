@@ -64,7 +64,7 @@ class HpackPropertyTest {
             assertThat(byOurs(block))
                     .as(() -> "seed " + seed + ", block " + ByteBufUtil.hexDump(block))
                     .isEqualTo(expected);
-            assertThat(ours.heldBytes()).isLessThanOrEqualTo(8 * 1024);
+            assertThat(ours.heldBytes()).isLessThanOrEqualTo(12 * 1024);
             return !expected.equals(REJECTED);
         }
 

@@ -29,7 +29,7 @@ final class Http2Answer {
     static void head(Http2Stream stream, int status, ResponseHead head) {
         ByteBuf out = stream.beginFields(bound(head));
         FieldEncoder.status(out, status);
-        fields(out, head);
+        FieldEncoder.fields(out, head);
         stream.endFields(false);
     }
 
@@ -41,23 +41,6 @@ final class Http2Answer {
             }
         }
         stream.sendHead(200, head);
-    }
-
-    private static void fields(ByteBuf out, ResponseHead head) {
-        byte[] b = head.bytes();
-        for (int field = 0; field < head.fieldCount(); field++) {
-            if (!head.dropped(field)) {
-                FieldEncoder.field(
-                        out,
-                        b,
-                        head.nameStart(field),
-                        head.nameEnd(field),
-                        b,
-                        head.valueStart(field),
-                        head.valueEnd(field),
-                        head.neverIndexed(field));
-            }
-        }
     }
 
     /**
