@@ -219,7 +219,7 @@
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <dependency>
-      <!-- Makes the system calls for large pipes and priorities on Java 17. The last one, so that Java opens it only then. -->
+      <!-- Makes the system calls for large pipes and priorities on Java 17, and calls libdeflate. The last one, so that Java opens it only then. -->
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
     </dependency>

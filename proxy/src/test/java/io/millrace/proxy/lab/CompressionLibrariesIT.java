@@ -45,14 +45,16 @@ class CompressionLibrariesIT {
     void loadsThemFromTheInstallationOnceTheyAreConfigured(String java) throws Exception {
         try (ChildProcess millrace = start(java, "", "off")) {
             assertThat(encodingFor("gzip, br, zstd")).isEmpty();
-            assertThat(maps(millrace)).doesNotContain("libzstd-jni", "libbrotli.so");
+            assertThat(maps(millrace)).doesNotContain("libzstd-jni", "libbrotli.so", "libdeflate");
 
             reload(millrace, "on");
-            assertThat(maps(millrace)).contains("/libzstd-jni.so", "/libbrotli.so");
+            assertThat(maps(millrace)).contains("/libzstd-jni.so", "/libbrotli.so", "/libdeflate.so");
+            assertThat(millrace.count("gzip uses libdeflate")).isOne();
             assertThat(encodingFor("gzip, br, zstd")).isEqualTo("zstd");
             assertThat(encodingFor("gzip, br")).isEqualTo("br");
             assertThat(encodingFor("gzip")).isEqualTo("gzip");
-            assertThat(millrace.lines()).noneMatch(line -> line.contains("WARNING") || line.contains("gzip"));
+            assertThat(millrace.lines())
+                    .noneMatch(line -> line.contains("WARNING") || line.contains("cannot be loaded"));
         }
     }
 
@@ -64,6 +66,7 @@ class CompressionLibrariesIT {
             reload(millrace, "on");
             assertThat(encodingFor("gzip, br")).isEqualTo("gzip");
             assertThat(encodingFor("br, zstd")).isEmpty();
+            assertThat(millrace.count("gzip uses the JDK's zlib, because")).isOne();
             assertThat(millrace.count("falls back to gzip, because the native library for zstd"))
                     .isOne();
             assertThat(millrace.count("falls back to gzip, because the native library for br"))
@@ -71,14 +74,22 @@ class CompressionLibrariesIT {
         }
     }
 
-    /** Fetches the text, checks it, and returns its Content-Encoding. */
+    /** Fetches a short and a long text, checks them, and returns their Content-Encoding. */
     private String encodingFor(String accepted) throws IOException, InterruptedException {
+        String encoding = encodingOf("text.txt", accepted);
+        assertThat(encodingOf("short.txt", accepted)).isEqualTo(encoding);
+        return encoding;
+    }
+
+    private String encodingOf(String name, String accepted) throws IOException, InterruptedException {
         Path body = directory.resolve("body");
         String encoding = Shell.HOST.run(
                 "curl -sSf --noproxy '*' -m 20 --compressed -H \"Accept-Encoding: $1\" -o \"$2\""
-                        + " -w '%header{content-encoding}' \"http://127.0.0.1:$3/text.txt\"",
-                accepted, body, port);
-        assertThat(Files.readString(body).equals(TEXT)).as(accepted).isTrue();
+                        + " -w '%header{content-encoding}' \"http://127.0.0.1:$3/$4\"",
+                accepted, body, port, name);
+        assertThat(Files.mismatch(body, directory.resolve("site").resolve(name)))
+                .as(accepted)
+                .isNegative();
         return encoding.strip();
     }
 
@@ -101,6 +112,7 @@ class CompressionLibrariesIT {
     private ChildProcess start(String java, String jvmOptions, String compression) throws IOException {
         port = FreePorts.next();
         Files.writeString(Files.createDirectory(directory.resolve("site")).resolve("text.txt"), TEXT);
+        Files.writeString(directory.resolve("site/short.txt"), TEXT.substring(0, 30_000));
         Path temp = Files.createDirectory(directory.resolve("temp"));
         String options = "-XX:TieredStopAtLevel=1 -Dmillrace.rehearsal.exchanges=0 -Djava.io.tmpdir=" + temp;
         Map<String, String> environment = Map.of(

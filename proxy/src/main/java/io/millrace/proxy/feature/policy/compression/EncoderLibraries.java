@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.policy.compression;
 
 import com.aayushatharva.brotli4j.Brotli4jLoader;
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.traffic.policy.BodyTransform;
 import io.millrace.proxy.traffic.policy.ContentCoding;
 import io.netty.buffer.ByteBuf;
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The native libraries of Zstandard and Brotli. Each is loaded when a configuration first names it.
+ * The native libraries of Zstandard, Brotli and gzip. Each is loaded when a configuration first names it.
  *
  * <p>Threading: the thread that applies a configuration, never a worker.
  */
@@ -25,6 +26,8 @@ final class EncoderLibraries {
 
     private static final Logger LOG = LoggerFactory.getLogger(EncoderLibraries.class);
     private static final Map<ContentCoding, Boolean> LOADED = new EnumMap<>(ContentCoding.class);
+
+    private static volatile boolean libdeflate;
 
     private EncoderLibraries() {}
 
@@ -36,7 +39,42 @@ final class EncoderLibraries {
         if (lost && !usable.contains(ContentCoding.GZIP)) {
             usable.add(ContentCoding.GZIP);
         }
+        // JNA keeps a thread and a file descriptor for the life of the JVM, which an embedded node must not.
+        if (usable.contains(ContentCoding.GZIP) && !ThreadScope.current().embedded()) {
+            LOADED.computeIfAbsent(ContentCoding.GZIP, gzip -> loadLibdeflate());
+        }
         return List.copyOf(usable);
+    }
+
+    /** Threading: any. */
+    static boolean hasLibdeflate() {
+        return libdeflate;
+    }
+
+    private static boolean loadLibdeflate() {
+        try {
+            Libdeflate.link();
+            libdeflate = true;
+            compressSample(ContentCoding.GZIP);
+            LOG.info("gzip uses libdeflate, and the JDK's zlib for large or streamed responses");
+        } catch (LinkageError | RuntimeException failure) {
+            libdeflate = false;
+            LOG.info("gzip uses the JDK's zlib, because the faster libdeflate cannot be loaded: {}", reason(failure));
+        }
+        return libdeflate;
+    }
+
+    private static String reason(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        // JNA puts a heading before the loader's message.
+        return String.valueOf(cause.getMessage())
+                .lines()
+                .filter(line -> !line.endsWith(":"))
+                .findFirst()
+                .orElse("");
     }
 
     private static boolean load(ContentCoding coding) {
@@ -50,14 +88,10 @@ final class EncoderLibraries {
             compressSample(coding);
             return true;
         } catch (LinkageError | RuntimeException failure) {
-            Throwable cause = failure;
-            while (cause.getCause() != null) {
-                cause = cause.getCause();
-            }
             LOG.warn(
                     "compression falls back to gzip, because the native library for {} cannot be loaded: {}",
                     coding.token(),
-                    String.valueOf(cause.getMessage()).lines().findFirst().orElse(""));
+                    reason(failure));
             return false;
         }
     }

@@ -30,6 +30,7 @@ final class WorkerEncoders implements MemoryHolder, AutoCloseable {
     private final LongSupplier limitBytes;
     private final LongConsumer noteGrowth;
     private final SharedDeflater deflater = new SharedDeflater();
+    private final WholeBodyGzip wholeBodies;
     private final ArrayDeque<ZstdCompressCtx> idle = new ArrayDeque<>();
 
     private long inUseBytes;
@@ -41,6 +42,7 @@ final class WorkerEncoders implements MemoryHolder, AutoCloseable {
         this.allocator = allocator;
         this.limitBytes = limitBytes;
         this.noteGrowth = noteGrowth;
+        this.wholeBodies = new WholeBodyGzip(allocator, noteGrowth);
     }
 
     static WorkerEncoders of(Worker worker) {
@@ -69,7 +71,10 @@ final class WorkerEncoders implements MemoryHolder, AutoCloseable {
         return switch (coding) {
             case ZSTD -> new ZstdStream(this, allocator, level);
             case BROTLI -> new BrotliStream(this, allocator, level, length);
-            case GZIP -> new GzipStream(deflater, allocator, level);
+            case GZIP -> {
+                boolean gathers = EncoderLibraries.hasLibdeflate() && length <= WholeBodyGzip.MAX_BODY_BYTES;
+                yield new GzipStream(deflater, wholeBodies, allocator, level, gathers);
+            }
         };
     }
 
@@ -103,12 +108,15 @@ final class WorkerEncoders implements MemoryHolder, AutoCloseable {
     }
 
     long heldBytes() {
-        return inUseBytes + (long) idle.size() * ZstdStream.ENCODER_BYTES;
+        return inUseBytes
+                + (long) idle.size() * ZstdStream.ENCODER_BYTES
+                + (long) wholeBodies.compressors() * WholeBodyGzip.COMPRESSOR_BYTES;
     }
 
     @Override
     public void measure(Footprint footprint) {
         notedBytes = heldBytes();
+        footprint.addItems(HolderState.CACHED, wholeBodies.compressors(), WholeBodyGzip.COMPRESSOR_BYTES);
         footprint.addItems(HolderState.CACHED, idle.size(), ZstdStream.ENCODER_BYTES);
     }
 
@@ -118,6 +126,7 @@ final class WorkerEncoders implements MemoryHolder, AutoCloseable {
     }
 
     private void closeIdle() {
+        wholeBodies.free();
         while (!idle.isEmpty()) {
             idle.removeLast().close();
         }

@@ -4,6 +4,7 @@ import static io.millrace.proxy.traffic.policy.ContentCoding.BROTLI;
 import static io.millrace.proxy.traffic.policy.ContentCoding.GZIP;
 import static io.millrace.proxy.traffic.policy.ContentCoding.ZSTD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.github.luben.zstd.Zstd;
 import io.millrace.proxy.net.loop.HolderState;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The formats of streams that share a worker's encoders, and the count of their memory. */
 final class CompressedStreamTest {
@@ -71,7 +73,7 @@ final class CompressedStreamTest {
 
     @BeforeAll
     static void loadLibraries() {
-        assertThat(EncoderLibraries.usable(List.of(ZSTD, BROTLI))).containsExactly(ZSTD, BROTLI);
+        assertThat(EncoderLibraries.usable(List.of(ZSTD, BROTLI, GZIP))).containsExactly(ZSTD, BROTLI, GZIP);
     }
 
     @AfterEach
@@ -142,6 +144,38 @@ final class CompressedStreamTest {
         Body next = new Body(coding, 4, -1);
         next.write(new byte[] {1, 2, 3});
         assertThat(Decoders.all(coding, next.finish())).containsExactly(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5001, WholeBodyGzip.MAX_BODY_BYTES, WholeBodyGzip.MAX_BODY_BYTES + 1})
+    void libdeflateTakesWholeBodiesUpToItsLimitEvenIfTheyAreIncompressible(int size) throws IOException {
+        assumeTrue(EncoderLibraries.hasLibdeflate(), "libdeflate is not installed");
+        Body body = new Body(GZIP, 4, -1);
+        body.stream.flush(body::receive);
+        SplittableRandom random = new SplittableRandom(size);
+        for (byte[] noise : List.of(new byte[size / 2], new byte[size - size / 2])) {
+            random.nextBytes(noise);
+            body.write(noise);
+        }
+        boolean whole = size <= WholeBodyGzip.MAX_BODY_BYTES;
+        assertThat(body.stream.heldBytes()).isBetween(whole ? size : 0, whole ? WholeBodyGzip.MAX_BODY_BYTES : 0);
+        assertThat(Decoders.all(GZIP, body.finish())).isEqualTo(body.plain.toByteArray());
+        assertThat(encoders.heldBytes()).isEqualTo(whole ? WholeBodyGzip.COMPRESSOR_BYTES : 0);
+    }
+
+    @Test
+    void libdeflatesCompressorsAreReusedCountedAndShed() throws IOException {
+        assumeTrue(EncoderLibraries.hasLibdeflate(), "libdeflate is not installed");
+        for (int round = 1; round <= 2; round++) {
+            for (int level : List.of(1, 9, 1, 9)) {
+                Body body = new Body(GZIP, level, 1000);
+                body.write(new byte[1000]);
+                assertThat(Decoders.all(GZIP, body.finish())).isEqualTo(new byte[1000]);
+            }
+            assertThat(growth).hasSize(2 * round).containsOnly((long) WholeBodyGzip.COMPRESSOR_BYTES);
+            encoders.shed(HolderState.CACHED, encoders.heldBytes());
+            assertThat(encoders.heldBytes()).isZero();
+        }
     }
 
     @Test
