@@ -30,6 +30,11 @@
       <destName>THIRD-PARTY-LICENSES</destName>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.basedir}/../packaging/licenses/LGPL-2.1</source>
+      <outputDirectory>share/licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>

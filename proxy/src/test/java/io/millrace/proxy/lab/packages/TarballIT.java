@@ -67,6 +67,7 @@ final class TarballIT {
     @Test
     void listsTheLicensesOfItsLibraries() {
         assertThat(home.resolve("THIRD-PARTY-LICENSES")).content().contains("logback-core", "BoringSSL");
+        assertThat(home.resolve("share/licenses/LGPL-2.1")).content().contains("GNU LESSER GENERAL PUBLIC LICENSE");
     }
 
     @Test

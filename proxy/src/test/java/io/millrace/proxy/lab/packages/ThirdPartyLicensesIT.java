@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.lab.Packages;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Test;
 @Tag("lab")
 final class ThirdPartyLicensesIT {
     private static final Pattern ROW = Pattern.compile("(?m)^  (\\S+)\\.jar +\\S");
+    private static final Pattern NOT_APACHE = Pattern.compile("(?m)^  (\\S+)\\.jar ++(?!Apache)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^(.+)\\n-+$");
     private static final Pattern LIBRARY = Pattern.compile("lib/(?!millrace-)(\\S+?)-\\d\\S*\\.jar");
 
     @Test
@@ -27,6 +30,21 @@ final class ThirdPartyLicensesIT {
                     .as("the jars in packaging/deb/copyright")
                     .isNotEmpty()
                     .hasSameElementsAs(names(LIBRARY, classPath));
+        }
+    }
+
+    @Test
+    void eachLibraryThatIsNotUnderTheApacheLicenseHasItsNotice() throws IOException {
+        String list = Files.readString(Packages.CHECKOUT.resolve("packaging/deb/copyright"));
+        List<String> others = names(NOT_APACHE, list);
+        assertThat(others).isNotEmpty();
+        for (String name : others) {
+            try (var versions = Files.newDirectoryStream(Path.of("target/lib"), name + "-[0-9]*.jar");
+                    JarFile jar = new JarFile(versions.iterator().next().toFile())) {
+                if (jar.stream().noneMatch(entry -> entry.getName().matches("(META-INF/)?LICENSE.*"))) {
+                    assertThat(names(HEADING, list)).as(name).anyMatch(heading -> heading.contains(name + ".jar"));
+                }
+            }
         }
     }
 
