@@ -54,6 +54,11 @@ final class EpollOutput {
 
     /** As {@link TcpSocket#write(ByteBuf, int)}. */
     void write(ByteBuf source, int bytes) {
+        write(source, bytes, endFollows);
+    }
+
+    /** With {@code moreFollows}, the kernel holds a partial packet for the next send or FIN. */
+    void write(ByteBuf source, int bytes, boolean moreFollows) {
         if (ended()) {
             source.skipBytes(bytes);
             return;
@@ -61,7 +66,7 @@ final class EpollOutput {
         int sent = 0;
         if (nothingUnsent()) {
             wroteMuch |= bytes >= LARGE_BYTES;
-            sent = trySend(source, bytes);
+            sent = trySend(source, bytes, moreFollows);
             source.skipBytes(sent);
         }
         if (sent < bytes) {
@@ -70,11 +75,11 @@ final class EpollOutput {
     }
 
     /** Returns how many bytes are done with: sent, or dropped since sending has failed. */
-    private int trySend(ByteBuf source, int bytes) {
+    private int trySend(ByteBuf source, int bytes, boolean moreFollows) {
         ByteBuf sendable = EpollShare.isSendable(source) ? source : share.copy(source, bytes);
         try {
             noteSend();
-            return endFollows ? sendLast(sendable, bytes) : share.send(descriptor(), sendable, bytes);
+            return moreFollows ? sendBeforeMore(sendable, bytes) : share.send(descriptor(), sendable, bytes);
         } catch (IOException | NotYetConnectedException e) {
             breakOff(e);
             return bytes;
@@ -85,7 +90,7 @@ final class EpollOutput {
         }
     }
 
-    private int sendLast(ByteBuf sendable, int bytes) throws IOException {
+    private int sendBeforeMore(ByteBuf sendable, int bytes) throws IOException {
         share.vector.clear();
         share.vector.add(sendable, sendable.readerIndex(), bytes);
         return descriptor().sendBeforeEnd(share.vector);

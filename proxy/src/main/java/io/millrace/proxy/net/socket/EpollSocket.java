@@ -453,6 +453,12 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     }
 
     @Override
+    public void writeBeforeFile(ByteBuf head) {
+        countSent(head.readableBytes());
+        output.write(head, head.readableBytes(), true);
+    }
+
+    @Override
     public int sendFile(SendableFile file, long position, int bytes) {
         int sent = output.sendFile(file, position, bytes);
         countSent(Math.max(0, sent));

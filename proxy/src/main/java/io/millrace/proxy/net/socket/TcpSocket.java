@@ -253,6 +253,11 @@ public abstract class TcpSocket implements Carrier {
         return false;
     }
 
+    /** Writes all of {@code head} so that it shares a packet with the {@link #sendFile} that must follow at once. */
+    public void writeBeforeFile(ByteBuf head) {
+        write(head, head.readableBytes());
+    }
+
     /**
      * Sends as much of a range of the file as the kernel takes now. If that is not all, the socket
      * is not {@link #writable}. The range must be in the page cache, or this waits for the disk.

@@ -54,8 +54,11 @@ public final class Outgoing {
 
     /** Sends what is gathered and a range of a file, as {@link TcpSocket#sendFile} does. */
     int sendFile(SendableFile file, long position, int bytes) {
-        writeGathered();
         noteWrite();
+        if (gathered != null) {
+            socket.writeBeforeFile(gathered);
+            discard();
+        }
         return socket.sendFile(file, position, bytes);
     }
 

@@ -226,8 +226,9 @@ final class FileLookup {
                 // A rewrite shows at the start. Each download verifies its own range.
                 file.requireAppended(0, 1, null);
             }
-            FileSnapshot snapshot =
-                    content != null && size >= FileBody.MIN_SENDFILE_BYTES ? FileSnapshot.of(content) : null;
+            FileSnapshot snapshot = content != null && size >= FileBody.MIN_SENDFILE_BYTES
+                    ? threads.snapshots().acquire(entry.realPath(), content)
+                    : null;
             result.add(new FileVariant(entry, coding, config.precompressed(), content, snapshot, small ? null : file));
             kept = !small;
             return true;

@@ -21,6 +21,7 @@ final class FileThreads {
     private static final int MAX_UNDELIVERED = 256;
 
     private final Executor executor = OnDemandThread.sharedPool("millrace-files", THREADS, Integer.MAX_VALUE);
+    private final FileSnapshots snapshots = new FileSnapshots();
     private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
     private final Semaphore undelivered = new Semaphore(MAX_UNDELIVERED);
     private final Semaphore openFiles;
@@ -58,6 +59,10 @@ final class FileThreads {
     /** Whether files may stay open in case they are requested again. Half of the places are for downloads alone. */
     boolean hasSpareFiles() {
         return openFiles.availablePermits() > maxOpenFiles / 2;
+    }
+
+    FileSnapshots snapshots() {
+        return snapshots;
     }
 
     void fileClosed() {

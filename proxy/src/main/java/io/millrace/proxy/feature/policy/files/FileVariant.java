@@ -194,7 +194,9 @@ final class FileVariant {
         if (file != null) {
             file.release();
             if (snapshot != null) {
-                file.threads().execute(snapshot::close);
+                FileSnapshot released = snapshot;
+                FileThreads threads = file.threads();
+                threads.execute(() -> threads.snapshots().release(released));
                 snapshot = null;
             }
         }

@@ -45,7 +45,7 @@ final class OpenFile {
     private static final Set<String> LOCAL_FILE_SYSTEMS =
             Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlay", "erofs", "squashfs");
 
-    private static final Map<Object, Boolean> LOCAL_BY_DEVICE = new ConcurrentHashMap<>();
+    private static final Map<Object, String> TYPE_BY_DEVICE = new ConcurrentHashMap<>();
     private static final Path DEV_NULL = Path.of("/dev/null");
 
     private final Entry entry;
@@ -71,7 +71,7 @@ final class OpenFile {
 
     /** Returns null if too many files are open. */
     static @Nullable OpenFile forDownloads(Entry entry, FileThreads threads) throws IOException {
-        boolean local = isLocal(entry.realPath());
+        boolean local = LOCAL_FILE_SYSTEMS.contains(fileSystemType(entry.realPath()));
         if (!threads.tryKeepFileOpen()) {
             return null;
         }
@@ -83,12 +83,13 @@ final class OpenFile {
         }
     }
 
-    private static boolean isLocal(Path file) throws IOException {
-        return LOCAL_BY_DEVICE.computeIfAbsent(Files.getAttribute(file, "unix:dev"), device -> {
+    /** Empty if it is unknown. */
+    static String fileSystemType(Path file) throws IOException {
+        return TYPE_BY_DEVICE.computeIfAbsent(Files.getAttribute(file, "unix:dev"), device -> {
             try {
-                return LOCAL_FILE_SYSTEMS.contains(Files.getFileStore(file).type());
+                return Files.getFileStore(file).type();
             } catch (IOException unknown) {
-                return false;
+                return "";
             }
         });
     }

@@ -211,7 +211,7 @@ final class LargeFilesIT {
     @Tag("traffic")
     void aHotFileIsSentFromASnapshotThatAWriteDoesNotReachAndThatIsFreed() throws IOException {
         assumeTrue(Files.isWritable(Path.of("/dev/shm")), "there is no /dev/shm");
-        BooleanSupplier hasSnapshot = () -> OpenFiles.anyPathContains("/dev/shm/millrace-");
+        BooleanSupplier hasSnapshot = () -> OpenFiles.anyPathContains("/millrace-snapshot-");
         Await.until("earlier snapshots are closed", () -> !hasSnapshot.getAsBoolean());
         byte[] content = write("hot", MIB / 2);
         Await.until("a snapshot", () -> {
