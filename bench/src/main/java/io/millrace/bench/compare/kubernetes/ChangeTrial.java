@@ -72,6 +72,7 @@ final class ChangeTrial {
         programs.await("a status", 500, () -> !cluster.status(routes - 1).isEmpty());
         programs.await("the end of the status writes", 0, () -> {
             long before = cluster.revision();
+            // Measuring window: the API server's writes in this time are counted.
             Thread.sleep(2_000);
             return cluster.revision() - before <= IDLE_WRITES;
         });
@@ -92,6 +93,7 @@ final class ChangeTrial {
             added = measure("New route", changes, change -> addRoute(routes + change));
             measure("New pod", changes, change -> replacePod(change + 1));
             double before = cpuMillis();
+            // Measuring window for the CPU time without changes.
             Thread.sleep(1_000L * IDLE_SECONDS);
             double steady = (cpuMillis() - before) / IDLE_SECONDS;
             put("CPU time without changes, ms/s", steady);
@@ -146,6 +148,7 @@ final class ChangeTrial {
     private void awaitQuiet() throws Exception {
         programs.await("the proxy to become idle", 0, () -> {
             double before = cpuMillis();
+            // Measuring window: idle means under a quarter of a core during it.
             Thread.sleep(QUIET_MILLIS);
             return cpuMillis() - before < QUIET_MILLIS / 4.0;
         });

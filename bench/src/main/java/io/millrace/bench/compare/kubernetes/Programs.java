@@ -70,6 +70,7 @@ final class Programs implements AutoCloseable {
             } catch (IOException notYet) {
                 detail = ": " + notYet;
             }
+            // Polling interval: the other processes do not announce the condition.
             Thread.sleep(pauseMillis);
         }
         String log = Files.readString(lastLog);
