@@ -94,15 +94,45 @@ final class FlowTracker {
 
     /** Takes over the flows of an earlier process. Whatever a peer knows of them is newer. */
     void load(long nowMillis) throws IOException {
-        store.list(budget.limit)
-                .forEach(stored -> put(new FlowRecord(stored.flow(), 0, self, nowMillis), FlowLog.LOCAL));
+        List<FlowKey> keys = store.list(budget.limit).stream()
+                .map(stored -> stored.flow().key())
+                .toList();
+        for (List<FlowKey> chunk : Netlink.chunks(keys, Activity.BATCH)) {
+            findWithoutReport(chunk).values().stream()
+                    .filter(stored -> !stored.flow().isClosed())
+                    .forEach(stored -> put(new FlowRecord(stored.flow(), 0, self, nowMillis), FlowLog.LOCAL));
+        }
+    }
+
+    /**
+     * Leaves out the flows with an unread report, which records them later. A close withdraws a flow's first report and
+     * makes no other, so an earlier record would stay open. The flows are read last, to see a close between the steps.
+     */
+    private Map<FlowKey, Stored> findWithoutReport(List<FlowKey> keys) throws IOException {
+        Set<FlowKey> pending = activity.pending(keys);
+        return store.find(keys.stream().filter(key -> !pending.contains(key)).toList());
+    }
+
+    /** An open flow behind the report of a close is a new connection from the same port, with a report of its own. */
+    private Map<FlowKey, Stored> findReported(List<Activity.Report> reports) throws IOException {
+        Map<FlowKey, Stored> found = new HashMap<>(
+                store.find(reports.stream().map(Activity.Report::key).toList()));
+        List<FlowKey> reused = new ArrayList<>();
+        for (Activity.Report report : reports) {
+            Stored stored = found.get(report.key());
+            if (report.ended() && stored != null && !stored.flow().isClosed() && !closing(stored.flow())) {
+                found.remove(report.key());
+                reused.add(report.key());
+            }
+        }
+        found.putAll(findWithoutReport(reused));
+        return found;
     }
 
     /** Records what the kernel has reported, and passes it to {@code listener}. Returns whether more may be waiting. */
     boolean observe(long nowMillis, long wallMillis, Consumer<FlowRecord> listener) throws IOException {
         List<Activity.Report> reports = activity.take();
-        Map<FlowKey, Stored> found =
-                store.find(reports.stream().map(Activity.Report::key).toList());
+        Map<FlowKey, Stored> found = findReported(reports);
         for (Activity.Report report : reports) {
             Stored stored = found.get(report.key());
             FlowRecord known = log.get(report.key());
@@ -132,7 +162,7 @@ final class FlowTracker {
             FlowRecord known = log.get(record.key());
             if ((known == null || record.newerThan(known)) && put(record, source)) {
                 Flow before = known == null ? Flow.closed(record.key()) : known.flow();
-                if (!before.equals(record.flow()) || closing(record)) {
+                if (!before.equals(record.flow()) || closing(record.flow())) {
                     changed.add(record.key());
                 }
                 if (known != null && known.carrier() == self && record.carrier() != self) {
@@ -185,12 +215,12 @@ final class FlowTracker {
             FlowRecord record = Objects.requireNonNull(log.get(key));
             Stored stored = found.get(key);
             if (stored != null && stored.flow().isClosed() && !record.flow().isClosed() && record.carrier() == self) {
-                // No report may come: a start can load a flow that then closes while it is still in the set fresh.
+                // No report comes if two FINs overwrite each other in the mark, or if a half-closed entry is reused.
                 put(new FlowRecord(Flow.closed(key), record.version() + 1, self, nowMillis), FlowLog.LOCAL);
                 continue;
             }
             long left = record.flow().isClosed() ? 0 : deadline(record) - nowMillis;
-            Stored wanted = new Stored(record.flow(), closing(record) ? left : left + Policy.SLACK_MILLIS);
+            Stored wanted = new Stored(record.flow(), closing(record.flow()) ? left : left + Policy.SLACK_MILLIS);
             if (stored != null && stored.flow().equals(record.flow())) {
                 if (stored.millis() + 1_000 < Math.min(left, left / 2 + Policy.SLACK_MILLIS)) {
                     expiring.add(wanted);
@@ -227,8 +257,8 @@ final class FlowTracker {
             }
             int[] carriedAndCopies = counts.computeIfAbsent(record.flow().endpoint(), unused -> new int[2]);
             if (nowMillis < deadline(record)) {
-                carriedAndCopies[record.carrier() == self ? 0 : 1] += closing(record) ? 0 : 1;
-            } else if (closing(record)) {
+                carriedAndCopies[record.carrier() == self ? 0 : 1] += closing(record.flow()) ? 0 : 1;
+            } else if (closing(record.flow())) {
                 finished.add(record);
             } else if (idle.size() < MAX_EXPIRED_PER_SWEEP) {
                 idle.add(record.key());
@@ -296,12 +326,12 @@ final class FlowTracker {
         return keys;
     }
 
-    private boolean closing(FlowRecord record) {
-        return record.flow().ended() == Flow.CLIENT_FIN && limits.get().oneWay();
+    private boolean closing(Flow flow) {
+        return flow.ended() == Flow.CLIENT_FIN && limits.get().oneWay();
     }
 
     private long deadline(FlowRecord record) {
         return record.seenMillis()
-                + (closing(record) ? Policy.CLOSING_MILLIS : limits.get().lifeMillis());
+                + (closing(record.flow()) ? Policy.CLOSING_MILLIS : limits.get().lifeMillis());
     }
 }

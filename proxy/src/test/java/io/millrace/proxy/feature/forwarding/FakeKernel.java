@@ -23,6 +23,9 @@ final class FakeKernel implements FlowStore, Activity {
     private final Map<FlowKey, Event> events = new TreeMap<>();
     private final Map<FlowKey, Long> quietUntil = new HashMap<>();
 
+    /** Packets that pass between the reading of the reports and that of the flows. */
+    Runnable afterTake = () -> {};
+
     FakeKernel(LongSupplier clock) {
         this.clock = clock;
     }
@@ -40,6 +43,12 @@ final class FakeKernel implements FlowStore, Activity {
     void close(FlowKey key) {
         entries.remove(key);
         events.put(key, new Event(clock.getAsLong(), true));
+    }
+
+    /** As the rules do while the first report of a flow is unread. */
+    void closeUnreported(FlowKey key) {
+        entries.remove(key);
+        events.remove(key);
     }
 
     /** Loses the flows, but not the reports. */
@@ -93,6 +102,7 @@ final class FakeKernel implements FlowStore, Activity {
         events.forEach(
                 (key, event) -> reports.add(new Report(key, clock.getAsLong() - event.atMillis(), event.ended())));
         events.clear();
+        afterTake.run();
         return reports;
     }
 

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes with fake kernels, on a network that loses, repeats and reorders messages. */
 class FlowReplicationTest {
@@ -226,6 +227,22 @@ class FlowReplicationTest {
         b.kernel.add(List.of(new FlowStore.Stored(closed(flow), 10_000)));
         run(5_000);
         assertAllHave(List.of(flow));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aConnectionThatReusesAPortIsRecordedByItsOwnReport(boolean closesUnread) throws IOException {
+        Flow flow = open(a, 1);
+        run(5_000);
+        a.kernel.close(flow.key());
+        a.kernel.afterTake = () -> a.kernel.packet(flow, LIFE_MILLIS);
+        run(100);
+        a.kernel.afterTake = () -> {};
+        if (closesUnread) {
+            a.kernel.closeUnreported(flow.key());
+        }
+        run(5_000);
+        assertAllHave(closesUnread ? List.of() : List.of(flow));
     }
 
     private static Flow closed(Flow flow) {
