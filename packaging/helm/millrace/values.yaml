@@ -43,6 +43,9 @@ resources:
   requests: { cpu: "1", memory: 1Gi }
   limits: { memory: 1Gi }
 
+# Objects, routes and pools may fill half of the heap. Connections get half of the direct memory.
+jvmOptions: -XX:MaxRAMPercentage=60 -XX:MaxDirectMemorySize=256m
+
 env: []
 volumes: []
 volumeMounts: []

@@ -49,6 +49,7 @@ spec:
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+            - { name: MILLRACE_JVM_OPTS, value: {{ toJson .Values.jvmOptions }} }
             {{- range .Values.env }}
             - {{ toJson . }}
             {{- end }}

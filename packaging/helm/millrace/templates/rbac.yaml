@@ -52,6 +52,13 @@ rules:
     resources: [ leases ]
     resourceNames: [ millrace-{{ .Values.class.name }} ]
     verbs: [ get, update ]
+  - apiGroups: [ "" ]
+    resources: [ configmaps ]
+    verbs: [ create ]
+  - apiGroups: [ "" ]
+    resources: [ configmaps ]
+    resourceNames: [ millrace-{{ .Values.class.name }}-hosts ]
+    verbs: [ list, watch, update ]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

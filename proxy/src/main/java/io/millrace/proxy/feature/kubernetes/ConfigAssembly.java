@@ -5,15 +5,15 @@ import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.tls.HostCertificate;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
-import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.ingress.DroppedIngresses;
+import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.ServicePool;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
-import io.millrace.proxy.net.tls.KeyedChain;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,34 +28,22 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ConfigAssembly {
 
-    /** Routes, certificates, pools and endpoints together. */
-    private static final int MAX_ITEMS = 100_000;
-
-    /** For all pools and their endpoints. */
-    static final long TOTAL_POOL_BYTES = Runtime.getRuntime().maxMemory() / 3 * 2;
-
-    private static final long POOL_BYTES = 8 << 10;
-    private static final long ENDPOINT_BYTES = 4 << 10;
-
-    /** A pool that is not served still has its configuration in {@link Inputs}, which is this many times smaller. */
-    private static final long UNSERVED_DIVISOR = 16;
-
     private static final Comparator<Contribution.RankedRoute> BY_RANK =
             (one, other) -> Long.compare(other.rank(), one.rank());
 
     private final Inputs inputs;
     private final DroppedIngresses dropped;
-    private final NamespaceQuota quota = new NamespaceQuota(MAX_ITEMS);
-    private final NamespaceQuota poolMemory;
+    private final Budget budget;
     private final Map<String, List<Contribution.RankedRoute>> routes = new HashMap<>();
-    private final Map<String, List<HostCertificate>> certificates = new HashMap<>();
+    private final ListenerCertificates certificates;
     private final Map<String, PoolConfig> pools = new LinkedHashMap<>();
     private final Map<ObjectKey, List<String>> serviceWarnings = new LinkedHashMap<>();
     private final List<Contribution> reports = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    ConfigAssembly(Inputs inputs, long poolBytes) {
-        this.poolMemory = new NamespaceQuota(poolBytes);
+    ConfigAssembly(Inputs inputs, Budget budget) {
+        this.budget = budget;
+        certificates = new ListenerCertificates(inputs.settings().ingress());
         this.inputs = inputs;
         dropped = new DroppedIngresses(inputs);
         inputs.file().pools().forEach(pool -> pools.put(pool.name(), pool));
@@ -65,10 +53,7 @@ final class ConfigAssembly {
         ObjectKey secret = inputs.settings().ingress().defaultCertificate();
         try {
             if (secret != null) {
-                KeyedChain chain = References.certificate(inputs, secret, secret);
-                inputs.ingressListeners()
-                        .forEach(listener ->
-                                addCertificate(new Contribution.ListenerCertificate(listener.name(), null, chain)));
+                certificates.setDefault(References.certificate(inputs, secret, secret));
             }
         } catch (UnresolvedException e) {
             warnings.add("default-certificate: " + e.getMessage());
@@ -93,26 +78,21 @@ final class ConfigAssembly {
             return;
         }
 
-        contribution.certificates().forEach(this::addCertificate);
+        certificates.add(contribution);
         reports.add(contribution);
     }
 
     /** Returns false, and adds nothing, if the contribution does not fit. */
     private boolean addPools(Contribution contribution) {
-        String namespace = contribution.object().key().namespace();
-        long bytes = 0;
-        long items = (long) contribution.routes().size()
-                + contribution.certificates().size();
+
         List<PoolConfig> added = new ArrayList<>();
         for (ServicePool pool : contribution.pools()) {
             if (!pools.containsKey(pool.name())) {
-                bytes += POOL_BYTES;
-                if (!poolMemory.fits(namespace, bytes)) {
-                    break;
+                ServicePool.Built built =
+                        budget.admitPool(inputs, contribution.object().key(), pool);
+                if (built == null) {
+                    return false;
                 }
-                ServicePool.Built built = inputs.get(pool);
-                bytes += ENDPOINT_BYTES * built.endpoints();
-                items += 1 + built.endpoints();
                 added.add(built.pool());
                 if (!built.warnings().isEmpty()) {
                     serviceWarnings
@@ -121,11 +101,9 @@ final class ConfigAssembly {
                 }
             }
         }
-        if (!poolMemory.fits(namespace, bytes) || !quota.take(namespace, items)) {
-            poolMemory.charge(namespace, added.isEmpty() ? 0 : bytes / UNSERVED_DIVISOR);
+        if (!budget.admitItems(contribution)) {
             return false;
         }
-        poolMemory.charge(namespace, bytes);
         added.forEach(pool -> pools.put(pool.name(), pool));
         return true;
     }
@@ -134,19 +112,10 @@ final class ConfigAssembly {
         routes.computeIfAbsent(route.listener(), unused -> new ArrayList<>()).add(route);
     }
 
-    private void addCertificate(Contribution.ListenerCertificate each) {
-        certificates
-                .computeIfAbsent(each.listener(), unused -> new ArrayList<>())
-                .add(
-                        each.chain() == null
-                                ? HostCertificate.noWildcard(Objects.requireNonNull(each.host()))
-                                : new HostCertificate(
-                                        each.host(),
-                                        each.chain().chain(),
-                                        each.chain().key()));
-    }
-
-    Translation finish(List<ListenerConfig> ofGateways) {
+    Translation finish(List<ListenerConfig> ofGateways, HostRecord hosts) {
+        if (hosts.isFull()) {
+            warnings.add("the ConfigMap of hosts has no room for some, so reserve them in kubernetes.ingress.hosts");
+        }
         reports.replaceAll(dropped::closeGaps);
         reports.forEach(each -> each.routes().forEach(this::addRoute));
         serviceWarnings.forEach((service, texts) ->
@@ -154,7 +123,7 @@ final class ConfigAssembly {
         List<ListenerConfig> listeners = Stream.concat(inputs.file().listeners().stream(), ofGateways.stream())
                 .map(this::complete)
                 .toList();
-        return new Translation(inputs.file().with(listeners, List.copyOf(pools.values())), reports, warnings);
+        return new Translation(inputs.file().with(listeners, List.copyOf(pools.values())), reports, warnings, hosts);
     }
 
     /** The file's routes go first, except for a final one without a match, which serves the rest. */
@@ -168,10 +137,10 @@ final class ConfigAssembly {
                         .sorted(BY_RANK)
                         .map(Contribution.RankedRoute::route)
                         .toList());
-        List<HostCertificate> own = certificates.get(listener.name());
+        List<HostCertificate> own = certificates.of(listener.name());
         return listener.with(
                 all,
-                own == null || listener.tls() == null
+                own.isEmpty() || listener.tls() == null
                         ? listener.tls()
                         : listener.tls().withHostCertificates(own));
     }

@@ -13,6 +13,8 @@ import io.millrace.proxy.feature.discovery.RegistryServer;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.api.Watches;
+import io.millrace.proxy.feature.kubernetes.model.Budget;
+import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.feature.kubernetes.model.Machine;
@@ -66,7 +68,10 @@ final class Controller implements AutoCloseable {
 
     private final NodeContext node;
     private final KubernetesConfig settings;
-    private final ObjectStore store = new ObjectStore(Runtime.getRuntime().maxMemory() / 3);
+    private final Budget.Limits limits =
+            Budget.Limits.ofHeap(Runtime.getRuntime().maxMemory());
+    private final ObjectStore store = new ObjectStore(limits.objectBytes());
+    private final Budget budget = new Budget(limits);
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-kubernetes");
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final LongAdder updates = new LongAdder();
@@ -92,7 +97,8 @@ final class Controller implements AutoCloseable {
         this.departed = new DepartedOverrides(node);
         this.settings = settings;
         this.api = (method, path, body) -> clients.callKubernetes(server, method, path, body);
-        this.watches = new Watches(clients, server, store, NanoClock::now, this::onChange, this::onEvent);
+        this.watches = new Watches(
+                clients, server, store, HostRecord.key(settings), NanoClock::now, this::onChange, this::onEvent);
     }
 
     /** Starts to watch, and waits a while for the first lists. Returns why they are missing; null if they have arrived. */
@@ -119,21 +125,23 @@ final class Controller implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // Each reading of the file starts afresh.
     NodePart.Prepared<Config> translate(Config file) {
         Inputs current = inputs != null && inputs.file() == file ? inputs : new Inputs(store, file);
+        // A reload needs the memory of the old results. If it fails, the next update computes them again.
+        inputs = current;
         boolean listed = watches.listed();
         Map<List<InetSocketAddress>, String> problems = new HashMap<>();
         List<ListenerConfig> failing = probe(unbound, problems);
-        Translation first = current.run(
-                new Machine(localAddresses, Map.copyOf(problems)), listed ? Translation::of : Translation::waiting);
+        Machine machine = new Machine(localAddresses, Map.copyOf(problems));
+        Translation first =
+                listed ? Translation.of(current, machine, budget) : current.run(machine, Translation::waiting);
         List<ListenerConfig> listeners = first.config().listeners();
         Translation result =
                 failing.addAll(probe(listeners.subList(file.listeners().size(), listeners.size()), problems))
-                        ? current.run(new Machine(localAddresses, problems), Translation::of)
+                        ? Translation.of(current, new Machine(localAddresses, problems), budget)
                         : first;
         unbound = failing;
         return new NodePart.Prepared<>(
                 result.config(),
                 () -> {
-                    inputs = current;
                     filePools = file.pools();
                     commit(result, listed);
                 },
@@ -167,7 +175,7 @@ final class Controller implements AutoCloseable {
             writer = running;
         }
         // The listeners commit after this part. The thread is free once they have, so status never precedes its change.
-        thread.execute(() -> Objects.requireNonNull(writer).report(result.reports()));
+        thread.execute(() -> Objects.requireNonNull(writer).report(result.reports(), result.hosts()));
     }
 
     private void onChange() {

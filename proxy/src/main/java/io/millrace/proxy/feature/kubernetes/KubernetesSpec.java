@@ -105,7 +105,7 @@ final class KubernetesSpec {
             "hosts",
             ListType.of("hosts with namespaces", new Section(List.of(HOST, HOST_NAMESPACES)), 0, 10_000),
             "none",
-            "Hosts that some namespaces own together. On other hosts, the older of two namespaces' paths wins");
+            "Hosts that some namespaces own together. On other hosts, the namespace that came first wins");
     private static final Key<Values> INGRESS = Key.optional(
             "ingress",
             new Section(List.of(LISTENERS, DEFAULT_CERTIFICATE, HOSTS, AUTH_URLS)),

@@ -4,43 +4,48 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments;
-import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.gateway.GatewayTranslation;
 import io.millrace.proxy.feature.kubernetes.ingress.IngressTranslator;
+import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
-import io.millrace.proxy.feature.kubernetes.model.RouteMemory;
+import io.millrace.proxy.feature.kubernetes.model.Machine;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The configuration that a file and the objects of a cluster make together. {@link #of} is a pure function.
+ * The configuration that a file and the objects of a cluster make together. It depends on earlier ones only at a limit.
  *
  * @param reports one for each object with a status or warnings
  * @param warnings those that concern no object
  */
 @NullMarked
-record Translation(Config config, List<Contribution> reports, List<String> warnings) {
+record Translation(Config config, List<Contribution> reports, List<String> warnings, HostRecord hosts) {
 
-    static Translation of(Inputs inputs) {
-        return within(RouteMemory.TOTAL_BYTES, ConfigAssembly.TOTAL_POOL_BYTES, inputs);
+    static Translation of(Inputs inputs, Machine machine, Budget budget) {
+        Translation result = inputs.run(machine, each -> round(each, budget));
+        if (budget.endRound()) {
+            result = inputs.run(machine, each -> round(each, budget));
+            budget.endRound();
+        }
+        return result;
     }
 
-    static Translation within(long routeBytes, long poolBytes, Inputs inputs) {
-        NamespaceQuota memory = new NamespaceQuota(routeBytes);
-        GatewayTranslation gateways = GatewayTranslation.of(inputs, memory);
-        ConfigAssembly assembly = new ConfigAssembly(inputs, poolBytes);
+    private static Translation round(Inputs inputs, Budget budget) {
+        GatewayTranslation gateways = GatewayTranslation.of(inputs, budget);
+        ConfigAssembly assembly = new ConfigAssembly(inputs, budget);
         assembly.addDefaultCertificate();
         gateways.contributions().forEach(assembly::add);
-        IngressTranslator.translateAll(inputs, memory).forEach(assembly::add);
-        return assembly.finish(gateways.listeners());
+        IngressTranslator.translateAll(inputs, budget).forEach(assembly::add);
+        return assembly.finish(gateways.listeners(), IngressTranslator.hostRecord(inputs));
     }
 
     /** Before the first lists, nobody knows whether a route exists, so the response is 503 and not 404. */
     static Translation waiting(Inputs inputs) {
-        ConfigAssembly assembly = new ConfigAssembly(inputs, 0);
+        ConfigAssembly assembly = new ConfigAssembly(inputs, new Budget(Budget.Limits.ofHeap(0)));
         inputs.settings().ingress().listeners().forEach((listener, form) -> {
             try {
                 RouteConfig route =
@@ -50,7 +55,7 @@ record Translation(Config config, List<Contribution> reports, List<String> warni
                 throw new IllegalStateException(bug);
             }
         });
-        return assembly.finish(List.of());
+        return assembly.finish(List.of(), HostRecord.UNCHANGED);
     }
 
     /** One printable line for each warning. */

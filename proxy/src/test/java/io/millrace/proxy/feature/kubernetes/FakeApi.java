@@ -53,6 +53,10 @@ public final class FakeApi implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
+    private static String listPath(ObjectKind kind) {
+        return kind.path(kind == ObjectKind.CONFIG_MAP ? "default" : "");
+    }
+
     private static String path(JsonNode object) {
         ObjectKey key = Manifests.keyOf(object);
         return key.kind().path(key.namespace()) + "/" + key.name();
@@ -99,7 +103,7 @@ public final class FakeApi implements AutoCloseable {
     }
 
     synchronized boolean hasRefused(ObjectKind kind) {
-        return refusedPaths.contains(kind.path(""));
+        return refusedPaths.contains(listPath(kind));
     }
 
     public synchronized int statusWrites() {
@@ -153,7 +157,7 @@ public final class FakeApi implements AutoCloseable {
                 }
                 change = changes.get(next);
             }
-            if (change.kind().path("").equals(path)) {
+            if (listPath(change.kind()).equals(path)) {
                 out.write(change.json().getBytes(StandardCharsets.UTF_8));
             }
         }
@@ -164,10 +168,10 @@ public final class FakeApi implements AutoCloseable {
             refusedPaths.add(path);
             return new Reply(failure, Map.of("message", "refused"));
         }
-        if (!path.contains("/namespaces/") && method.equals("GET")) {
+        if ((!path.contains("/namespaces/") || path.endsWith("/configmaps")) && method.equals("GET")) {
             List<ObjectNode> items = byPath.values().stream()
                     .filter(each -> each.has("kind")
-                            && Manifests.keyOf(each).kind().path("").equals(path))
+                            && listPath(Manifests.keyOf(each).kind()).equals(path))
                     .map(ObjectNode::deepCopy)
                     .toList();
             return new Reply(
@@ -191,6 +195,9 @@ public final class FakeApi implements AutoCloseable {
         } else if (!method.equals("GET")) {
             body.withObject("/metadata").put("resourceVersion", String.valueOf(version.asInt() + 1));
             byPath.put(place, (ObjectNode) body);
+            if (path.contains("/configmaps")) {
+                announce("MODIFIED", (ObjectNode) body);
+            }
         }
         return new Reply(200, byPath.get(place).deepCopy());
     }

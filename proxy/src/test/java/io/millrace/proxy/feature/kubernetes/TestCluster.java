@@ -7,6 +7,7 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
+import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.Machine;
 import io.millrace.proxy.feature.kubernetes.status.ApiCalls;
@@ -22,9 +23,12 @@ public final class TestCluster {
 
     private static final Machine MACHINE = new Machine(Set.of(IpLiteral.parseOrNull("10.9.9.9")), Map.of());
 
+    private static final long AMPLE_BYTES = 1 << 30;
+
     private final ObjectStore store;
     private final Map<ObjectKey, Integer> ages = new HashMap<>();
     private final Inputs inputs;
+    private final Map<Long, Budget> budgets = new HashMap<>();
 
     /** The file has the Ingress listeners web and secure on ports 80 and 443, and these further keys in {@code kubernetes}. */
     public TestCluster(String keys) {
@@ -64,15 +68,23 @@ public final class TestCluster {
     }
 
     Translation translate() {
-        return inputs.run(MACHINE, Translation::of);
+        return translateWithin(AMPLE_BYTES);
     }
 
     Translation translateWithin(long bytes) {
-        return inputs.run(MACHINE, each -> Translation.within(bytes, bytes, each));
+        return translateWithin(budgets.computeIfAbsent(bytes, unused -> budget(bytes)));
+    }
+
+    Translation translateWithin(Budget budget) {
+        return Translation.of(inputs, MACHINE, budget);
+    }
+
+    private static Budget budget(long bytes) {
+        return new Budget(new Budget.Limits(bytes, bytes, bytes, 100_000));
     }
 
     Translation translateAfresh() {
-        return new Inputs(store, inputs.file()).run(MACHINE, Translation::of);
+        return Translation.of(new Inputs(store, inputs.file()), MACHINE, budget(AMPLE_BYTES));
     }
 
     public Config config() {

@@ -387,7 +387,7 @@ class TranslationTest {
         cluster.apply(
                 gateway("edge", HTTP.replace("}", ", allowedRoutes: { namespaces: { from: All } } }")),
                 httpRoute("old", "", rule),
-                APP,
+                httpRoute("app", "", rule),
                 httpRoute("other/a", "", "{}"));
         assertThat(cluster.translateWithin(200_000).allWarnings())
                 .containsExactly("HTTPRoute shop/app: the routes of its namespace take too much memory");
@@ -417,7 +417,7 @@ class TranslationTest {
 
     @Test
     void aRouteWithMoreEndpointsThanTheHeapHoldsFailsAlone() {
-        List<String> pods = IntStream.range(1, 30)
+        List<String> pods = IntStream.range(1, 40)
                 .mapToObj(i -> "{ addresses: [ 10.1.0." + i + " ] }")
                 .toList();
         cluster.apply(

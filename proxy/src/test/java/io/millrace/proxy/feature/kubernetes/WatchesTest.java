@@ -9,6 +9,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.api.Watches;
+import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.TestNode;
@@ -29,8 +30,14 @@ class WatchesTest {
             api.apply(service("a"), service("b"));
             var settings = TestNode.config(1, "kubernetes: { server: '" + api.url() + "' }\n")
                     .find(KubernetesConfig.class);
-            try (Watches watches =
-                    new Watches(new RegistryClients(http), settings.server(), store, clock::get, () -> {}, () -> {})) {
+            try (Watches watches = new Watches(
+                    new RegistryClients(http),
+                    settings.server(),
+                    store,
+                    HostRecord.key(settings),
+                    clock::get,
+                    () -> {},
+                    () -> {})) {
                 watches.start(Duration.ofSeconds(20));
                 assertThat(store.ignored()).containsExactly(second);
                 api.delete(service("a"));

@@ -90,16 +90,16 @@ final class ChartPod implements Pod {
         // From the kubelet, from the image, and in place of the image's Java, the cgroup and the cluster's DNS server.
         add("KUBERNETES_SERVICE_HOST=" + Kubelet.NODE_ADDRESS, "KUBERNETES_SERVICE_PORT=" + ApiServer.PORT);
         add("MILLRACE_STATE_DIR=/var/lib/millrace");
-        add(
-                "MILLRACE_JAVA=" + System.getProperty("java.home"),
-                "MILLRACE_JVM_OPTS=" + MillraceProgram.QUICK_START + " -XX:MaxRAM="
-                        + container.at("/resources/limits/memory").asText().replace("i", "") + " -Djdk.net.hosts.file="
-                        + clusterDirectory.resolve("hosts"));
+        add("MILLRACE_JAVA=" + System.getProperty("java.home"));
+        String labOptions = " " + MillraceProgram.QUICK_START + " -XX:MaxRAM="
+                + container.at("/resources/limits/memory").asText().replace("i", "") + " -Djdk.net.hosts.file="
+                + clusterDirectory.resolve("hosts");
         for (JsonNode variable : container.get("env")) {
             add(variable.get("name").asText() + "="
                     + (variable.has("valueFrom")
                             ? volumes.field(variable.get("valueFrom"))
-                            : variable.path("value").asText()));
+                            : variable.path("value").asText())
+                    + (variable.get("name").asText().equals("MILLRACE_JVM_OPTS") ? labOptions : ""));
         }
         add(Path.of("..", "bin", "millrace"));
         container.get("args").forEach(each -> add(each.asText()));

@@ -70,6 +70,7 @@ class LifeCycleIT {
         }
         awaitMembers();
         awaitPublished("shop");
+        awaitRecorded("shop/shop.test");
         eventually(() -> assertThat(api().get("/apis/policy/v1/namespaces/millrace/poddisruptionbudgets/edge")
                         .at("/status/disruptionsAllowed")
                         .asInt())
@@ -95,6 +96,25 @@ class LifeCycleIT {
                 api().delete(INGRESSES + "added");
                 awaitOnEveryPod("added.test/ -> 404");
             }
+        });
+    }
+
+    @Test
+    @Order(2)
+    void noRequestFailsWhileAServicePortIsRenamed() throws Exception {
+        apply(Shop.ingress("shop", "shop", "").replace("name: http", "number: 80"));
+        catchUp("numbered");
+        underLoad(() -> {
+            for (String name : List.of("renamed", "http")) {
+                api().patch(
+                                "/api/v1/namespaces/shop/services/shop",
+                                "spec: { ports: [ { name: " + name + ", port: 80, targetPort: echo } ] }");
+                eventually(() -> assertThat(api().get("/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices")
+                                .at("/items/0/ports/0/name")
+                                .asText())
+                        .isEqualTo(name));
+            }
+            catchUp("restored");
         });
     }
 
@@ -192,7 +212,12 @@ class LifeCycleIT {
     void theServiceAccountHasTheRightsThatItUsesAndNoWriteAccess() throws Exception {
         assertThat(api().auditLog()).isNotEmpty().noneMatch(call -> call.endsWith(" 403"));
         JsonApi account = new JsonApi(ApiServer.URL, api().token(Helm.NAMESPACE, Helm.RELEASE));
-        for (String path : List.of("/api/v1/pods", "/api/v1/configmaps", "/api/v1/nodes", LEASE + "-other")) {
+        for (String path : List.of(
+                "/api/v1/pods",
+                "/api/v1/configmaps",
+                "/api/v1/namespaces/millrace/configmaps",
+                "/api/v1/nodes",
+                LEASE + "-other")) {
             assertThat(account.status(path)).as(path).isEqualTo(403);
         }
         for (String path : List.of(SECRET, INGRESSES + "shop", "/api/v1/namespaces/shop/services/shop")) {
@@ -232,6 +257,7 @@ class LifeCycleIT {
         killed.kill();
         apply(Shop.ingress("takeover", "shop", ""));
         awaitPublished("takeover");
+        awaitRecorded("shop/takeover.test");
         assertThat(leader()).isNotSameAs(killed);
         killed.start();
         cluster().awaitRollouts();
@@ -334,6 +360,14 @@ class LifeCycleIT {
                     () -> assertThat(pod.admin().get("/cluster").get("members").toString())
                             .contains(proxies().stream().map(ChartPod::name).toList()));
         }
+    }
+
+    private static void awaitRecorded(String claim) throws Exception {
+        eventually(() -> assertThat(
+                        api().get("/api/v1/namespaces/millrace/configmaps").findValuesAsText("hosts.v1"))
+                .singleElement()
+                .asString()
+                .contains(claim));
     }
 
     private static void awaitPublished(String ingress) throws Exception {

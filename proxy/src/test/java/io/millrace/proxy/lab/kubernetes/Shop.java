@@ -45,12 +45,12 @@ final class Shop {
                   selector: { matchLabels: { app: %1$s } }
                   template:
                     metadata: { labels: { app: %1$s } }
-                    spec: { containers: [ { name: echo, image: "echo:%2$d" } ] }
+                    spec: { containers: [ { name: echo, image: "echo:%2$d", ports: [ { name: echo, containerPort: 3000 } ] } ] }
                 ---
                 apiVersion: v1
                 kind: Service
                 metadata: { name: %1$s }
-                spec: { selector: { app: %1$s }, ports: [ { name: http, port: 80, targetPort: 3000 } ] }
+                spec: { selector: { app: %1$s }, ports: [ { name: http, port: 80, targetPort: echo } ] }
                 """.formatted(name, version);
     }
 

@@ -20,12 +20,17 @@ public final class ApiObject {
                     object -> object.seniority)
             .thenComparing(object -> object.key.kind());
 
+    private static final long HOST_BYTES = 2560;
+    private static final long ENTRY_BYTES = 1280;
+    private static final long REFERENCE_BYTES = 512;
+
     private final ObjectKey key;
     private final String uid;
     private final long generation;
     private final String seniority;
     private final String group;
     private final String json;
+    private final long derivedBytes;
 
     ApiObject(ObjectKey key, JsonNode whole, @Nullable ApiObject before) {
         JsonNode metadata = whole.path("metadata");
@@ -40,6 +45,7 @@ public final class ApiObject {
                                 .asText()
                 : key.namespace();
         this.json = RelevantFields.of(key.kind(), whole, before).toString();
+        this.derivedBytes = derivedBytes(key.kind(), whole.path("spec"));
     }
 
     public ObjectKey key() {
@@ -72,8 +78,36 @@ public final class ApiObject {
         return group;
     }
 
-    int size() {
-        return json.length();
+    /** An estimate of its memory, with what a translation keeps of it even if it is refused. */
+    long size() {
+        return json.length() + derivedBytes;
+    }
+
+    private static long derivedBytes(ObjectKind kind, JsonNode spec) {
+        return switch (kind) {
+            case INGRESS ->
+                spec.path("rules")
+                        .valueStream()
+                        .mapToLong(rule -> ruleBytes(rule, spec.has("defaultBackend") || spec.has("outline")))
+                        .sum();
+            case GATEWAY -> HOST_BYTES * spec.path("listeners").size();
+            case HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE ->
+                ENTRY_BYTES * spec.path("parentRefs").size()
+                        + REFERENCE_BYTES
+                                * spec.findValues("backendRefs").stream()
+                                        .mapToInt(JsonNode::size)
+                                        .sum();
+            default -> 0;
+        };
+    }
+
+    /** Each route of a wildcard has a regular expression for it. */
+    private static long ruleBytes(JsonNode rule, boolean hasCatchAll) {
+        String host = rule.path("host").asText();
+        long regexBytes = host.startsWith("*") ? 128L * host.length() : 0;
+        return HOST_BYTES
+                + regexBytes
+                + (ENTRY_BYTES + regexBytes) * (rule.at("/http/paths").size() + (hasCatchAll ? 1 : 0));
     }
 
     boolean isSameAs(ApiObject other) {

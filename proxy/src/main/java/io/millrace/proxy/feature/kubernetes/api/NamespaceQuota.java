@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** A limit that no namespace can use up: each gets at most half of what the others leave. Threading: one thread at a time. */
+/** A limit that no namespace can use up: each gets at most 3/4 of what the others leave. Threading: one thread at a time. */
 @NullMarked
 public final class NamespaceQuota {
 
@@ -17,29 +17,16 @@ public final class NamespaceQuota {
 
     /** Returns false, and takes nothing, if the amount does not fit. A negative amount is given back. */
     public boolean take(String namespace, long amount) {
-        if (!fits(namespace, amount)) {
+        long own = used.getOrDefault(namespace, 0L) + amount;
+        if (amount > 0 && own > 3 * (free - amount)) {
             return false;
         }
-        charge(namespace, amount);
-        return true;
-    }
-
-    public boolean fits(String namespace, long amount) {
-        return amount <= 0 || used.getOrDefault(namespace, 0L) + amount <= free - amount;
-    }
-
-    public boolean hasRoom(String namespace) {
-        return fits(namespace, 1);
-    }
-
-    /** For an amount that is known only once it is spent. Ask {@link #hasRoom} before that. */
-    public void charge(String namespace, long amount) {
-        long own = used.getOrDefault(namespace, 0L) + amount;
         free -= amount;
         if (own == 0) {
             used.remove(namespace);
         } else {
             used.put(namespace, own);
         }
+        return true;
     }
 }

@@ -9,6 +9,8 @@ public enum ObjectKind {
     NAMESPACE("Namespace", "", "v1", "namespaces"),
     SERVICE("Service", "", "v1", "services"),
     SECRET("Secret", "", "v1", "secrets"),
+    /** Only the one in which the controller records hosts. */
+    CONFIG_MAP("ConfigMap", "", "v1", "configmaps"),
     ENDPOINT_SLICE("EndpointSlice", "discovery.k8s.io", "v1", "endpointslices"),
     INGRESS_CLASS("IngressClass", "networking.k8s.io", "v1", "ingressclasses"),
     INGRESS("Ingress", "networking.k8s.io", "v1", "ingresses"),

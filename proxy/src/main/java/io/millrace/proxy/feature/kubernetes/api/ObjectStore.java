@@ -61,8 +61,8 @@ public final class ObjectStore {
     private final Set<ObjectKey> ignored = new LinkedHashSet<>();
     private final Set<ObjectKey> outlines = new HashSet<>();
     private final Map<ObjectKind, Long> revisions = new EnumMap<>(ObjectKind.class);
-    private final NamespaceQuota quota;
-    private final NamespaceQuota outlineQuota;
+    private final Allowance quota;
+    private final Allowance outlineQuota;
 
     /** Namespaces that have lost an Ingress whose key did not fit into {@link #ignored}. */
     private final Set<String> untracked = new HashSet<>();
@@ -71,8 +71,8 @@ public final class ObjectStore {
     private long changeCount;
 
     public ObjectStore(long maxBytes) {
-        quota = new NamespaceQuota(maxBytes);
-        outlineQuota = new NamespaceQuota(maxBytes / 8);
+        quota = new Allowance(maxBytes - maxBytes / 8);
+        outlineQuota = new Allowance(maxBytes / 8);
     }
 
     /**
@@ -102,7 +102,7 @@ public final class ObjectStore {
         }
     }
 
-    private boolean put(ObjectKey key, JsonNode whole, NamespaceQuota limit) {
+    private boolean put(ObjectKey key, JsonNode whole, Allowance limit) {
         ObjectKind kind = key.kind();
         Stored before = byKey.get(key);
         ApiObject object = new ApiObject(key, whole, before == null ? null : before.object());
@@ -114,7 +114,9 @@ public final class ObjectStore {
                 before != null && same ? before.object() : object,
                 whole.at("/metadata/resourceVersion").asText(),
                 status);
-        if (!limit.take(key.namespace(), next.bytes() - (before == null ? 0 : before.bytes()))) {
+        boolean isGrowth = kind == ObjectKind.ENDPOINT_SLICE && groups.containsKey(new Group(kind, object.group()));
+        // The only ConfigMap is the controller's own, which no tenant may crowd out.
+        if (kind != ObjectKind.CONFIG_MAP && !limit.resize(key, key.namespace(), next.bytes(), isGrowth)) {
             return false;
         }
         byKey.put(key, next);
@@ -138,7 +140,7 @@ public final class ObjectStore {
         }
         Stored before = byKey.remove(key);
         if (before != null) {
-            (outlines.remove(key) ? outlineQuota : quota).take(key.namespace(), -before.bytes());
+            (outlines.remove(key) ? outlineQuota : quota).release(key);
             unlist(before.object());
             revisions.merge(key.kind(), 1L, Long::sum);
         }

@@ -24,22 +24,25 @@ final class RelevantFields {
         return switch (kind) {
             case NAMESPACE -> copy(whole, "/metadata/labels");
             case SECRET -> secret(whole);
-            case SERVICE ->
-                withAnnotations(
-                        whole,
-                        "millrace.io/",
-                        copy(
-                                whole,
-                                "/spec/type",
-                                "/spec/ports",
-                                "/spec/clusterIPs",
-                                "/spec/externalIPs",
-                                "/status/loadBalancer/ingress"));
+            case SERVICE -> service(whole, before);
+            case CONFIG_MAP -> copy(whole, "/data");
             case ENDPOINT_SLICE -> slice(whole, before);
             case INGRESS, INGRESS_CLASS -> withAnnotations(whole, "ingress", copy(whole, "/spec"));
             case GATEWAY -> copy(whole, "/spec", "/status/addresses");
             case GATEWAY_CLASS, HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE, REFERENCE_GRANT -> copy(whole, "/spec");
         };
+    }
+
+    private static ObjectNode service(JsonNode whole, @Nullable ApiObject before) {
+        ObjectNode kept = copy(
+                whole,
+                "/spec/type",
+                "/spec/ports",
+                "/spec/clusterIPs",
+                "/spec/externalIPs",
+                "/status/loadBalancer/ingress");
+        PortRenames.remember(kept, "/spec/ports", before);
+        return withAnnotations(whole, "millrace.io/", kept);
     }
 
     /** An Ingress with only its class and hosts, and the mark {@code spec.outline}. */
@@ -96,6 +99,7 @@ final class RelevantFields {
         Set<JsonNode> known =
                 before == null ? Set.of() : new HashSet<>(before.json().findValues("addresses"));
         ObjectNode kept = copy(whole, "/addressType", "/ports");
+        PortRenames.remember(kept, "/ports", before);
         ArrayNode endpoints = kept.putArray("endpoints");
         for (JsonNode endpoint : whole.path("endpoints")) {
             JsonNode conditions = endpoint.path("conditions");

@@ -67,6 +67,7 @@ public final class Watches implements AutoCloseable {
             RegistryClients clients,
             RegistryServer server,
             ObjectStore store,
+            ObjectKey configMap,
             LongSupplier clock,
             Runnable onChange,
             Runnable onEvent) {
@@ -75,8 +76,16 @@ public final class Watches implements AutoCloseable {
         this.onChange = onChange;
         this.onEvent = onEvent;
         this.all = Stream.of(ObjectKind.values())
-                .map(kind -> new OfKind(kind, clients, server))
+                .map(kind -> new OfKind(kind, target(kind, configMap), clients, server))
                 .toList();
+    }
+
+    private static String target(ObjectKind kind, ObjectKey configMap) {
+        return switch (kind) {
+            case SECRET -> kind.path("") + WITHOUT_UNUSED_SECRETS;
+            case CONFIG_MAP -> kind.path(configMap.namespace()) + "?fieldSelector=metadata.name%3D" + configMap.name();
+            default -> kind.path("");
+        };
     }
 
     /** Starts, and waits until each first list has arrived or failed. */
@@ -133,16 +142,10 @@ public final class Watches implements AutoCloseable {
         private int misses;
         private long retryIgnoredNanos = clock.getAsLong() + RETRY_IGNORED_NANOS;
 
-        OfKind(ObjectKind kind, RegistryClients clients, RegistryServer server) {
+        OfKind(ObjectKind kind, String target, RegistryClients clients, RegistryServer server) {
             this.kind = kind;
             this.thread = OnDemandThread.named("millrace-kubernetes-" + kind.title());
-            this.watch = new KubernetesWatch(
-                    clients,
-                    server,
-                    kind.path("") + (kind == ObjectKind.SECRET ? WITHOUT_UNUSED_SECRETS : ""),
-                    LIST_TIMEOUT,
-                    WATCH_TIME,
-                    this);
+            this.watch = new KubernetesWatch(clients, server, target, LIST_TIMEOUT, WATCH_TIME, this);
         }
 
         void poll() {

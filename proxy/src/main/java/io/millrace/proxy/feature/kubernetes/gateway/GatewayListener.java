@@ -7,6 +7,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import io.millrace.proxy.net.tls.KeyedChain;
@@ -125,6 +126,14 @@ final class GatewayListener {
         refuse("ProtocolConflict", "another listener has another protocol on port " + port());
     }
 
+    /** On an Ingress listener, its certificates would go before those of the namespaces that own its host. */
+    void refuseIfReserved(KubernetesConfig.IngressConfig ingress) {
+        if (protocol == Protocol.HTTPS && !ingress.allows(hostname(), gateway.namespace())) {
+            conflicted = true;
+            refuse("HostnameConflict", "kubernetes.ingress.hosts reserves " + hostname() + " for other namespaces");
+        }
+    }
+
     void serveOn(String listener) {
         served = isUsable() ? listener : null;
     }
@@ -161,6 +170,6 @@ final class GatewayListener {
                         ? StatusCondition.met(StatusCondition.PROGRAMMED)
                         : StatusCondition.failed(StatusCondition.PROGRAMMED, "Invalid", ""),
                 new StatusCondition(
-                        StatusCondition.CONFLICTED, conflicted, conflicted ? "ProtocolConflict" : "NoConflicts", ""));
+                        StatusCondition.CONFLICTED, conflicted, conflicted ? accepted.reason() : "NoConflicts", ""));
     }
 }

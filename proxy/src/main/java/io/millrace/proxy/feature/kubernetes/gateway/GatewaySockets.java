@@ -135,6 +135,8 @@ final class GatewaySockets {
             return "an older Gateway has it (expected: another port, or kubernetes.addresses)";
         }
         if (shared != null) {
+            listeners.forEach(
+                    listener -> listener.refuseIfReserved(inputs.settings().ingress()));
             listeners.forEach(listener -> listener.serveOn(shared.name()));
             return null;
         }

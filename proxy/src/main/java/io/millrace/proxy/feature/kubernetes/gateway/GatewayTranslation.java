@@ -2,8 +2,8 @@ package io.millrace.proxy.feature.kubernetes.gateway;
 
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
-import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record GatewayTranslation(List<ListenerConfig> listeners, List<Contribution> contributions) {
 
-    public static GatewayTranslation of(Inputs inputs, NamespaceQuota memory) {
+    public static GatewayTranslation of(Inputs inputs, Budget budget) {
         List<ApiObject> routes = new ArrayList<>(inputs.all(ObjectKind.HTTP_ROUTE));
         // Sorting would read every route, although each kind is in order already.
         Stream.of(ObjectKind.GRPC_ROUTE, ObjectKind.TLS_ROUTE)
@@ -33,10 +33,11 @@ public record GatewayTranslation(List<ListenerConfig> listeners, List<Contributi
         List<Contribution> ofRoutes = new ArrayList<>();
         Map<AttachmentPoint, Integer> attached = new HashMap<>();
         for (ApiObject route : routes) {
-            String namespace = route.key().namespace();
             RouteTranslator.Translated translated =
-                    inputs.get(new RouteTranslator.Translate(route, memory.hasRoom(namespace)));
-            memory.charge(namespace, translated.bytes());
+                    budget.admitRoutes(inputs, route.key(), new RouteTranslator.Translate(route, true));
+            if (translated == null) {
+                translated = inputs.get(new RouteTranslator.Translate(route, false));
+            }
             ofRoutes.add(translated.contribution());
             translated.attached().forEach(point -> attached.merge(point, 1, Integer::sum));
         }

@@ -8,9 +8,9 @@ import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
-import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import io.millrace.proxy.feature.kubernetes.model.RouteMemory;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.NullMarked;
 final class RouteTranslator {
 
     /** What a route adds, the listeners that count it as attached, and its memory. */
-    record Translated(Contribution contribution, List<AttachmentPoint> attached, long bytes) {}
+    record Translated(Contribution contribution, List<AttachmentPoint> attached, long bytes) implements Budget.Sized {}
 
     record Translate(ApiObject route, boolean hasRoom) implements Inputs.Query<Translated> {
         @Override
@@ -41,6 +41,20 @@ final class RouteTranslator {
             } catch (RuntimeException bug) {
                 return new Translated(Contribution.failed(route, bug), List.of(), 0);
             }
+        }
+    }
+
+    /** The hosts with which a route is attached to Ingress listeners. */
+    record SharedHosts(ApiObject route) implements Inputs.Query<List<String>> {
+        @Override
+        public List<String> compute(Inputs inputs) {
+            var translator = new RouteTranslator(inputs, route, new RouteMemory(false));
+            translator.attachToParents();
+            return translator.targets.stream()
+                    .filter(translator::isOnIngressListener)
+                    .map(Target::host)
+                    .distinct()
+                    .toList();
         }
     }
 
@@ -55,6 +69,8 @@ final class RouteTranslator {
     private final JsonNode spec;
     private final RuleBackends backends;
     private final RouteMemory memory;
+    private final Map<JsonNode, StatusCondition> attachments = new LinkedHashMap<>();
+    private final Set<JsonNode> foreign = new HashSet<>();
     private final Set<Target> targets = new LinkedHashSet<>();
     private final List<Contribution.RankedRoute> routes = new ArrayList<>();
     private final Map<String, Integer> routesByListener = new HashMap<>();
@@ -69,9 +85,7 @@ final class RouteTranslator {
         this.backends = new RuleBackends(inputs, key);
     }
 
-    private Translated translate() {
-        Map<JsonNode, StatusCondition> attachments = new LinkedHashMap<>();
-        Set<JsonNode> foreign = new HashSet<>();
+    private void attachToParents() {
         spec.path("parentRefs")
                 .valueStream()
                 .filter(ObjectKind.GATEWAY::isNamedBy)
@@ -84,6 +98,10 @@ final class RouteTranslator {
                         foreign.add(reference);
                     }
                 });
+    }
+
+    private Translated translate() {
+        attachToParents();
         StatusCondition ofRules =
                 attachments.isEmpty() ? StatusCondition.met(StatusCondition.ACCEPTED) : translateRules();
         Map<JsonNode, List<StatusCondition>> parents = new LinkedHashMap<>();
@@ -130,11 +148,12 @@ final class RouteTranslator {
 
     /** On an Ingress listener, the route would go before the Ingresses of its host. */
     private boolean isReservedForOthers(Target target) {
-        KubernetesConfig.IngressConfig ingress = inputs.settings().ingress();
+        return isOnIngressListener(target) && !inputs.settings().ingress().allows(target.host(), key.namespace());
+    }
+
+    private boolean isOnIngressListener(Target target) {
         String listener = target.point().served();
-        return listener != null
-                && ingress.listeners().containsKey(listener)
-                && !ingress.allows(target.host(), key.namespace());
+        return listener != null && inputs.settings().ingress().listeners().containsKey(listener);
     }
 
     private static StatusCondition refused(String reason, String message) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Divides one host between its Ingresses. A tenant is a namespace, or all those that the operator lists for the host. Between
- * tenants the older path wins, and within one the more specific. The oldest tenant owns the host and its certificate.
+ * tenants the earlier on the host wins, and within one the more specific path. The first tenant owns the host and its certificate.
  */
 @NullMarked
 final class HostConflicts {
@@ -41,7 +41,6 @@ final class HostConflicts {
         final Map<String, Integer> longest = new HashMap<>();
 
         final Map<String, List<Entry>> byPlace = new HashMap<>();
-        final List<Seniority> paths = new ArrayList<>();
 
         Tenant(int position) {
             this.position = position;
@@ -75,10 +74,12 @@ final class HostConflicts {
         mains.forEach(ingress -> entries(ingress).forEach(this::addPath));
         all.stream().filter(each -> each.isCanary).flatMap(this::entries).forEach(this::addCanary);
 
-        Map<Entry, Integer> positions = tenants.size() > 1 ? positions() : Map.of();
+        if (tenants.size() > 1) {
+            warnOfHiddenPaths();
+        }
         Map<Ingress, List<Claim>> claims = new HashMap<>();
         for (Entry entry : served) {
-            Claim claim = new Claim(entry, canaries.get(entry), rank(entry, positions.getOrDefault(entry, 0)));
+            Claim claim = new Claim(entry, canaries.get(entry), rank(entry, position(entry)));
             Stream.concat(Stream.of(entry), Stream.ofNullable(claim.canary()))
                     .forEach(each -> claims.computeIfAbsent(each.ingress(), unused -> new ArrayList<>())
                             .add(claim));
@@ -114,10 +115,7 @@ final class HostConflicts {
             return;
         }
         if (!isOwner) {
-            warn(
-                    ingress,
-                    "its certificate for " + host
-                            + " is ignored, because an older Ingress of another namespace has this host");
+            warn(ingress, "its certificate for " + host + " is ignored, because another namespace had this host first");
         } else if (withCertificate == null) {
             withCertificate = ingress;
         } else if (!secret.equals(withCertificate.secret(host))) {
@@ -169,33 +167,24 @@ final class HostConflicts {
                 && (one.type() == IngressPath.Type.PREFIX || one.text().equals(other.text()));
     }
 
-    /** A path is as old as any of its tenant that encloses it, so an open path never outranks a guarded one below it. */
-    private Map<Entry, Integer> positions() {
-        List<Seniority> all = new ArrayList<>();
-        Tenant previous = null;
-        int position = -1;
+    private int position(Entry entry) {
+        // The backend for unknown hosts claims no path.
+        boolean isLast = host.isEmpty() && entry.path().type() == IngressPath.Type.DEFAULT;
+        return tenant(entry.ingress()).position + (isLast && tenants.size() > 1 ? LAST_POSITION / 2 : 0);
+    }
+
+    private void warnOfHiddenPaths() {
+        Map<Entry, Integer> enclosing = Seniority.inherited(served.stream()
+                .map(entry -> new Seniority(entry, entry.path().scope(startLength(entry)), position(entry)))
+                .toList());
         for (Entry entry : served) {
-            Tenant tenant = tenant(entry.ingress());
-            position += tenant.equals(previous) ? 0 : 1;
-            previous = tenant;
-            // The backend for unknown hosts claims no path.
-            boolean isLast = host.isEmpty() && entry.path().type() == IngressPath.Type.DEFAULT;
-            var path = new Seniority(entry, entry.path().scope(startLength(entry)), isLast ? LAST_POSITION : position);
-            tenant.paths.add(path);
-            all.add(path);
-        }
-        Map<Entry, Integer> own = new HashMap<>();
-        tenants.values().forEach(tenant -> own.putAll(Seniority.inherited(tenant.paths)));
-        Map<Entry, Integer> overall = Seniority.inherited(all);
-        for (Entry entry : served) {
-            if (!Objects.equals(own.get(entry), overall.get(entry))) {
+            if (enclosing.getOrDefault(entry, LAST_POSITION) < tenant(entry.ingress()).position) {
                 warn(
                         entry.ingress(),
-                        entry.path().describe() + " gets no request that an older Ingress of another namespace matches"
+                        entry.path().describe() + " gets no request that an earlier namespace on this host matches"
                                 + " (to share a host, list both namespaces in kubernetes.ingress.hosts)");
             }
         }
-        return own;
     }
 
     private long rank(Entry entry, int position) {

@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +36,13 @@ record HostShare(
     record Find(Ingress ingress, String host) implements Inputs.Query<HostShare> {
         @Override
         public HostShare compute(Inputs inputs) {
-            return Objects.requireNonNull(
-                    inputs.get(new HostConflicts.Resolve(host)).get(ingress));
+            HostShare share = inputs.get(new HostConflicts.Resolve(host)).get(ingress);
+            if (share != null) {
+                return share;
+            }
+            String warning = "its rules for " + host + " are ignored, because a wildcard or a Gateway route of another"
+                    + " namespace has this host (to allow them, list the host in kubernetes.ingress.hosts)";
+            return new HostShare(host, List.of(), false, false, false, "", null, List.of(warning));
         }
     }
 }

@@ -8,13 +8,14 @@ import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.config.value.IpLiteral;
-import io.millrace.proxy.feature.kubernetes.api.ApiObject;
-import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.DesiredStatus;
+import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import io.millrace.proxy.feature.kubernetes.model.References;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class IngressTranslator {
 
-    private record Translated(Contribution contribution, long bytes) {}
+    private record Translated(Contribution contribution, long bytes) implements Budget.Sized {}
 
     private record Translate(Ingress ingress, boolean hasRoom) implements Inputs.Query<Translated> {
         @Override
@@ -101,16 +101,24 @@ public final class IngressTranslator {
     }
 
     /** One contribution for each Ingress of our class, oldest first. */
-    public static List<Contribution> translateAll(Inputs inputs, NamespaceQuota memory) {
+    public static List<Contribution> translateAll(Inputs inputs, Budget budget) {
         List<Contribution> all = new ArrayList<>();
         if (!inputs.settings().ingress().listeners().isEmpty()) {
             for (Ingress each : inputs.get(new ServedIngresses.Find()).all()) {
-                Translated translated = inputs.get(new Translate(each, memory.hasRoom(each.namespace())));
-                memory.charge(each.namespace(), translated.bytes());
+                Translated translated = budget.admitRoutes(inputs, each.key(), new Translate(each, true));
+                if (translated == null) {
+                    translated = inputs.get(new Translate(each, false));
+                }
                 all.add(translated.contribution());
             }
         }
         return all;
+    }
+
+    public static HostRecord hostRecord(Inputs inputs) {
+        return inputs.settings().ingress().listeners().isEmpty()
+                ? HostRecord.UNCHANGED
+                : inputs.get(new ServedIngresses.Find()).claims().record();
     }
 
     private Contribution translate() {
@@ -174,7 +182,7 @@ public final class IngressTranslator {
 
     private void addAppRoot(HostShare share) throws InvalidException {
         if (!share.isOwner()) {
-            warnings.add("app-root is ignored, because an older Ingress of another namespace has its host");
+            warnings.add("app-root is ignored, because another namespace had its host first");
             return;
         }
         var root = IngressPath.of(share.host(), IngressPath.Type.EXACT, "/", MissingNode.getInstance());
@@ -250,18 +258,20 @@ public final class IngressTranslator {
 
     /** Whether the next wildcard is a younger one of another namespace, or one that the operator does not list for the host. */
     private boolean isUnderForeignWildcard(String host) {
-        Ingress owner = IntStream.range(host.startsWith("*") ? 2 : 0, host.length())
-                .filter(at -> host.charAt(at) == '.')
-                .mapToObj(at -> inputs.get(new ServedIngresses.OnHost("*" + host.substring(at))))
-                .flatMap(List::stream)
-                .filter(each -> !each.isCanary)
-                .findFirst()
-                .orElse(ingress);
         var settings = inputs.settings().ingress();
-        return settings.namespacesOf(host) != null
-                ? !settings.allows(host, owner.namespace())
-                : !owner.namespace().equals(ingress.namespace())
-                        && ApiObject.OLDEST_FIRST.compare(ingress.object, owner.object) < 0;
+        for (String wildcard : KubernetesConfig.wildcardsOver(host)) {
+            for (Ingress owner : inputs.get(new ServedIngresses.OnHost(wildcard))) {
+                if (!owner.isCanary) {
+                    return settings.namespacesOf(host) != null
+                            ? !settings.allows(host, owner.namespace())
+                            : !owner.namespace().equals(ingress.namespace())
+                                    && inputs.get(new HostClaims.IsOlder(
+                                            new HostClaims.Claim(host, ingress.namespace()),
+                                            new HostClaims.Claim(wildcard, owner.namespace())));
+                }
+            }
+        }
+        return false;
     }
 
     private void addCertificate(String host, @Nullable KeyedChain chain) {

@@ -10,10 +10,10 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * When a path came to its host.
+ * When the tenant of a path came to its host.
  *
  * @param scope starts with the scope of each path that encloses this one
- * @param position lower for older paths
+ * @param position lower for earlier tenants
  */
 @NullMarked
 record Seniority(Entry entry, String scope, int position) {

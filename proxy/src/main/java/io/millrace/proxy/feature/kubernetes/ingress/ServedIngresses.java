@@ -8,14 +8,15 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** The Ingresses of our class, oldest first. */
+/** The Ingresses of our class, oldest first. On a host that is not reserved, the order of the claims goes before age. */
 @NullMarked
-record ServedIngresses(List<Ingress> all, Map<String, List<Ingress>> byHost) {
+record ServedIngresses(List<Ingress> all, Map<String, List<Ingress>> byHost, HostClaims claims) {
 
     record Find() implements Inputs.Query<ServedIngresses> {
         @Override
@@ -28,20 +29,37 @@ record ServedIngresses(List<Ingress> all, Map<String, List<Ingress>> byHost) {
                     .at("/metadata/annotations/ingressclass.kubernetes.io~1is-default-class")
                     .asText()
                     .equals("true");
-            var served = new ServedIngresses(new ArrayList<>(), new HashMap<>());
+            List<Ingress> all = new ArrayList<>();
             for (ApiObject each : inputs.all(ObjectKind.INGRESS)) {
                 Ingress ingress = inputs.get(new Ingress.Read(each));
                 boolean named = ingress.className.isEmpty() ? isDefault : ingress.className.equals(name);
                 if (named && (isOurs || (object == null && ingress.hasLegacyClass))) {
-                    served.all.add(ingress);
-                    for (String host : ingress.pathsByHost.keySet()) {
-                        served.byHost
-                                .computeIfAbsent(host, unused -> new ArrayList<>(1))
+                    all.add(ingress);
+                }
+            }
+            HostClaims claims = new HostClaims(inputs, all);
+            return new ServedIngresses(
+                    all, byHost(all, claims, inputs.settings().ingress()), claims);
+        }
+
+        private static Map<String, List<Ingress>> byHost(
+                List<Ingress> all, HostClaims claims, KubernetesConfig.IngressConfig settings) {
+            Map<String, List<Ingress>> byHost = new HashMap<>();
+            for (Ingress ingress : all) {
+                for (String host : ingress.pathsByHost.keySet()) {
+                    if (ingress.isCanary || claims.isGranted(new HostClaims.Claim(host, ingress.namespace()))) {
+                        byHost.computeIfAbsent(host, unused -> new ArrayList<>(1))
                                 .add(ingress);
                     }
                 }
             }
-            return served;
+            byHost.forEach((host, rivals) -> {
+                if (rivals.size() > 1 && settings.namespacesOf(host) == null) {
+                    rivals.sort(Comparator.comparingInt(
+                            each -> claims.position(new HostClaims.Claim(host, each.namespace()))));
+                }
+            });
+            return byHost;
         }
     }
 

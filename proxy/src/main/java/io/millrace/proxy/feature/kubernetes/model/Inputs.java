@@ -227,6 +227,11 @@ public final class Inputs {
         return (V) Objects.requireNonNull(result.value);
     }
 
+    /** Frees a result that the translation has just read, and that no query reads. */
+    void forget(Query<?> query) {
+        Objects.requireNonNull(results.get(query)).value = null;
+    }
+
     /** A translation asks nearly the same in the same order each time, which saves thousands of lookups. */
     private Result root(Query<?> query) {
         Result result = expected < lastRoots.size() && query.equals(lastRoots.get(expected).query)

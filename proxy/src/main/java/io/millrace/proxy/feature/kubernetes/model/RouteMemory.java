@@ -18,10 +18,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RouteMemory {
 
-    /** For the routes of all objects. */
-    public static final long TOTAL_BYTES = Runtime.getRuntime().maxMemory() / 3;
-
-    private static final long OBJECT_BYTES = Math.min(16 << 20, TOTAL_BYTES / 4);
+    private static final long OBJECT_BYTES =
+            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 12);
     private static final long ROUTE_BYTES = 1536;
     private static final long CHARACTER_BYTES = 4;
     private static final long INSTRUCTION_BYTES = 128;

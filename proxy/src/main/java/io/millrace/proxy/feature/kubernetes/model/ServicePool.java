@@ -8,6 +8,7 @@ import io.millrace.proxy.feature.discovery.ServiceEndpoints;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.api.PortRenames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -32,9 +33,16 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
     public static final Map<String, Object> HTTP2 = Map.of("upstream-protocol", "h2");
 
     private static final int VARIANT_LENGTH = 8;
+    private static final long POOL_BYTES = 8 << 10;
+    private static final long ENDPOINT_BYTES = 4 << 10;
 
     /** The pool with its endpoints, and the warnings for its Service. */
-    public record Built(PoolConfig pool, int endpoints, List<String> warnings) {}
+    public record Built(PoolConfig pool, int endpoints, List<String> warnings) implements Budget.Sized {
+        @Override
+        public long bytes() {
+            return POOL_BYTES + ENDPOINT_BYTES * endpoints;
+        }
+    }
 
     /** Many pools have the same settings, and share them. */
     private record Settings(Map<String, Object> keys, boolean layer4) implements Inputs.Query<Checked> {
@@ -122,8 +130,8 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
 
     @Override
     public Built compute(Inputs inputs) {
-        var annotations = new ServiceAnnotations(
-                Objects.requireNonNull(inputs.object(service)).json().at("/metadata/annotations"));
+        JsonNode json = Objects.requireNonNull(inputs.object(service)).json();
+        var annotations = new ServiceAnnotations(json.at("/metadata/annotations"));
         List<String> warnings = new ArrayList<>(annotations.unknown());
         PoolConfig pool = settings(inputs, annotations, warnings).named(name);
         OwnSockets own = inputs.get(new OwnSockets.Find());
@@ -139,13 +147,9 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
         };
         try {
             List<JsonNode> slices = slices(inputs, service);
+            PortRenames.align(json.at("/spec/ports"), portName, slices);
             pool = ServiceEndpoints.addTo(
-                    pool,
-                    slices,
-                    portNameIn(slices, inputs),
-                    inputs.file().names().families(),
-                    annotations.backupZones(),
-                    allowed);
+                    pool, slices, portName, inputs.file().names().families(), annotations.backupZones(), allowed);
         } catch (IOException e) {
             warnings.add("its EndpointSlices cannot be used: " + e.getMessage());
         }
@@ -153,27 +157,6 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
                 pool,
                 pool.zones().stream().mapToInt(zone -> zone.endpoints().size()).sum(),
                 List.copyOf(warnings));
-    }
-
-    /** A Service and its slices rename a port at different times. Meanwhile the number of its target identifies it. */
-    private String portNameIn(List<JsonNode> slices, Inputs inputs) {
-        List<JsonNode> offered = slices.stream()
-                .flatMap(slice -> slice.path("ports").valueStream())
-                .toList();
-        Predicate<JsonNode> named = port -> port.path("name").asText().equals(portName);
-        if (offered.stream().anyMatch(named)) {
-            return portName;
-        }
-        return Objects.requireNonNull(inputs.object(service))
-                .json()
-                .at("/spec/ports")
-                .valueStream()
-                .filter(named)
-                .flatMap(
-                        own -> offered.stream().filter(port -> port.path("port").equals(own.path("targetPort"))))
-                .map(port -> port.path("name").asText())
-                .findFirst()
-                .orElse(portName);
     }
 
     /** A mistake in the health check takes no Service out of use. */

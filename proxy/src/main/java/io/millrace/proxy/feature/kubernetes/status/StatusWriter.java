@@ -5,6 +5,7 @@ import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
@@ -36,6 +37,7 @@ public final class StatusWriter implements AutoCloseable {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Lease lease;
     private final ObjectReports reports;
+    private final HostRecordWriter hostWriter;
     private final ObjectStore.Cursor changes;
 
     // Owned by the status thread.
@@ -45,6 +47,8 @@ public final class StatusWriter implements AutoCloseable {
 
     private volatile List<Contribution> wanted = List.of();
     private volatile @Nullable String problem;
+    private volatile HostRecord hosts = HostRecord.UNCHANGED;
+    private volatile @Nullable String hostProblem;
 
     /** @param eligible whether this node's view is current, so that it may hold the Lease */
     public StatusWriter(
@@ -55,6 +59,7 @@ public final class StatusWriter implements AutoCloseable {
                 "millrace-" + settings.className(),
                 node + "_" + Long.toHexString(Seeds.next()),
                 NanoClock::now);
+        this.hostWriter = new HostRecordWriter(api, store, HostRecord.key(settings));
         this.changes = store.newCursor();
         this.reports = new ObjectReports(api, store);
         var unused = leaseThread.scheduleWithFixedDelay(
@@ -68,12 +73,15 @@ public final class StatusWriter implements AutoCloseable {
         } else {
             lease.release();
         }
+        // At the pace of the renewals, because each write stores the whole record again.
+        hostProblem = lease.isHeld() ? hostWriter.write(hosts) : null;
         if (!held || problem != null) {
             wake();
         }
     }
 
-    public void report(List<Contribution> contributions) {
+    public void report(List<Contribution> contributions, HostRecord record) {
+        hosts = record;
         wanted = contributions;
         wake();
     }
@@ -135,7 +143,10 @@ public final class StatusWriter implements AutoCloseable {
 
     /** Why status or Events are not written; null if nothing is wrong. */
     public @Nullable String problem() {
-        return lease.problem() != null || !lease.isHeld() ? lease.problem() : problem;
+        if (lease.problem() != null || !lease.isHeld()) {
+            return lease.problem();
+        }
+        return hostProblem != null ? hostProblem : problem;
     }
 
     /** Waits a few seconds at most for the release of the Lease. */

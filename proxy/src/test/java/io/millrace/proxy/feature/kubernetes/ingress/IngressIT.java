@@ -24,6 +24,7 @@ import org.apache.commons.codec.digest.Crypt;
 import org.apache.commons.codec.digest.Md5Crypt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,7 +106,6 @@ class IngressIT {
     @ExpectedLog("kubernetes: ")
     void theMostSpecificHostAndPathWin() throws Exception {
         start(
-                ingress("other/wild", "*.test", "", "Prefix / c"),
                 ingress("other/any", "", "", "Prefix /any c"),
                 ingress(
                         "one",
@@ -116,7 +116,8 @@ class IngressIT {
                         "ImplementationSpecific /i b",
                         "Prefix /gone gone",
                         "Prefix /é a"),
-                withSpec("defaultBackend: " + Ingresses.backend("b"), ingress("two", "b.test", "", "Prefix /p a")));
+                withSpec("defaultBackend: " + Ingresses.backend("b"), ingress("two", "b.test", "", "Prefix /p a")),
+                ingress("other/wild", "*.test", "", "Prefix / c"));
         expect("""
                 a.test/p -> b /p
                 a.test/p/x -> a /p/x
@@ -296,13 +297,13 @@ class IngressIT {
 
     @Test
     @ExpectedLog("kubernetes: ")
-    void noPathTakesTheRequestsOfAnOlderOneInAnotherNamespace() throws Exception {
+    void noPathTakesTheRequestsOfAnEarlierNamespace() throws Exception {
         String guard = "denylist-source-range=127.0.0.1";
         start(
                 ingress("first", "a.test", "", "Prefix /a a"),
                 ingress("guarded", "a.test", guard, "Prefix /g a"),
                 ingress("other/paths", "a.test", "", "Prefix /ab c", "Prefix /a/in c", "Exact /a c", "Prefix /%67/x c"),
-                ingress("late", "a.test", "", "Prefix / b", "Prefix /ab/x b"),
+                ingress("late", "a.test", "", "Prefix /x b", "Prefix /ab/x b"),
                 ingress("late-guard", "a.test", guard, "Prefix /a/in a"),
                 ingress("whole", "b.test", "", "Prefix / a"),
                 ingress("other/regex", "b.test", "use-regex=true", "ImplementationSpecific /login.* c"));
@@ -310,7 +311,8 @@ class IngressIT {
                 a.test/a -> a /a
                 a.test/a/in -> 403
                 a.test/g/x -> 403
-                a.test/ab/x -> other/c /ab/x
+                a.test/ab/x -> b /ab/x
+                a.test/ab/y -> other/c /ab/y
                 a.test/x -> b /x
                 b.test/login -> a /login
                 """);
@@ -368,5 +370,21 @@ class IngressIT {
                 "Access-Control-Request-Method: PUT",
                 "Access-Control-Request-Headers: content-type");
         assertThat(preflight.fields().all("Access-Control-Allow-Headers")).containsExactly("content-type");
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    @Tag("kubernetes")
+    void anOldIngressThatIsEditedDuringARestartGainsNoHost() throws Exception {
+        start(
+                ingress("other/old", "old.example", "", "Prefix / c"),
+                ingress("other/older", "old.example", "", "Prefix /x c"),
+                ingress("exact", "a.example", "", "Prefix / a"),
+                ingress("wild", "*.test", "", "Prefix / a"));
+        String record = Manifests.object("ConfigMap", "default/millrace-millrace-hosts", "");
+        Await.until("the record", () -> api.get(record).toString().contains("shop/*.test"));
+        node.close();
+        start(ingress("other/old", "a.example", "", "Prefix / c"), ingress("other/older", "b.test", "", "Prefix / c"));
+        expect("a.example/ -> a /\nb.test/ -> a /");
     }
 }

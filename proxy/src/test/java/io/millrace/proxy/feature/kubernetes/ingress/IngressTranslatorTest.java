@@ -231,8 +231,8 @@ class IngressTranslatorTest {
 
     @Test
     void anIngressThatExceedsTheMemoryClosesItsHostsOrElseItsNamespace() {
-        String large = ingress("large", "a.test", "auth-realm=" + "x".repeat(20_000), "Prefix /admin a");
-        var small = new TestCluster("", "", 32_000)
+        String large = ingress("large", "a.test", "auth-realm=" + "x".repeat(80_000), "Prefix /admin a");
+        var small = new TestCluster("", "", 100_000)
                 .apply(
                         Ingresses.CLASS,
                         Manifests.service("a"),
@@ -253,7 +253,7 @@ class IngressTranslatorTest {
     @Tag("kubernetes")
     void anIngressBeyondTheQuotaClosesItsSiblings() {
         cluster.apply(app(""));
-        for (int n = 0; n < 13; n++) {
+        for (int n = 0; n < 17; n++) {
             cluster.apply(
                     ingress("i" + n, "b.test", "limit-whitelist=10.0.0.1", paths("/" + n + "/", Ingress.MAX_PATHS)));
         }

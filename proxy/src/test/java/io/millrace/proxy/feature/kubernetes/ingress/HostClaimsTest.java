@@ -1,0 +1,82 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import static io.millrace.proxy.feature.kubernetes.Manifests.gateway;
+import static io.millrace.proxy.feature.kubernetes.Manifests.httpRoute;
+import static io.millrace.proxy.feature.kubernetes.Manifests.secret;
+import static io.millrace.proxy.feature.kubernetes.Manifests.service;
+import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.ingress;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.feature.kubernetes.Manifests;
+import io.millrace.proxy.feature.kubernetes.TestCluster;
+import io.millrace.proxy.testing.tls.Certificates;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HostClaimsTest {
+    private static final String WILDCARD = ingress("wild", "*.test", "", "Prefix / a");
+    private static final String EXACT = ingress("other/exact", "a.test", "", "Prefix / c");
+
+    private static TestCluster cluster(String ingressKeys) {
+        return new TestCluster("", ingressKeys)
+                .apply(Ingresses.CLASS, Manifests.CLASS, service("a"), service("other/c"));
+    }
+
+    private static Stream<String> hosts(TestCluster cluster) {
+        return cluster.listener("web").routes().stream().map(RouteConfig::host);
+    }
+
+    @Test
+    void aNameUnderAnOlderWildcardNeedsAReservation() {
+        TestCluster cluster = cluster("").apply(WILDCARD, EXACT, ingress("own", "b.test", "", "Prefix / a"));
+        assertThat(hosts(cluster)).containsOnly("*.test", "b.test");
+        assertThat(cluster.warnings()).singleElement().asString().contains("other/exact", "kubernetes.ingress.hosts");
+        cluster.delete(WILDCARD);
+        assertThat(hosts(cluster)).contains("a.test");
+        assertThat(hosts(cluster("").apply(EXACT, WILDCARD))).contains("a.test");
+        assertThat(hosts(cluster("hosts: [ { host: a.test, namespaces: other } ]")
+                        .apply(WILDCARD, EXACT)))
+                .contains("a.test");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80, *.test, false", "81, *.test, true", "80, *.b.test, true"})
+    void anIngressCannotTakeANameFromARouteOnItsListener(int port, String host, boolean served) {
+        TestCluster cluster = cluster("")
+                .apply(
+                        gateway("edge", "{ name: a, protocol: HTTP, port: " + port + " }"),
+                        httpRoute("wild", "'" + host + "'", "{}"),
+                        EXACT);
+        assertThat(hosts(cluster).anyMatch("a.test"::equals)).isEqualTo(served);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            hostname: a.test   | other | * default                              | HostnameConflict
+            hostname: a.test   | shop  | * default, a.test gateway              | NoConflicts
+            hostname: "*.test" | other | * default, *.test gateway, a.test none | NoConflicts
+            hostname: "*.test" | shop  | * default, *.test gateway              | NoConflicts
+            ''                 | other | * default, * gateway, a.test default   | NoConflicts
+            ''                 | shop  | * default, * gateway                   | NoConflicts
+            """)
+    void reservationsHoldForTheCertificatesOfAGateway(String hostname, String listed, String expected, String reason) {
+        var own = Certificates.ecdsa("a.test");
+        String edge = gateway(
+                "edge",
+                "{ name: a, port: 443, protocol: HTTPS, tls: { certificateRefs: [ { name: tls } ] }, " + hostname
+                        + " }");
+        TestCluster cluster = cluster(
+                        "default-certificate: system/tls, hosts: [ { host: a.test, namespaces: " + listed + " } ]")
+                .apply(edge, secret("tls", own), secret("system/tls", Certificates.ecdsa("default.test")));
+        assertThat(cluster.listener("secure").tls().hostCertificates())
+                .map(each -> each.pattern()
+                        + (each.key() == null
+                                ? " none"
+                                : each.chain().contains(own.getCertificate()) ? " gateway" : " default"))
+                .containsExactlyInAnyOrder(expected.split(", "));
+        assertThat(cluster.status(edge).findValuesAsText("reason")).contains(reason);
+    }
+}
