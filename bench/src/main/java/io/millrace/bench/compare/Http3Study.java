@@ -16,7 +16,10 @@ record Http3Study(String name, String title) implements RequestsPerCpuSecond {
 
     @Override
     public void warmUp(Lab lab, Contender contender, Server server) {
-        load(lab, server, WARMUP_FACTOR * lab.settings().warmupSecondsOf(contender));
+        // Each measured run opens and closes its connections. If the JIT has not seen that, it compiles during the run.
+        for (int run = 0; run < WARMUP_FACTOR * lab.settings().warmupSecondsOf(contender); run++) {
+            load(lab, server, 1);
+        }
     }
 
     @Override
