@@ -3,14 +3,17 @@ package io.millrace.proxy.net.quic;
 import io.millrace.proxy.net.socket.Carrier;
 import io.millrace.proxy.net.tls.QuicHandshake;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import io.netty.handler.codec.quic.QuicConnectionStats;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicPathEvent;
+import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.ssl.SniCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
@@ -58,6 +61,7 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
     private final QuicLimits limits;
     private final InetSocketAddress local;
     private final MovedClients moved;
+    private final RecvByteBufAllocator streamReads;
 
     /** The client's address as quiche first saw it. */
     private final InetSocketAddress first;
@@ -78,6 +82,7 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
             MovedClients moved) {
         this.moved = moved;
         this.shared = shared;
+        this.streamReads = shared.buffers().streamReads();
         this.acceptor = acceptor;
         this.channel = channel;
         this.handshake = handshake;
@@ -240,6 +245,13 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
             }
         }
         return 0;
+    }
+
+    /** Starts to read a stream that the client has opened. The reader should release each buffer at once. */
+    public void read(QuicStreamChannel stream, ChannelHandler reader) {
+        stream.config().setAllocator(shared.worker.allocator()).setRecvByteBufAllocator(streamReads);
+        stream.pipeline().addLast("reader", reader);
+        stream.unsafe().register(shared.worker.loop(), stream.voidPromise());
     }
 
     /** Counts stream data that quiche no longer holds. */

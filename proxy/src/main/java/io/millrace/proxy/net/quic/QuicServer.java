@@ -4,11 +4,8 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.QuicHandshake;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionIdGenerator;
@@ -55,10 +52,10 @@ final class QuicServer {
         this.acceptor = acceptor;
         this.local = local;
         this.limits = limits;
-        this.channel = new CodecChannel(local);
+        this.channel = new CodecChannel(local, this::send);
         this.number = shared.add(this);
         channel.config().setAllocator(worker.allocator());
-        channel.pipeline().addLast(new Output(), codec());
+        channel.pipeline().addLast(codec());
         worker.loop().register(channel);
     }
 
@@ -82,7 +79,8 @@ final class QuicServer {
                 .initialMaxStreamDataBidirectionalRemote(limits.windowBytes())
                 .initialMaxStreamsUnidirectional(UNIDIRECTIONAL_STREAMS)
                 .initialMaxStreamDataUnidirectional(UNIDIRECTIONAL_WINDOW_BYTES)
-                .option(ChannelOption.ALLOCATOR, worker.allocator())
+                .maxSendUdpPayloadSize(CodecBuffers.PACKET_BYTES)
+                .option(ChannelOption.ALLOCATOR, shared.buffers())
                 .streamOption(ChannelOption.ALLOCATOR, worker.allocator())
                 .build();
     }
@@ -128,7 +126,7 @@ final class QuicServer {
             turnEndDue = true;
             worker.execute(turnEnd);
         }
-        channel.pipeline().fireChannelRead(new DatagramPacket(datagram.retainedSlice(), local, moved.shown(from)));
+        channel.pipeline().fireChannelRead(new DatagramPacket(datagram.retain(), local, moved.shown(from)));
     }
 
     private boolean mayOpen(InetSocketAddress from, ByteBuf initial) {
@@ -177,24 +175,15 @@ final class QuicServer {
         channel.close();
     }
 
-    private final class Output extends ChannelOutboundHandlerAdapter {
-        @Override
-        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-            DatagramPacket packet = (DatagramPacket) message;
-            try {
-                // Netty writes an empty datagram after each connection, to learn when the others have left.
-                if (packet.content().isReadable()) {
-                    acceptor.send(packet.content(), local, moved.real(packet.recipient()));
-                }
-            } finally {
-                packet.release();
+    private void send(DatagramPacket packet) {
+        try {
+            // Netty writes an empty datagram after each connection, to learn when the others have left.
+            if (packet.content().isReadable()) {
+                acceptor.send(packet.content(), local, moved.real(packet.recipient()));
             }
-            promise.trySuccess();
+        } finally {
+            packet.release();
         }
-
-        /** The socket is flushed at the end of the turn. */
-        @Override
-        public void flush(ChannelHandlerContext context) {}
     }
 
     private final class Tokens implements QuicTokenHandler {

@@ -37,6 +37,10 @@ final class QuicWorker {
         this.worker = worker;
     }
 
+    CodecBuffers buffers() {
+        return worker.shared(CodecBuffers.class, CodecBuffers::new);
+    }
+
     /** Returns the server's number for its connection IDs. */
     int add(QuicServer server) {
         servers.put(++lastNumber, server);

@@ -164,11 +164,22 @@ final class BoundUdpPort extends UdpPort {
 
     @Override
     public boolean send(ByteBuf payload, InetSocketAddress from, InetSocketAddress to) {
+        ChannelUdpPort sender = senderOrNull(from);
+        return sender != null && sender.send(payload, to);
+    }
+
+    @Override
+    public boolean sendBatched(ByteBuf payload, InetSocketAddress from, InetSocketAddress to) {
+        ChannelUdpPort sender = senderOrNull(from);
+        return sender != null && sender.sendBatched(payload, to);
+    }
+
+    private ChannelUdpPort senderOrNull(InetSocketAddress from) {
         ChannelUdpPort sender = byAddress.getOrDefault(from.getAddress(), first);
         if (sender == first && sendersOrNull != null && from.getAddress() instanceof Inet4Address) {
             sender = sendersOrNull.of(from.getAddress());
         }
-        return sender != null && sender.send(payload, to);
+        return sender;
     }
 
     @Override

@@ -44,11 +44,13 @@ final class ChannelUdpPort {
 
     private final Worker worker;
     private final DatagramChannel channel;
+    private final SegmentBatch batch;
     private boolean flushDue;
 
     private ChannelUdpPort(Worker worker, DatagramChannel channel) {
         this.worker = worker;
         this.channel = channel;
+        this.batch = new SegmentBatch(worker, channel, this::send);
     }
 
     /**
@@ -141,23 +143,42 @@ final class ChannelUdpPort {
 
     /** Sends in this turn, or drops where too much waits. Returns whether it is sent. */
     boolean send(ByteBuf payload, InetSocketAddress to) {
+        batch.write();
         if (!payload.isReadable() && worker.transport() != Transport.IO_URING) {
             return sendEmpty(to);
         }
-        if (!channel.isWritable()) {
-            channel.flush();
-            if (!channel.isWritable()) {
-                return false;
-            }
+        if (!hasRoom()) {
+            return false;
         }
         int bytes = payload.readableBytes();
         ByteBuf copy = worker.allocator().directBuffer(bytes).writeBytes(payload, payload.readerIndex(), bytes);
         channel.write(new DatagramPacket(copy, to), channel.voidPromise());
+        flushAtTurnEnd();
+        return true;
+    }
+
+    /** As {@link UdpPort#sendBatched}. */
+    boolean sendBatched(ByteBuf payload, InetSocketAddress to) {
+        if (!batch.usable() || !payload.isReadable() || !hasRoom()) {
+            return send(payload, to);
+        }
+        flushAtTurnEnd();
+        batch.add(payload, to);
+        return true;
+    }
+
+    private boolean hasRoom() {
+        if (!channel.isWritable()) {
+            channel.flush();
+        }
+        return channel.isWritable();
+    }
+
+    private void flushAtTurnEnd() {
         if (!flushDue) {
             flushDue = true;
             worker.execute(this::flush);
         }
-        return true;
     }
 
     /** Netty takes an empty datagram for one that is sent already, and with NIO there is no other way. */
@@ -175,6 +196,7 @@ final class ChannelUdpPort {
     }
 
     private void flush() {
+        batch.write();
         flushDue = false;
         channel.flush();
     }

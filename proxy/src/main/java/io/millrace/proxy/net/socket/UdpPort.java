@@ -47,6 +47,14 @@ public abstract class UdpPort {
      */
     public abstract boolean send(ByteBuf payload, InetSocketAddress from, InetSocketAddress to);
 
+    /**
+     * As {@link #send}, for a sender of many datagrams of one size. Where the kernel can, consecutive ones to the same
+     * address pass through it as one.
+     */
+    public boolean sendBatched(ByteBuf payload, InetSocketAddress from, InetSocketAddress to) {
+        return send(payload, from, to);
+    }
+
     /** Closes it and waits until that is done. Threading: any thread but a worker's. */
     public abstract void close();
 }

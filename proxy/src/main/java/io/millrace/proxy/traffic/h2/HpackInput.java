@@ -48,6 +48,16 @@ public final class HpackInput {
         return position < end;
     }
 
+    /** How many bytes of the block were consumed. */
+    public int position() {
+        return position;
+    }
+
+    /** Consumes bytes that the block is known to have. */
+    public void skip(int bytes) {
+        position += bytes;
+    }
+
     /** The next byte, without consuming it. */
     public int peek() throws Http2Error {
         if (position == end) {

@@ -7,7 +7,6 @@ import io.millrace.proxy.traffic.h2.Flood;
 import io.millrace.proxy.traffic.h2.FloodGuard;
 import io.millrace.proxy.traffic.h2.RequestListener;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -18,7 +17,6 @@ import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3Exception;
-import io.netty.handler.codec.http3.Http3HeadersValidationException;
 import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
 import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.http3.QpackException;
@@ -27,9 +25,9 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -43,8 +41,6 @@ import org.jspecify.annotations.NullMarked;
 public final class Http3Connection {
     private static final long LARGEST_STREAM_ID = (1L << 62) - 4;
     private static final int STREAM_ID_STEP = 4;
-    private static final int RESERVED_FRAME_TYPE = 0x40;
-    private static final int MAX_RESERVED_FRAME_BYTES = 4096;
 
     /** In the life of a connection. A client needs three. */
     private static final int MAX_UNIDIRECTIONAL_STREAMS = 16;
@@ -62,7 +58,8 @@ public final class Http3Connection {
     private final Http3Owner owner;
     private final Http3Limits limits;
     private final FloodGuard guard;
-    private final Set<Http3Stream> streams = new LinkedHashSet<>();
+    private final QpackDecoder decoder;
+    private final Map<Long, Http3Stream> streams = new LinkedHashMap<>();
     private final ArrayDeque<Http3Stream> due = new ArrayDeque<>();
     private final Runnable turnEnd = this::onTurnEnd;
     private boolean turnEndDue;
@@ -77,55 +74,49 @@ public final class Http3Connection {
         this.quic = quic;
         this.owner = owner;
         this.limits = limits;
+        this.decoder = new QpackDecoder(limits.maxSectionBytes());
         this.guard = new FloodGuard(limits.maxStreams(), worker.coarseNanos());
     }
 
     /** Sends the settings, and takes requests. */
     public void begin() {
-        // Netty closes the connection beyond its own limit. Up to there, a request that is too large gets 431.
         Http3Settings settings = new Http3Settings()
-                .maxFieldSectionSize(2L * limits.maxListBytes())
+                .maxFieldSectionSize(limits.maxSectionBytes())
                 .enableConnectProtocol(true);
-        ChannelHandler requests = new ChannelInitializer<QuicStreamChannel>() {
-            @Override
-            protected void initChannel(QuicStreamChannel channel) {
-                onRequestStream(channel);
-            }
-        };
         quic.channel()
                 .pipeline()
                 .addFirst(
+                        new RequestStreams(),
                         new Http3ServerConnectionHandler(
-                                requests,
+                                new Rejection(),
                                 null,
                                 null,
                                 new DefaultHttp3SettingsFrame(settings),
                                 true,
                                 null,
                                 null,
-                                MAX_RESERVED_FRAME_BYTES),
+                                RequestFrames.MAX_RESERVED_BYTES),
                         new OtherStreams());
     }
 
-    private void onRequestStream(QuicStreamChannel channel) {
+    /** Returns false if the request is not served. */
+    private boolean tryServe(QuicStreamChannel channel) {
         quic.noteRead(STREAM_OVERHEAD_BYTES);
         if (streams.size() >= limits.maxStreams()) {
             // QUIC enforces this limit too, so some of these were cancelled.
-            List.copyOf(streams).forEach(Http3Stream::probe);
+            List.copyOf(streams.values()).forEach(Http3Stream::probe);
         }
         Http3Stream stream = new Http3Stream(this, channel, quic, worker);
         boolean allowed = open() && streams.size() < limits.maxStreams() && channel.streamId() < firstRejectedId;
         nextStreamId = Math.max(nextStreamId, channel.streamId() + STREAM_ID_STEP);
         RequestListener request = allowed ? owner.onRequest(stream) : null;
         if (request == null) {
-            channel.pipeline().addLast(new Errors());
-            channel.shutdown(Http3ErrorCode.H3_REQUEST_REJECTED.code());
-            channel.close();
-            onReset(true, false);
-        } else {
-            streams.add(stream);
-            stream.begin(request);
+            return false;
         }
+        streams.put(channel.streamId(), stream);
+        stream.begin(request);
+        quic.read(channel, stream);
+        return true;
     }
 
     public int streamCount() {
@@ -133,7 +124,7 @@ public final class Http3Connection {
     }
 
     public void forEachRequest(Consumer<RequestListener> action) {
-        for (Http3Stream stream : List.copyOf(streams)) {
+        for (Http3Stream stream : List.copyOf(streams.values())) {
             RequestListener request = stream.listener();
             if (request != null) {
                 action.accept(request);
@@ -163,7 +154,7 @@ public final class Http3Connection {
     public void ping() {
         QuicStreamChannel control = Http3.getLocalControlStream(quic.channel());
         if (control != null) {
-            control.writeAndFlush(new DefaultHttp3UnknownFrame(RESERVED_FRAME_TYPE, Unpooled.EMPTY_BUFFER));
+            control.writeAndFlush(new DefaultHttp3UnknownFrame(RequestFrames.RESERVED_TYPE, Unpooled.EMPTY_BUFFER));
         }
     }
 
@@ -173,14 +164,15 @@ public final class Http3Connection {
 
     /** Ends the requests of a connection that is closed. */
     public void onClosed() {
-        List.copyOf(streams).forEach(Http3Stream::onLost);
+        List.copyOf(streams.values()).forEach(Http3Stream::onLost);
     }
 
     /** Adds the connection's own memory. {@code sentLately} is whether the last response may be unacknowledged. */
     public void measure(Footprint footprint, boolean sentLately) {
-        boolean paused = streams.stream().anyMatch(Http3Stream::paused);
+        boolean paused = streams.values().stream().anyMatch(Http3Stream::paused);
         footprint.add(QuicConnection.BASE_BYTES
                 + (long) stoppedStreams * STOPPED_STREAM_BYTES
+                + decoder.heldBytes()
                 + quic.bufferedBytes(sentLately || !streams.isEmpty(), paused));
     }
 
@@ -213,6 +205,10 @@ public final class Http3Connection {
         return limits;
     }
 
+    QpackDecoder decoder() {
+        return decoder;
+    }
+
     boolean open() {
         return quic.channel().isOpen();
     }
@@ -225,8 +221,8 @@ public final class Http3Connection {
         owner.onHeadTimeout();
     }
 
-    void onEnded(Http3Stream stream, RequestListener request) {
-        streams.remove(stream);
+    void onEnded(long streamId, RequestListener request) {
+        streams.remove(streamId);
         owner.onRequestEnded(request);
     }
 
@@ -236,14 +232,6 @@ public final class Http3Connection {
         } else if (!remoteEnded && ++stoppedStreams == MAX_STOPPED_STREAMS) {
             owner.onWorn();
         }
-    }
-
-    /** Whether Netty's codec has found an error that concerns one request only. */
-    static boolean isMalformedMessage(Throwable cause) {
-        return cause instanceof Http3HeadersValidationException
-                || (cause instanceof Http3Exception error && error.errorCode() == Http3ErrorCode.H3_MESSAGE_ERROR)
-                || (cause instanceof IllegalArgumentException
-                        && String.valueOf(cause.getMessage()).contains("Content-Length"));
     }
 
     void onError(Throwable cause) {
@@ -261,6 +249,29 @@ public final class Http3Connection {
             broken = true;
             owner.onBroken(code == Http3ErrorCode.H3_EXCESSIVE_LOAD, what);
             quic.close(code.code());
+        }
+    }
+
+    /** Takes the requests that are served before Netty's codec sees their streams. */
+    private final class RequestStreams extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (!(message instanceof QuicStreamChannel stream
+                    && stream.type() == QuicStreamType.BIDIRECTIONAL
+                    && tryServe(stream))) {
+                context.fireChannelRead(message);
+            }
+        }
+    }
+
+    /** Gets the other request streams. */
+    private final class Rejection extends ChannelInitializer<QuicStreamChannel> {
+        @Override
+        protected void initChannel(QuicStreamChannel channel) {
+            channel.pipeline().addLast(new Errors());
+            channel.shutdown(Http3ErrorCode.H3_REQUEST_REJECTED.code());
+            channel.close();
+            onReset(true, false);
         }
     }
 

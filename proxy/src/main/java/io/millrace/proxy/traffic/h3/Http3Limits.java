@@ -10,4 +10,9 @@ import org.jspecify.annotations.NullMarked;
  * @param bufferBytes held for a slow client, for each stream
  */
 @NullMarked
-public record Http3Limits(int maxStreams, int maxListBytes, long headNanos, int bufferBytes) {}
+public record Http3Limits(int maxStreams, int maxListBytes, long headNanos, int bufferBytes) {
+    /** A larger header section closes the connection. Up to here, a request that is too large gets 431. */
+    long maxSectionBytes() {
+        return 2L * maxListBytes;
+    }
+}

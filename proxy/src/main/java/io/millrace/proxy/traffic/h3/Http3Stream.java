@@ -5,6 +5,7 @@ import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.quic.QuicConnection;
 import io.millrace.proxy.traffic.h2.ErrorCode;
+import io.millrace.proxy.traffic.h2.FieldReceiver;
 import io.millrace.proxy.traffic.h2.RequestListener;
 import io.millrace.proxy.traffic.h2.ResponseStream;
 import io.millrace.proxy.traffic.wire.ResponseHead;
@@ -12,38 +13,29 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
-import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
-import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
-import io.netty.handler.codec.http3.Http3DataFrame;
 import io.netty.handler.codec.http3.Http3ErrorCode;
-import io.netty.handler.codec.http3.Http3Headers;
-import io.netty.handler.codec.http3.Http3HeadersFrame;
+import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamResetException;
-import io.netty.util.AsciiString;
-import io.netty.util.ReferenceCountUtil;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request stream. It turns the frames of Netty's codec into the events of a {@link RequestListener}, and reads no
+ * One request stream. It turns the client's frames into the events of a {@link RequestListener}, and reads no
  * more until the listener has consumed what it got.
  *
  * <p>Threading: the connection's worker. Spec: RFC 9114 section 4.1.
  */
 @NullMarked
 @SuppressWarnings("FutureReturnValueIgnored")
-final class Http3Stream extends ChannelInboundHandlerAdapter implements ResponseStream {
+final class Http3Stream extends ChannelInboundHandlerAdapter implements ResponseStream, RequestFrames.Handler {
     /** Netty's channel and handlers, and quiche's state. */
     private static final int OBJECT_BYTES = 3 * 1024;
 
     /** How long a request that seldom has a body waits for the end of its stream, which may come in a later packet. */
     private static final long END_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH", "CONNECT");
-    private static final AsciiString CONTENT_LENGTH = AsciiString.cached("content-length");
 
     /** Only a write shows that the client has cancelled. It also keeps a quiet connection from timing out. */
     private static final long FIRST_PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -56,13 +48,16 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     private final Http3Connection connection;
     private final QuicStreamChannel channel;
     private final Worker worker;
+    private final QuicConnection quic;
+    private final RequestFrames frames;
     private final StreamWire wire;
     private final Deadline deadline = new StreamDeadline();
     private @Nullable RequestListener listener;
 
-    /** Headers or trailers that wait until it is known whether the stream ends with them. */
-    private @Nullable Http3Headers held;
+    /** Encoded headers or trailers that wait until it is known whether the stream ends with them. */
+    private byte @Nullable [] held;
 
+    private boolean heldChecked;
     private boolean headDelivered;
     private boolean remoteEnded;
     private boolean localEnded;
@@ -78,12 +73,13 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         this.connection = connection;
         this.channel = channel;
         this.worker = worker;
-        this.wire = new StreamWire(channel, quic, worker, this::flush);
+        this.quic = quic;
+        this.frames = new RequestFrames(this, connection.limits().maxSectionBytes());
+        this.wire = new StreamWire(channel, worker, this::flush);
     }
 
     void begin(RequestListener request) {
         listener = request;
-        channel.pipeline().addFirst(wire).addLast(this);
         worker.memory().noteGrowth(OBJECT_BYTES);
         worker.setDeadline(deadline, connection.limits().headNanos());
     }
@@ -96,22 +92,33 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     // ---- input
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object frame) {
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf in = (ByteBuf) message;
         try {
-            wire.onFrameDecoded();
-            if (frame instanceof Http3HeadersFrame headers) {
-                deliverHeld(false);
-                held = headers.headers();
-            } else if (frame instanceof Http3DataFrame data && data.content().isReadable()) {
-                deliverHeld(false);
-                onData(data.content());
-            }
+            quic.noteRead(in.readableBytes());
+            frames.read(in);
+        } catch (Http3Exception error) {
+            onConnectionError(error);
         } finally {
-            ReferenceCountUtil.release(frame);
+            in.release();
         }
     }
 
-    private void onData(ByteBuf data) {
+    private void onConnectionError(Http3Exception cause) {
+        connection.onError(cause);
+        onLost();
+    }
+
+    @Override
+    public void onSection(byte[] section) {
+        deliverHeld(false);
+        held = listener == null ? null : section;
+        heldChecked = false;
+    }
+
+    @Override
+    public void onData(ByteBuf data) {
+        deliverHeld(false);
         if (listener != null) {
             unconsumedBytes += data.readableBytes();
             listener.onData(data, data.readableBytes());
@@ -123,11 +130,15 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        Http3Headers head = held;
-        if (head == null || headDelivered || channel.isInputShutdown() || listener == null) {
+        if (held == null || heldChecked || channel.isInputShutdown()) {
             return;
         }
-        if (head.contains(CONTENT_LENGTH) || METHODS_WITH_BODY.contains(String.valueOf(head.method()))) {
+        heldChecked = true;
+        SectionCheck check = decode(held, line -> {});
+        if (check == null || headDelivered) {
+            return;
+        }
+        if (check.expectsBody()) {
             deliverHeld(false);
         } else {
             worker.setDeadline(deadline, END_WAIT_NANOS);
@@ -135,15 +146,30 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     }
 
     private void deliverHeld(boolean endStream) {
-        Http3Headers headers = held;
+        byte[] section = held;
         RequestListener request = listener;
         held = null;
-        if (headers != null && request != null) {
+        if (section != null && request != null && decode(section, request.fieldReceiver()) != null) {
             headDelivered = true;
             worker.setDeadline(deadline, probeNanos);
-            HeaderLines.feed(headers, request.fieldReceiver());
             request.onFields(endStream);
         }
+    }
+
+    /** Returns null if the section is invalid, which ends the stream. */
+    private @Nullable SectionCheck decode(byte[] section, FieldReceiver receiver) {
+        SectionCheck check = new SectionCheck(receiver, headDelivered);
+        try {
+            connection.decoder().decode(section, check);
+        } catch (Http3Exception error) {
+            onConnectionError(error);
+            return null;
+        }
+        if (check.malformed()) {
+            Objects.requireNonNull(listener).onMalformed();
+            return null;
+        }
+        return check;
     }
 
     @Override
@@ -152,7 +178,9 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
             return;
         }
         remoteEnded = true;
-        if (held != null) {
+        if (!frames.betweenFrames()) {
+            listener.onMalformed();
+        } else if (held != null) {
             deliverHeld(true);
         } else if (headDelivered) {
             listener.onEnd();
@@ -172,8 +200,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         if (cause instanceof QuicStreamResetException) {
             remoteEnded = true;
             onInputReset();
-        } else if (Http3Connection.isMalformedMessage(cause)) {
-            listener.onMalformed();
         } else {
             connection.onError(cause);
         }
@@ -227,36 +253,37 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
 
     @Override
     public void sendHead(int status, ResponseHead head) {
-        write(new DefaultHttp3HeadersFrame(HeaderLines.ofResponse(status, head)));
+        writeSection(QpackEncoder.encodeHead(status, head));
     }
 
     @Override
     public void sendData(ByteBuf source, int bytes) {
         if (bytes > 0) {
-            write(new DefaultHttp3DataFrame(source.readRetainedSlice(bytes)));
+            write(RequestFrames.DATA, source, bytes);
         }
     }
 
     @Override
     public void sendEnd(byte @Nullable [] trailers, int trailersLength) {
         if (trailers != null && trailersLength > 0) {
-            write(new DefaultHttp3HeadersFrame(HeaderLines.ofTrailers(trailers, trailersLength)));
+            writeSection(QpackEncoder.encodeTrailers(trailers, trailersLength));
         }
         localEnded = true;
         flush();
     }
 
-    private void write(Object frame) {
+    private void writeSection(ByteBuf section) {
+        write(RequestFrames.HEADERS, section, section.readableBytes());
+    }
+
+    private void write(int type, ByteBuf payload, int bytes) {
         if (listener == null) {
-            ReferenceCountUtil.release(frame);
+            payload.skipBytes(bytes);
             return;
         }
         responding = true;
         wroteLately = true;
-        Throwable refused = channel.write(frame).cause();
-        if (refused != null) {
-            connection.onError(refused);
-        }
+        wire.writeFrame(type, payload, bytes);
         flush();
     }
 
@@ -333,7 +360,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
 
     @Override
     public void measureUnsent(Footprint footprint) {
-        footprint.add(OBJECT_BYTES);
+        footprint.add((long) OBJECT_BYTES + frames.heldBytes() + (held == null ? 0 : held.length));
         wire.measure(footprint);
     }
 
@@ -395,10 +422,11 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         if (request != null) {
             listener = null;
             held = null;
+            frames.stop();
             wire.discard();
             worker.cancelDeadline(deadline);
             report.run();
-            connection.onEnded(this, request);
+            connection.onEnded(channel.streamId(), request);
         }
     }
 

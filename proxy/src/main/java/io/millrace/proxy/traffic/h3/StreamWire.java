@@ -2,10 +2,7 @@ package io.millrace.proxy.traffic.h3;
 
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.net.quic.QuicConnection;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
@@ -14,19 +11,17 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sits between a QUIC stream and Netty's HTTP/3 codec. It gathers the frames of a turn, because Netty sends a packet for
- * each write. It also shows how much waits in each direction, which Netty's writability does not.
+ * The output of a request stream. It gathers the frames of a turn, because Netty sends a packet for each write. It also
+ * shows how much waits, which Netty's writability does not.
  */
 @NullMarked
-final class StreamWire extends ChannelDuplexHandler {
+final class StreamWire {
     /** An empty frame of a reserved type, which a client must ignore (RFC 9114 section 7.2.8). */
     private static final int RESERVED_FRAME = 0x2100;
 
     private static final int EMPTY_DATA_FRAME = 0;
-    private static final int FIRST_BUFFER_BYTES = 1024;
 
     private final QuicStreamChannel channel;
-    private final QuicConnection connection;
     private final Worker worker;
     private final Runnable onProgress;
     private @Nullable ByteBuf gathered;
@@ -36,37 +31,28 @@ final class StreamWire extends ChannelDuplexHandler {
 
     private boolean endWritten;
     private boolean failed;
-    private int undecodedBytes;
 
     /** @param onProgress called when a write that had to wait has ended */
-    StreamWire(QuicStreamChannel channel, QuicConnection connection, Worker worker, Runnable onProgress) {
+    StreamWire(QuicStreamChannel channel, Worker worker, Runnable onProgress) {
         this.channel = channel;
-        this.connection = connection;
         this.worker = worker;
         this.onProgress = onProgress;
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
-        int bytes = ((ByteBuf) message).readableBytes();
-        undecodedBytes += bytes;
-        connection.noteRead(bytes);
-        context.fireChannelRead(message);
-    }
-
-    void onFrameDecoded() {
-        undecodedBytes = 0;
-    }
-
-    @Override
-    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        ByteBuf frame = (ByteBuf) message;
-        try {
-            room(frame.readableBytes()).writeBytes(frame);
-        } finally {
-            frame.release();
+    /** Consumes {@code bytes} of {@code payload}. */
+    void writeFrame(int type, ByteBuf payload, int bytes) {
+        ByteBuf out = room(1 + Long.BYTES + bytes).writeByte(type);
+        // A variable-length integer (RFC 9000 section 16).
+        if (bytes < 1 << 6) {
+            out.writeByte(bytes);
+        } else if (bytes < 1 << 14) {
+            out.writeShort(0x4000 | bytes);
+        } else if (bytes < 1 << 30) {
+            out.writeInt(0x8000_0000 | bytes);
+        } else {
+            out.writeLong(0xc000_0000_0000_0000L | bytes);
         }
-        promise.trySuccess();
+        out.writeBytes(payload, bytes);
     }
 
     void writeReservedFrame() {
@@ -76,7 +62,13 @@ final class StreamWire extends ChannelDuplexHandler {
     private ByteBuf room(int bytes) {
         worker.memory().noteGrowth(2L * bytes);
         if (gathered == null) {
-            gathered = worker.allocator().directBuffer(Math.max(FIRST_BUFFER_BYTES, bytes));
+            gathered = worker.spareBuffers().take(bytes);
+        } else if (bytes > gathered.maxWritableBytes()) {
+            ByteBuf full = gathered;
+            gathered = worker.allocator()
+                    .directBuffer(full.readableBytes() + bytes)
+                    .writeBytes(full);
+            worker.spareBuffers().giveBack(full);
         }
         return gathered;
     }
@@ -91,17 +83,22 @@ final class StreamWire extends ChannelDuplexHandler {
             // Trailers always leave with the end, so this frame never follows them.
             room(Short.BYTES).writeShort(EMPTY_DATA_FRAME);
         }
-        ByteBuf data = Objects.requireNonNull(gathered);
+        ByteBuf data = Objects.requireNonNull(gathered).retain();
         gathered = null;
         endWritten = end;
         ChannelPromise written = channel.newPromise();
         channel.unsafe().write(end ? new DefaultQuicStreamFrame(data, true) : data, written);
         if (written.isDone()) {
             failed = !written.isSuccess();
-        } else if (channel.bytesBeforeUnwritable() > 0) {
+            worker.spareBuffers().giveBack(data);
+            return;
+        }
+        data.release();
+        if (channel.bytesBeforeUnwritable() > 0) {
             // The write waits although there is room: quiche has forgotten the stream after the client's STOP_SENDING.
             failed = true;
         } else {
+            worker.memory().noteGrowth(data.capacity());
             pending = data;
             written.addListener(done -> {
                 pending = null;
@@ -132,7 +129,7 @@ final class StreamWire extends ChannelDuplexHandler {
 
     void measure(Footprint footprint) {
         footprint.addQueued(pending);
-        footprint.add(2L * undecodedBytes + (gathered == null ? 0 : Footprint.bufferBytes(gathered.capacity())));
+        footprint.add(gathered == null ? 0 : Footprint.bufferBytes(gathered.capacity()));
     }
 
     void discard() {

@@ -35,7 +35,7 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
 
     @Override
     public void send(ByteBuf payload, InetSocketAddress from, InetSocketAddress to) {
-        port().send(payload, from, to);
+        port().sendBatched(payload, from, to);
     }
 
     /** QUIC treats it as a loss. */

@@ -251,6 +251,36 @@ class Http3RequestsIT {
     }
 
     @Test
+    void aMissingAuthorityBadTrailersAndACutFrameAreMalformed() throws Exception {
+        try (Http3Client client = site.start()) {
+            List<Call> calls = List.of(
+                    client.open().headers(":method", "GET", ":scheme", "https", ":path", "/"),
+                    client.start("POST", "/").headers("connection", "close"),
+                    client.start("POST", "/").headers("te", "gzip"),
+                    client.start("POST", "/").headers(":path", "/"),
+                    client.start("POST", "/")
+                            .raw((byte) 0, (byte) 2, (byte) 'a')
+                            .end());
+            for (Call call : calls) {
+                assertThat(call.reply().resetCode()).isEqualTo(Http3ErrorCode.H3_MESSAGE_ERROR.code());
+            }
+            assertThat(client.get("/").status()).isEqualTo("200");
+        }
+    }
+
+    @Test
+    void equalLengthsBecomeOne() throws Exception {
+        try (Http3Client client = site.start()) {
+            Call call = client.start("PUT", "/", "content-length", "2, 2", "content-length", "2");
+
+            assertThat(call.data("ab").end().reply().status()).isEqualTo("200");
+        }
+        assertThat(site.backend.connection(0).received())
+                .containsOnlyOnce("content-length")
+                .contains("content-length: 2\r\n");
+    }
+
+    @Test
     void aBodyBeyondItsLengthDoesNotReachTheBackend() throws Exception {
         try (Http3Client client = site.start()) {
             Call call = client.start("PUT", "/", "content-length", "4").data("ab");

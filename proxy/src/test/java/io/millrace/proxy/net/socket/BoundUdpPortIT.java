@@ -10,16 +10,22 @@ import io.millrace.proxy.testing.CleanState;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.LinuxSocket;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A wildcard and the sockets behind it. */
 @Timeout(30)
@@ -79,6 +85,53 @@ class BoundUdpPortIT {
 
         echo.port.close();
         workers.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EPOLL, false", "EPOLL, true", "NIO, false"})
+    void batchedDatagramsArriveAsTheyWereSent(Transport transport, boolean kernelRefuses) throws Exception {
+        assumeTrue(Epoll.isAvailable());
+        Workers workers = new Workers(1, transport, 1, 4);
+        Worker worker = workers.all().get(0);
+        UdpPort port = BoundUdpPort.bind(worker, new InetSocketAddress("127.0.0.1", 0), new Echo(), any -> List.of());
+        if (kernelRefuses) {
+            // Segmentation needs checksums, and this is SO_NO_CHECK.
+            LinuxSocket.newSocket(port.descriptors().get(0)).setIntOpt(1, 11, 1);
+        }
+        try (DatagramSocket one = new DatagramSocket(0, address("127.0.0.1"));
+                DatagramSocket other = new DatagramSocket(0, address("127.0.0.1"))) {
+            for (int seed = 0; seed < 20; seed++) {
+                Random random = new Random(seed);
+                List<byte[]> sent = new ArrayList<>();
+                for (int i = 0; i < 30; i++) {
+                    sent.add(new byte[random.nextInt(8) == 0 ? random.nextInt(1, 1500) : 1200]);
+                    random.nextBytes(sent.get(i));
+                }
+                worker.execute(() -> {
+                    for (DatagramSocket client : List.of(one, other)) {
+                        InetSocketAddress to = (InetSocketAddress) client.getLocalSocketAddress();
+                        sent.forEach(bytes -> port.sendBatched(Unpooled.wrappedBuffer(bytes), port.address(), to));
+                    }
+                });
+
+                assertThat(receive(one, sent.size())).as("seed %d", seed).hasSameElementsAs(sent);
+                assertThat(receive(other, sent.size())).as("seed %d", seed).hasSameElementsAs(sent);
+            }
+        } finally {
+            port.close();
+            workers.close();
+        }
+    }
+
+    private static List<byte[]> receive(DatagramSocket client, int count) throws IOException {
+        client.setSoTimeout(10_000);
+        List<byte[]> received = new ArrayList<>();
+        while (received.size() < count) {
+            DatagramPacket packet = new DatagramPacket(new byte[2000], 2000);
+            client.receive(packet);
+            received.add(Arrays.copyOf(packet.getData(), packet.getLength()));
+        }
+        return received;
     }
 
     @Test
