@@ -86,10 +86,16 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     public int awaitExit(long atMostSeconds) throws InterruptedException {
+        int code = awaitExitCode(atMostSeconds);
+        reader.join(BOUND.toMillis());
+        return code;
+    }
+
+    /** Does not wait for the end of its output, which a successor keeps open. */
+    public int awaitExitCode(long atMostSeconds) throws InterruptedException {
         if (!process.waitFor(atMostSeconds, TimeUnit.SECONDS)) {
             throw new AssertionError("still running, it said " + lines);
         }
-        reader.join(BOUND.toMillis());
         return process.exitValue();
     }
 

@@ -54,7 +54,7 @@ final class Http3NodeIT {
                 aioquic.process().awaitLine("GOAWAY"::equals);
             });
 
-            assertThat(site.process().awaitExit()).isZero();
+            assertThat(site.process().awaitExitCode(60)).isZero();
         }
     }
 
@@ -67,7 +67,7 @@ final class Http3NodeIT {
                 assertVersion(site, "2");
             });
 
-            assertThat(site.process().awaitExit()).isZero();
+            assertThat(site.process().awaitExitCode(60)).isZero();
             assertVersion(site, "2");
         }
     }
@@ -79,7 +79,7 @@ final class Http3NodeIT {
                 site.upgrade("2");
                 site.turnHttp3OffInSuccessor();
             });
-            assertThat(site.process().awaitExit()).isZero();
+            assertThat(site.process().awaitExitCode(60)).isZero();
             Poll.until(() -> "the UDP port is free", site::udpPortIsFree);
         }
     }
