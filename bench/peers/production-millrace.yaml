@@ -1,4 +1,4 @@
-# Millrace under the production workload, on default settings. It has one worker because it is pinned to one core.
+# Millrace under the production workload, on default settings. It has a worker for each core that it is pinned to.
 # Words between @ are filled in by the harness.
 node: { @NODE@ }
 listeners:

@@ -36,7 +36,7 @@ record ApiStudy(String name, String title, Door door) implements Study.OnFresh {
         String file = lab.file(contender.name() + "-api-millrace.yaml").toString();
         List<String> command = List.of(((Millrace) contender).tree() + "/bin/millrace", "run", file);
         try (Server server = lab.start(contender, door.group());
-                Server second = lab.launch("lb-2", lab.loadCore(), command, Map.of("BENCH_NODE", "2"), Map.of())) {
+                Server second = lab.launch("lb-2", lab.cores().load(), command, Map.of("BENCH_NODE", "2"), Map.of())) {
             String log = lab.file("lb-2.log").toString();
             second.millisUntil(() -> Proc.read(log).contains("listener api"), Duration.ofMillis(100));
             RoutePair routes = new RoutePair(lab, server, door, List.of("-H", header));

@@ -150,6 +150,7 @@ public final class CompareMain implements Callable<Integer> {
         Settings chosenSettings = settings.settings();
         requireLogs(chosenSettings, wanted);
         Tools.requireFor(wanted);
+        List<Integer> allowedCores = Cores.allowed();
         pinThisProcess();
         PrintWriter err = spec.commandLine().getErr();
         List<Run> runs = new ArrayList<>();
@@ -165,7 +166,7 @@ public final class CompareMain implements Callable<Integer> {
                                 file.append(run);
                             },
                             err::println)
-                    .run();
+                    .run(allowedCores);
             Runtime.getRuntime().removeShutdownHook(emergency);
         }
         return runs;

@@ -7,10 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The order in which everything is measured: studies of running proxies first, all proxies up, round by round, study by study, contender by
- * contender; then those that start a proxy each; then goodput, in one round.
+ * contender; then those that start a proxy each; then goodput, in one round; then each number of workers.
  */
 final class Comparison {
     private final Lab lab;
@@ -39,14 +40,15 @@ final class Comparison {
         contenders.forEach(contender -> versions.put(contender, contender.version()));
     }
 
-    void run() {
+    void run(List<Integer> allowedCores) {
         List<Study.OnFresh> onFresh = of(Study.OnFresh.class);
         contenders.forEach(Contender::prepare);
         try (Server backend = lab.startBackend()) {
             progress.accept("backend runs as process " + backend.pid());
             of(Study.OnRunning.class).stream()
-                    .map(study -> study.door().group())
-                    .distinct()
+                    .filter(study -> !(study instanceof WorkersStudy))
+                    .collect(Collectors.groupingBy(
+                            study -> study.door().group(), LinkedHashMap::new, Collectors.toList()))
                     .forEach(this::measureRunning);
             for (int round = 1; round <= lab.settings().rounds(); round++) {
                 measureFresh(onFresh, round);
@@ -57,16 +59,28 @@ final class Comparison {
             study.measure(lab, contenders)
                     .forEach((contender, measured) -> record(study, contender, 1, measured, loadAverage));
         }
+        of(WorkersStudy.class).forEach(study -> measureWorkers(study, allowedCores));
+    }
+
+    @SuppressWarnings("try") // The backend only has to run.
+    private void measureWorkers(WorkersStudy study, List<Integer> allowedCores) {
+        if (study.workers() > allowedCores.size()) {
+            progress.accept(study.name() + ": left out, because there are only " + allowedCores.size() + " CPUs");
+            return;
+        }
+        Cores cores = Cores.divide(allowedCores, study.workers());
+        progress.accept(study.name() + ": proxies on CPUs " + cores.proxy() + ", load and backend on " + cores.load());
+        lab.use(cores);
+        try (Server backend = lab.startBackend()) {
+            measureRunning(study.door().group(), List.of(study));
+        }
     }
 
     private <T extends Study> List<T> of(Class<T> kind) {
         return studies.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    private void measureRunning(Door.Group group) {
-        List<Study.OnRunning> wanted = of(Study.OnRunning.class).stream()
-                .filter(study -> study.door().group() == group)
-                .toList();
+    private void measureRunning(Door.Group group, List<Study.OnRunning> wanted) {
         Map<Contender, Server> servers = new LinkedHashMap<>();
         try {
             for (Contender contender : contenders) {

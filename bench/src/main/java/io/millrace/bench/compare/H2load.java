@@ -11,11 +11,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** The load generator {@code h2load}: a closed loop of HTTP/1.1 or HTTP/2 on one thread. */
+/** The load generator {@code h2load}: a closed loop of HTTP/1.1 or HTTP/2 with a thread on each core. */
 @NullMarked
-record H2load(int core) {
+record H2load(List<Integer> cores) {
     private static final Pattern REQUESTS = Pattern.compile("(\\d+) succeeded, (\\d+) failed");
     private static final Pattern BODY_BYTES = Pattern.compile("\\((\\d+)\\) data");
+
+    H2load(int core) {
+        this(List.of(core));
+    }
 
     Load run(Traffic traffic, BrowserRequest request, int port, int seconds) {
         return parse(output(traffic, request, port, seconds), seconds);
@@ -25,6 +29,7 @@ record H2load(int core) {
     String output(Traffic traffic, BrowserRequest request, int port, int seconds) {
         List<String> command = new ArrayList<>(List.of(
                 "h2load",
+                "--threads=" + cores.size(),
                 "--clients=" + traffic.connections(),
                 "--max-concurrent-streams=" + traffic.streams(),
                 "--duration=" + seconds,
@@ -36,7 +41,7 @@ record H2load(int core) {
         }
         command.addAll(request.headerOptions());
         command.add((traffic.tls() ? "https" : "http") + "://127.0.0.1:" + port + request.path());
-        return Commands.output(seconds + 30L, Commands.pinned(core, command));
+        return Commands.output(seconds + 30L, Commands.pinned(cores, command));
     }
 
     /** The bytes of all response bodies in a summary, including those that were unfinished at the end. */

@@ -48,14 +48,13 @@ final class Lab implements AutoCloseable {
 
     private final Settings settings;
     private final Path tree;
-    private final int proxyCore;
-    private final int loadCore;
     private final int firstPort;
     private final ServerSocket lock;
     private final Path work;
     private final List<Server> started = new ArrayList<>();
     private final Map<String, Integer> firstPorts = new HashMap<>();
     private final Map<String, Jvm> jvms = new LinkedHashMap<>();
+    private Cores cores;
 
     /**
      * @param tree the folder that holds {@code bench/peers}
@@ -66,8 +65,7 @@ final class Lab implements AutoCloseable {
     Lab(Settings settings, Path tree, int proxyCore, int loadCore, int firstPort) {
         this.settings = settings;
         this.tree = tree;
-        this.proxyCore = proxyCore;
-        this.loadCore = loadCore;
+        this.cores = new Cores(List.of(proxyCore), List.of(loadCore));
         this.firstPort = firstPort;
         this.lock = lock(firstPort + LOCK_OFFSET);
         this.work = newFolder();
@@ -113,7 +111,16 @@ final class Lab implements AutoCloseable {
     }
 
     int loadCore() {
-        return loadCore;
+        return cores.load().get(0);
+    }
+
+    Cores cores() {
+        return cores;
+    }
+
+    /** Applies to the servers that start from now on. */
+    void use(Cores next) {
+        cores = next;
     }
 
     /** A file in the folder of this run. */
@@ -137,7 +144,7 @@ final class Lab implements AutoCloseable {
                         "BODY",
                         "0123456789abcdef".repeat(128)));
         List<String> command = List.of("nginx", "-c", configuration.toString());
-        return launch("backend", loadCore, command, Map.of(), Map.of(Door.HTTP, backendPort()))
+        return launch("backend", cores.load(), command, Map.of(), Map.of(Door.HTTP, backendPort()))
                 .awaitOpen(START_SECONDS);
     }
 
@@ -146,7 +153,7 @@ final class Lab implements AutoCloseable {
         int port = firstPort + FLEET_OFFSET;
         Path configuration = fill("fleet.conf", "fleet", port, fleet.words(), Map.of());
         List<String> command = List.of("nginx", "-c", configuration.toString());
-        return launch("fleet", loadCore, command, Map.of(), Map.of(Door.HTTP, port))
+        return launch("fleet", cores.load(), command, Map.of(), Map.of(Door.HTTP, port))
                 .awaitOpen(START_SECONDS);
     }
 
@@ -187,6 +194,8 @@ final class Lab implements AutoCloseable {
         Map<String, String> values = new HashMap<>(own);
         ports(contender, Set.of(Door.values())).forEach((door, port) -> values.put(door.name(), port.toString()));
         values.put("BACKEND", Integer.toString(backendPort));
+        values.put("WORKERS", Integer.toString(cores.proxy().size()));
+        values.put("BACKEND_WORKERS", Integer.toString(cores.load().size()));
         values.put("NAME", contender);
         values.put("WORK", work.toString());
         values.put("FILES", file("files").toString());
@@ -261,13 +270,17 @@ final class Lab implements AutoCloseable {
 
     /** Starts the process of a proxy on its processor; it need not listen yet. */
     Server launchProxy(String name, List<String> command, Map<String, String> environment, Set<Door> doors) {
-        return launch(name, proxyCore, command, environment, ports(name, doors));
+        return launch(name, cores.proxy(), command, environment, ports(name, doors));
     }
 
     Server launch(
-            String name, int core, List<String> command, Map<String, String> environment, Map<Door, Integer> ports) {
+            String name,
+            List<Integer> pinnedTo,
+            List<String> command,
+            Map<String, String> environment,
+            Map<Door, Integer> ports) {
         ports.values().forEach(port -> Ports.awaitFree(port, name, LEAVE_MILLIS));
-        ProcessBuilder builder = new ProcessBuilder(Commands.pinned(core, command));
+        ProcessBuilder builder = new ProcessBuilder(Commands.pinned(pinnedTo, command));
         builder.environment().putAll(environment);
         Path log = file(name + ".log");
         Server server = new Server(name, Server.start(builder, log), ports, log);

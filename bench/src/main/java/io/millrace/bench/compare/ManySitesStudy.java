@@ -1,16 +1,22 @@
 package io.millrace.bench.compare;
 
 import io.millrace.bench.compare.fixture.ServerCertificate;
+import io.millrace.bench.compare.host.Commands;
+import io.millrace.bench.compare.host.PauseLog;
 import io.millrace.bench.compare.host.Proc;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -21,6 +27,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The time from the start to the first response, and the resident memory after every site has answered one request. Each
  * site has a certificate, five routes and a pool. A response counts if it has the site's certificate and endpoint.
+ *
+ * <p>Millrace then reloads a changed file several times, serves every site again and is scraped.
  */
 @NullMarked
 record ManySitesStudy(String name, String title) implements Study.OnFresh {
@@ -31,6 +39,7 @@ record ManySitesStudy(String name, String title) implements Study.OnFresh {
     private static final Duration RETRY = Duration.ofMillis(20);
 
     private static final int TIMEOUT_MILLIS = 30_000;
+    private static final int RELOADS = 5;
 
     @Override
     public Door door() {
@@ -39,7 +48,12 @@ record ManySitesStudy(String name, String title) implements Study.OnFresh {
 
     @Override
     public List<Figure> figures() {
-        return List.of(Figure.FIRST_BYTE_MILLIS, Figure.RESIDENT_MIB, Figure.ERRORS);
+        return List.of(
+                Figure.FIRST_BYTE_MILLIS,
+                Figure.RESIDENT_MIB,
+                Figure.RELOADED_MIB,
+                Figure.LONGEST_PAUSE_MILLIS,
+                Figure.ERRORS);
     }
 
     @Override
@@ -56,24 +70,54 @@ record ManySitesStudy(String name, String title) implements Study.OnFresh {
                     IntStream.range(0, sites).mapToObj(Fleet::host).toList());
         }
         SSLContext tls = newClient();
+        Path pauses = lab.file(contender.name() + "-safepoints.log");
+        String logPauses = "-Xlog:safepoint:file=" + pauses + ":uptime";
         try (Server backend = lab.startFleet(Fleet.SITES);
-                Server server = contender.start(lab, Door.Group.SITES, backend.port(Door.HTTP), "")) {
+                Server server = contender.start(lab, Door.Group.SITES, backend.port(Door.HTTP), logPauses)) {
             int port = server.port(Door.SITES);
             double millis = server.millisUntil(() -> isServed(tls, port, sites - 1), RETRY);
             lab.noteReady(contender, server);
-            long failed = IntStream.range(0, sites)
-                    .filter(site -> !isServed(tls, port, site))
-                    .count();
-            return new Measured(
-                    Map.of(
-                            Figure.FIRST_BYTE_MILLIS,
-                            millis,
-                            Figure.RESIDENT_MIB,
-                            Proc.largestResidentBytes(server.pid()) / 1048576.0,
-                            Figure.ERRORS,
-                            (double) failed),
-                    failed == 0 ? Map.of() : Map.of("site not served", failed));
+            long failed = countUnserved(tls, port);
+            Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+            figures.put(Figure.FIRST_BYTE_MILLIS, millis);
+            figures.put(Figure.RESIDENT_MIB, Proc.largestResidentBytes(server.pid()) / 1048576.0);
+            if (contender instanceof Millrace) {
+                String admin = "127.0.0.1:"
+                        + lab.ports(contender.name(), Set.of(Door.SCRAPE)).get(Door.SCRAPE);
+                reload(lab, server, admin);
+                failed += countUnserved(tls, port);
+                Commands.output(30, List.of("curl", "-qfsS", "--noproxy", "*", "-o", "/dev/null", admin + "/metrics"));
+                figures.put(Figure.RELOADED_MIB, Proc.residentBytes(server.pid()) / 1048576.0);
+                figures.put(
+                        Figure.LONGEST_PAUSE_MILLIS,
+                        PauseLog.parse(Proc.read(pauses.toString()), millis / 1000)
+                                        .longestNanos()
+                                / 1e6);
+            }
+            figures.put(Figure.ERRORS, (double) failed);
+            return new Measured(figures, failed == 0 ? Map.of() : Map.of("site not served", failed));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    /** Each reload changes one route. The first also adds the admin API, which the peers' start lacks too. */
+    private static void reload(Lab lab, Server server, String admin) throws IOException {
+        Path file = lab.file(server.name() + "-" + Door.Group.SITES.template("millrace.yaml"));
+        String log = lab.file(server.name() + ".log").toString();
+        String text = Files.readString(file) + "\nadmin: { bind: '" + admin + "' }\n";
+        for (int reload = 0; reload < RELOADS; reload++) {
+            int logged = Proc.read(log).length();
+            Files.writeString(file, text.replaceFirst("/images/", "/images" + reload + "/"));
+            Commands.output(10, List.of("sh", "-c", "kill -HUP " + server.pid()));
+            server.millisUntil(() -> Proc.read(log).indexOf("configuration reloaded", logged) >= 0, RETRY);
+        }
+    }
+
+    private static long countUnserved(SSLContext tls, int port) {
+        return IntStream.range(0, Fleet.SITES.size())
+                .filter(site -> !isServed(tls, port, site))
+                .count();
     }
 
     private static SSLContext newClient() {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Other programs, run to their end. */
 public final class Commands {
@@ -15,7 +16,12 @@ public final class Commands {
 
     /** The command pinned to one processor. */
     public static List<String> pinned(int core, List<String> command) {
-        List<String> pinned = new ArrayList<>(List.of("taskset", "-c", Integer.toString(core)));
+        return pinned(List.of(core), command);
+    }
+
+    public static List<String> pinned(List<Integer> cores, List<String> command) {
+        String list = cores.stream().map(String::valueOf).collect(Collectors.joining(","));
+        List<String> pinned = new ArrayList<>(List.of("taskset", "-c", list));
         pinned.addAll(command);
         return pinned;
     }
