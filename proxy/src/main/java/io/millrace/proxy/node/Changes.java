@@ -75,14 +75,19 @@ final class Changes {
     }
 
     static String describe(PoolConfig pool) {
-        return pool.zones().stream()
+        String listed = pool.zones().stream()
+                .filter(zone -> !pool.discovered() || !zone.endpoints().isEmpty())
                 .map(zone -> "%s (%s) with %d"
                         .formatted(
                                 zone.name(),
                                 lowerCase(zone.role()),
                                 zone.endpoints().size()))
-                .collect(Collectors.joining(
-                        ", ", "pool " + pool.name() + spoken(pool.upstream()) + ": endpoints by zone: ", ""));
+                .collect(Collectors.joining(", "));
+        String start = "pool " + pool.name() + spoken(pool.upstream()) + ": endpoints ";
+        if (!pool.discovered()) {
+            return start + "by zone: " + listed;
+        }
+        return start + "from discovery" + (listed.isEmpty() ? "" : ", and listed by zone: " + listed);
     }
 
     /** How its endpoints are spoken to, where that is not plain HTTP/1.1 or TCP. */

@@ -19,6 +19,17 @@ class ChangesTest {
     }
 
     @Test
+    void aDiscoveredPoolIsNotDescribedAsEmpty() {
+        String discovery = "app, discovery: { file: endpoints.yaml }";
+        assertThat(Changes.describe(
+                        config(WEB, "{ name: " + discovery + " }").pools().get(0)))
+                .isEqualTo("pool app: endpoints from discovery");
+        assertThat(Changes.describe(
+                        config(WEB, APP.replace("app", discovery)).pools().get(0)))
+                .isEqualTo("pool app: endpoints from discovery, and listed by zone: a (primary) with 1");
+    }
+
+    @Test
     void nothingIsSaidOfWhatStays() {
         assertThat(Changes.between(config(WEB, APP), config(WEB, APP))).isEmpty();
     }
