@@ -56,7 +56,7 @@ final class MemoryBackend {
         HttpUpstreams upstreams = new HttpUpstreams(new HttpWorker(worker, HttpUpstreams::new));
         List<MemorySocket> sockets = new ArrayList<>();
         for (Endpoint endpoint : pool.endpoints()) {
-            for (int i = 0; i < pool.idlePerWorker(); i++) {
+            for (int i = 0; i < pool.idleQuota().reserved(); i++) {
                 int index = sockets.size();
                 sockets.add(new MemorySocket(worker, receiveBuffer, (request, bytes) -> {
                     request.skipBytes(bytes);

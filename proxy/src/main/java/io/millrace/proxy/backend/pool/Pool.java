@@ -8,6 +8,7 @@ import io.millrace.healthcheck.pool.Routing;
 import io.millrace.healthcheck.slow.PoolSampler;
 import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.backend.upstream.IdleQuota;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.config.SendProxy;
@@ -48,7 +49,7 @@ public final class Pool {
     /** By worker, the slot for which a pick is under way; null in a pool without limits. */
     private final EndpointSlot[] picking;
 
-    private final int idlePerWorker;
+    private final IdleQuota idleQuota;
     private final boolean mayShare;
     private final PoolSampler sampler;
     private final DownEndpoints downEndpoints = new DownEndpoints();
@@ -102,8 +103,7 @@ public final class Pool {
             pickerOfWorker[worker] = new Picker(this.endpoints, algorithm, activity, seeds.split());
             loadOfWorker[worker] = new Load(config.retryBudget());
         }
-        int idleMax = config.idleConnections().max();
-        this.idlePerWorker = (idleMax + workers - 1) / workers;
+        this.idleQuota = IdleQuota.of(config.idleConnections().max(), workers);
         UpstreamConfig upstream = config.upstream();
         boolean chosenByEndpoint = upstream.protocol() == UpstreamProtocol.AUTO && upstream.tls() != null;
         this.mayShare =
@@ -480,9 +480,9 @@ public final class Pool {
         return loadOfWorker[worker.index()];
     }
 
-    /** How many idle connections one worker may keep per endpoint. */
-    public int idlePerWorker() {
-        return idlePerWorker;
+    /** How many idle connections the workers may keep per endpoint. */
+    public IdleQuota idleQuota() {
+        return idleQuota;
     }
 
     public long idleAgeNanos() {

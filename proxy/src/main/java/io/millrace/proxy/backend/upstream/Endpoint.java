@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -135,8 +136,9 @@ public final class Endpoint {
         this.shared = new SharedUpstreams[workers];
         this.forLongHeads = new SharedUpstreams[workers];
         this.reserved = new ReservedUpstreams[workers];
+        AtomicInteger borrowedIdle = new AtomicInteger();
         for (int worker = 0; worker < workers; worker++) {
-            idle[worker] = new IdleUpstreams();
+            idle[worker] = new IdleUpstreams(borrowedIdle);
             busy[worker] = new BusyUpstreams();
         }
     }

@@ -16,6 +16,13 @@ public final class IdleUpstreams {
     private LoneUpstream newest;
     private LoneUpstream oldest;
     private final AtomicInteger size = new AtomicInteger();
+    private final AtomicInteger borrowedByAll;
+    private int borrowed;
+
+    /** @param borrowedByAll how much of the endpoint's {@link IdleQuota#shared} is in use */
+    IdleUpstreams(AtomicInteger borrowedByAll) {
+        this.borrowedByAll = borrowedByAll;
+    }
 
     /** Threading: any thread. */
     public int size() {
@@ -23,18 +30,19 @@ public final class IdleUpstreams {
     }
 
     /**
-     * Keeps a connection, if there is room: when this endpoint has {@code max} already, the oldest of them makes room; when the
+     * Keeps a connection, if there is room: when {@code quota} is used up, the oldest one makes room; when the
      * worker has as many as its share of the descriptors allows, there is none.
      */
-    public boolean tryPush(LoneUpstream connection, Worker worker, int max) {
+    public boolean tryPush(LoneUpstream connection, Worker worker, IdleQuota quota) {
         assert connection.among == null;
-        if (size.getPlain() >= max) {
+        while (size.getPlain() - borrowed >= quota.reserved() && !tryBorrow(quota.shared())) {
             if (oldest == null) {
                 return false;
             }
             oldest.closeIdle();
         }
         if (!worker.idleUpstreams().tryTake()) {
+            repay();
             return false;
         }
         connection.among = this;
@@ -48,6 +56,23 @@ public final class IdleUpstreams {
         newest = connection;
         size.setOpaque(size.getPlain() + 1);
         return true;
+    }
+
+    private boolean tryBorrow(int limit) {
+        for (int seen = borrowedByAll.get(); seen < limit; seen = borrowedByAll.get()) {
+            if (borrowedByAll.compareAndSet(seen, seen + 1)) {
+                borrowed++;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void repay() {
+        if (borrowed > 0) {
+            borrowed--;
+            borrowedByAll.decrementAndGet();
+        }
     }
 
     /** The connection that became idle last, no longer idle; null when there is none. */
@@ -74,6 +99,7 @@ public final class IdleUpstreams {
         connection.older = null;
         connection.among = null;
         connection.allowance.giveBack();
+        repay();
         size.setOpaque(size.getPlain() - 1);
     }
 

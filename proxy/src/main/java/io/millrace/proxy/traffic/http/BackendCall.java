@@ -243,7 +243,8 @@ public final class BackendCall {
 
     /** Ties {@code connection} to this client if it carries a login or the client's address; otherwise null. */
     public @Nullable PrivateUpstream ownOrNull(UpstreamConnection connection, boolean login) {
-        boolean transparent = pool().config().upstream().transparent() && pool().idlePerWorker() > 0;
+        boolean transparent =
+                pool().config().upstream().transparent() && pool().idleQuota().reserved() > 0;
         return login || transparent
                 ? new PrivateUpstream(downstream.privateUpstreams(), connection, !transparent)
                 : null;

@@ -8,6 +8,7 @@ import io.millrace.proxy.net.loop.Workers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -54,11 +55,31 @@ class IdleUpstreamsTest {
     }
 
     @Test
+    void aWorkerBorrowsSpareQuotaButNotAnothersReserve() throws Exception {
+        AtomicInteger borrowed = new AtomicInteger();
+        IdleUpstreams one = new IdleUpstreams(borrowed);
+        IdleUpstreams other = new IdleUpstreams(borrowed);
+        assertThat(fill(one)).isEqualTo(3);
+        assertThat(fill(other)).isEqualTo(1);
+        onWorker(one::popOrNull);
+        assertThat(fill(other)).isEqualTo(2);
+        assertThat(borrowed).hasValue(2);
+    }
+
+    private int fill(IdleUpstreams idle) throws Exception {
+        for (int pushed = 0; pushed < 5; pushed++) {
+            onWorker(() -> idle.tryPush(new Named("a"), worker(), IdleQuota.of(4, 2)));
+        }
+        return idle.size();
+    }
+
+    @Test
     void givesBackTheConnectionThatBecameIdleLast() throws Exception {
-        IdleUpstreams idle = new IdleUpstreams();
+        IdleUpstreams idle = new IdleUpstreams(new AtomicInteger());
         List<String> popped = onWorker(() -> {
             for (String name : List.of("a", "b", "c")) {
-                assertThat(idle.tryPush(new Named(name), worker(), 10)).isTrue();
+                assertThat(idle.tryPush(new Named(name), worker(), IdleQuota.of(10, 1)))
+                        .isTrue();
             }
             return List.of(
                     idle.popOrNull().toString(),
@@ -71,10 +92,11 @@ class IdleUpstreamsTest {
 
     @Test
     void closesTheOldestAboveTheLimitOfTheEndpoint() throws Exception {
-        IdleUpstreams idle = new IdleUpstreams();
+        IdleUpstreams idle = new IdleUpstreams(new AtomicInteger());
         onWorker(() -> {
             for (String name : List.of("a", "b", "c")) {
-                assertThat(idle.tryPush(new Named(name), worker(), 2)).isTrue();
+                assertThat(idle.tryPush(new Named(name), worker(), IdleQuota.of(2, 1)))
+                        .isTrue();
             }
             return null;
         });
@@ -84,22 +106,23 @@ class IdleUpstreamsTest {
 
     @Test
     void keepsNoneWhereTheLimitIsZero() throws Exception {
-        assertThat(onWorker(() -> new IdleUpstreams().tryPush(new Named("a"), worker(), 0)))
+        assertThat(onWorker(() ->
+                        new IdleUpstreams(new AtomicInteger()).tryPush(new Named("a"), worker(), IdleQuota.of(0, 1))))
                 .isFalse();
     }
 
     @Test
     void refusesAboveTheWorkersAllowanceOverAllEndpointsUntilOneLeaves() throws Exception {
-        IdleUpstreams one = new IdleUpstreams();
-        IdleUpstreams other = new IdleUpstreams();
+        IdleUpstreams one = new IdleUpstreams(new AtomicInteger());
+        IdleUpstreams other = new IdleUpstreams(new AtomicInteger());
         List<Boolean> kept = onWorker(() -> {
-            one.tryPush(new Named("a"), worker(), 10);
-            one.tryPush(new Named("b"), worker(), 10);
-            other.tryPush(new Named("c"), worker(), 10);
-            other.tryPush(new Named("d"), worker(), 10);
-            boolean fifth = other.tryPush(new Named("e"), worker(), 10);
+            one.tryPush(new Named("a"), worker(), IdleQuota.of(10, 1));
+            one.tryPush(new Named("b"), worker(), IdleQuota.of(10, 1));
+            other.tryPush(new Named("c"), worker(), IdleQuota.of(10, 1));
+            other.tryPush(new Named("d"), worker(), IdleQuota.of(10, 1));
+            boolean fifth = other.tryPush(new Named("e"), worker(), IdleQuota.of(10, 1));
             one.popOrNull();
-            boolean afterwards = other.tryPush(new Named("f"), worker(), 10);
+            boolean afterwards = other.tryPush(new Named("f"), worker(), IdleQuota.of(10, 1));
             return List.of(fifth, afterwards);
         });
         assertThat(kept).containsExactly(false, true);
@@ -107,12 +130,12 @@ class IdleUpstreamsTest {
 
     @Test
     void aConnectionThatLeavesFromTheMiddleLeavesTheOthersInOrder() throws Exception {
-        IdleUpstreams idle = new IdleUpstreams();
+        IdleUpstreams idle = new IdleUpstreams(new AtomicInteger());
         List<String> popped = onWorker(() -> {
             Named middle = new Named("b");
-            idle.tryPush(new Named("a"), worker(), 10);
-            idle.tryPush(middle, worker(), 10);
-            idle.tryPush(new Named("c"), worker(), 10);
+            idle.tryPush(new Named("a"), worker(), IdleQuota.of(10, 1));
+            idle.tryPush(middle, worker(), IdleQuota.of(10, 1));
+            idle.tryPush(new Named("c"), worker(), IdleQuota.of(10, 1));
             middle.closeIdle();
             return List.of(idle.popOrNull().toString(), idle.popOrNull().toString());
         });
@@ -122,10 +145,10 @@ class IdleUpstreamsTest {
 
     @Test
     void closeAllClosesEveryone() throws Exception {
-        IdleUpstreams idle = new IdleUpstreams();
+        IdleUpstreams idle = new IdleUpstreams(new AtomicInteger());
         onWorker(() -> {
-            idle.tryPush(new Named("a"), worker(), 10);
-            idle.tryPush(new Named("b"), worker(), 10);
+            idle.tryPush(new Named("a"), worker(), IdleQuota.of(10, 1));
+            idle.tryPush(new Named("b"), worker(), IdleQuota.of(10, 1));
             idle.closeAll();
             return null;
         });

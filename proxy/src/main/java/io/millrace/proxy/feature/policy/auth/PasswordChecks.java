@@ -28,8 +28,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class PasswordChecks {
     /** The size of a pool that verifies credentials. It leaves at least half of the cores to the workers. */
-    static final int COMPUTING_THREADS =
-            Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+    static final int COMPUTING_THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     /** A check that has waited this long for a thread is given up. */
     static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
 /** Owns the node's {@link SpoolDisk}. It outlasts reloads, as the bodies in it do. */
 @NullMarked
 final class BufferingPart implements FeaturePart {
-    private static final int THREADS = 4;
+    private static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors() / 2);
 
     private final ThreadPoolExecutor threads = OnDemandThread.pool("millrace-buffering", THREADS, Integer.MAX_VALUE);
     private final NodeContext node;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class FileThreads {
 
-    private static final int THREADS = 8;
+    private static final int THREADS = Math.max(8, Runtime.getRuntime().availableProcessors());
     private static final int MAX_LOOKUPS = 32_768;
 
     /** Bounds the memory of small files that are read and wait for a busy event loop. */

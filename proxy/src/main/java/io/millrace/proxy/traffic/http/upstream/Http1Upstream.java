@@ -252,9 +252,9 @@ final class Http1Upstream extends LoneUpstream
 
     private boolean tryPool(Pool pool) {
         IdleUpstreams idle = endpoint.idle(worker);
-        boolean roomy = idle.size() < pool.idlePerWorker();
-        boolean kept = idle.tryPush(this, worker, pool.idlePerWorker());
-        if (!roomy || !kept) {
+        int before = idle.size();
+        boolean kept = idle.tryPush(this, worker, pool.idleQuota());
+        if (idle.size() <= before) {
             pool.counters().idleFull().increment();
         }
         return kept;
