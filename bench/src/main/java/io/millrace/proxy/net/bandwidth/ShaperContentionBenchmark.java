@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public class ShaperContentionBenchmark extends Contention {
 
-    private final Shaper shaper = new Shaper(Long.MAX_VALUE / 1000, System.nanoTime());
+    private final Shaper shaper = new Shaper(10_000_000_000_000L, System.nanoTime());
     private final ThreadLocal<Shaper.Flow> flows = ThreadLocal.withInitial(UnqueuedFlow::new);
 
     private static final class UnqueuedFlow extends Shaper.Flow {

@@ -10,7 +10,6 @@ import io.millrace.proxy.config.Priority;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It outlives reloads with the pool's name and counts by address, so old and new versions of the pool share the limit.
  *
  * <p>Threading: any thread. Its monitor also guards the shared fields of each {@link EndpointSlot}, and is taken before that of a
- * learned limit. Pools without either limit never take it on the data path.
+ * learned limit. Pools without either limit never take it on the data path. Without {@code overload}, neither does a
+ * client that finds room while nobody waits.
  */
 @NullMarked
 public final class EndpointLimiter {
@@ -43,8 +43,7 @@ public final class EndpointLimiter {
 
     private static final long ENGAGED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Only endpoints with a slot in use have an entry. */
-    private final Map<InetSocketAddress, Integer> inUse = new HashMap<>();
+    private final SlotCounts inUse = new SlotCounts();
 
     private final WaitQueue queue = new WaitQueue();
 
@@ -54,7 +53,7 @@ public final class EndpointLimiter {
     /** The time of the call that holds the monitor. */
     private long nowNanos;
 
-    private @Nullable Pool current;
+    private volatile @Nullable Pool current;
     private long enqueued;
     private final Map<Priority, Long> shed = new EnumMap<>(Priority.class);
     private long spilled;
@@ -95,6 +94,9 @@ public final class EndpointLimiter {
 
     /** The active version of the pool, or its routing, has changed: serves or redirects the waiters accordingly. */
     public synchronized void follow(Pool pool, long atNanos) {
+        if (pool != current) {
+            inUse.removeUnused();
+        }
         current = pool;
         nowNanos = atNanos;
         for (EndpointSlot slot : queue.allPinned()) {
@@ -106,6 +108,33 @@ public final class EndpointLimiter {
         addresses.forEach(address -> servePinned(address, true));
         serveUnpinned();
         addresses.forEach(address -> servePinned(address, false));
+    }
+
+    /** Takes a slot without the monitor. Returns false if the decision needs it. */
+    boolean tryAcquireUnlocked(EndpointSlot slot, Endpoint endpoint) {
+        Pool pool = current;
+        EndpointLimits limits =
+                pool == null ? null : pool.config().connections().limits();
+        if (limits == null || needsMonitor(slot) || !inUse.tryAcquire(endpoint.address(), limits.perEndpoint())) {
+            return false;
+        }
+        slot.preferred = endpoint;
+        slot.held = endpoint;
+        return true;
+    }
+
+    /** The same for the release of a slot whose client does not wait. */
+    boolean tryReleaseUnlocked(EndpointSlot slot) {
+        if (needsMonitor(slot)
+                || !inUse.tryRelease(Objects.requireNonNull(slot.held).address())) {
+            return false;
+        }
+        slot.held = null;
+        return true;
+    }
+
+    private boolean needsMonitor(EndpointSlot slot) {
+        return slot.isRequest() || engaged || queue.size() > 0;
     }
 
     /** Takes a slot at {@code preferred}, or else at another endpoint with room. Returns null if the client must wait. */
@@ -170,8 +199,11 @@ public final class EndpointLimiter {
             held.learnedLimit().cancel(slot.permit);
             slot.permit = null;
         }
-        inUse.computeIfPresent(held.address(), (key, count) -> count == 1 ? null : count - 1);
+        inUse.add(held.address(), -1);
         serve(held);
+        if (!needsMonitor(slot)) {
+            inUse.thaw(held.address());
+        }
     }
 
     /** Ends a wait that has timed out, or that is in vain because its line stands. Returns false if it goes on or has ended. */
@@ -224,13 +256,9 @@ public final class EndpointLimiter {
         return slot.isRequest() && current().controlsOverload();
     }
 
-    private int inUse(InetSocketAddress address) {
-        return inUse.getOrDefault(address, 0);
-    }
-
     private boolean hasRoom(EndpointSlot slot, Endpoint endpoint) {
         EndpointLimits limits = current().config().connections().limits();
-        return (limits == null || inUse(endpoint.address()) < limits.perEndpoint())
+        return (limits == null || inUse.freeze(endpoint.address()) < limits.perEndpoint())
                 && (!needsPermit(slot, endpoint)
                         || endpoint.learnedLimit().hasRoom(slot.priority == Priority.HIGH, nowNanos));
     }
@@ -246,7 +274,7 @@ public final class EndpointLimiter {
     }
 
     private Endpoint hold(EndpointSlot slot, Endpoint endpoint) {
-        inUse.merge(endpoint.address(), 1, Integer::sum);
+        inUse.add(endpoint.address(), 1);
         slot.held = endpoint;
         if (needsPermit(slot, endpoint)) {
             endpoint.learnedLimit().limitOverflowFrom(slot.preferred().learnedLimit(), nowNanos);
@@ -289,7 +317,7 @@ public final class EndpointLimiter {
             if (endpoint.passOver().passedOver(nowNanos) || (slot.tried != null && slot.tried.contains(endpoint))) {
                 continue;
             }
-            double load = inFileOrder ? i : (inUse(endpoint.address()) + 1.0) / lane.weights()[i];
+            double load = inFileOrder ? i : (inUse.freeze(endpoint.address()) + 1.0) / lane.weights()[i];
             if (!hasRoom(slot, endpoint)) {
                 best = Math.max(best, ALL_FULL);
             } else if (load < bestLoad) {

@@ -145,7 +145,9 @@ public final class EndpointSlot extends Deadline {
     /** Replaces the balancer's choice with an endpoint that has room, before the client is bound to it; null if none has. */
     @Nullable
     Endpoint assign(Pool pool, Endpoint preferred) {
-        return held != null ? held : limiter.acquireAny(this, pool, preferred);
+        return held != null || limiter.tryAcquireUnlocked(this, preferred)
+                ? held
+                : limiter.acquireAny(this, pool, preferred);
     }
 
     /** Takes a slot at {@code endpoint} and no other. Returns false if the client is {@link #blocked}. */
@@ -154,7 +156,7 @@ public final class EndpointSlot extends Deadline {
             return true;
         }
         release();
-        return limiter.acquire(this, pool, endpoint);
+        return limiter.tryAcquireUnlocked(this, endpoint) || limiter.acquire(this, pool, endpoint);
     }
 
     /** Whether the last pick found the endpoints full. The client is then either {@link #waiting} or rejected. */
@@ -194,7 +196,7 @@ public final class EndpointSlot extends Deadline {
 
     /** Gives up the slot or the place in the queue. Harmless without either. */
     public void release() {
-        if (waiting || held != null) {
+        if (waiting || (held != null && !limiter.tryReleaseUnlocked(this))) {
             limiter.release(this);
         }
         worker.cancelDeadline(this);

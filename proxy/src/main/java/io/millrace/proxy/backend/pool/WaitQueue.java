@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The waiters of a pool: a {@link WaitingLine} for each priority, for those that take any endpoint and for each endpoint that
  * sticky clients wait for.
  *
- * <p>Threading: under the monitor of its {@link EndpointLimiter}.
+ * <p>Threading: under the monitor of its {@link EndpointLimiter}; any thread may read the size.
  */
 @NullMarked
 final class WaitQueue {
@@ -22,14 +23,14 @@ final class WaitQueue {
 
     private final List<WaitingLine> unpinned = newLines();
     private final Map<InetSocketAddress, List<WaitingLine>> pinned = new HashMap<>();
-    private int size;
+    private final AtomicInteger size = new AtomicInteger();
 
     private static List<WaitingLine> newLines() {
         return HIGHEST_FIRST.stream().map(priority -> new WaitingLine()).toList();
     }
 
     int size() {
-        return size;
+        return size.get();
     }
 
     /** The lines of those that take any endpoint, the highest priority first. */
@@ -45,12 +46,12 @@ final class WaitQueue {
     }
 
     void add(EndpointSlot slot, long nowNanos) {
-        size++;
+        size.incrementAndGet();
         lineOf(slot).add(slot, nowNanos);
     }
 
     void remove(EndpointSlot slot) {
-        size--;
+        size.decrementAndGet();
         lineOf(slot).remove(slot);
     }
 

@@ -2,6 +2,7 @@ package io.millrace.proxy.net.bandwidth;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.proxy.net.loop.StripedLongs;
 import java.util.Comparator;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -12,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A token bucket for one direction of a bandwidth group, with fair queueing for the connections that wait for it.
  *
- * <p>Threading: any worker, under one lock. Time: comes in as an argument. Limits: each connection is queued at most
- * once.
+ * <p>Threading: any worker, under one lock, which {@link WorkerCredit} avoids while the group is below its rate.
+ * Time: comes in as an argument. Limits: each connection is queued at most once.
  */
 @NullMarked
 final class Shaper {
@@ -44,6 +45,9 @@ final class Shaper {
     private static final int MIN_TURN_BYTES_AT_HIGH_RATES = 8 * 1024;
     private static final int MAX_SAVED_BYTES = 16 * 1024;
 
+    /** The credit of all workers together, as time at the full rate. It counts towards the size of the bucket. */
+    private static final long CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     /** Shared by all shapers, because a reload may move a flow to another one. */
     private static final AtomicLong TURNS = new AtomicLong();
     /** Least recently served first. The order of arrival would favour the worker that wakes up first. */
@@ -51,6 +55,7 @@ final class Shaper {
 
     private final NavigableSet<Flow> express = new TreeSet<>(BY_LAST_TURN);
     private final NavigableSet<Flow> bulk = new TreeSet<>(BY_LAST_TURN);
+    private final WorkerCredit credit = new WorkerCredit();
     private double bytesPerNano;
     private double tokens;
     /** Refills at half the rate: the part that datagrams may take although connections wait. */
@@ -91,14 +96,22 @@ final class Shaper {
 
     /** Sets the rate and starts with a full bucket: a debt from a higher rate could block the group for a long time. */
     synchronized void rate(long bitsPerSecond) {
+        charge(-credit.recall());
         bytesPerNano = bitsPerSecond / 8e9;
         tokens = bytesIn(BURST_NANOS);
         datagramTokens = bytesIn(DATAGRAM_BURST_NANOS);
     }
 
     /** Returns how many of {@code wantedBytes} may move now. If that is not all, the flow is queued for the rest. */
-    synchronized int take(Flow flow, int wantedBytes, long nowNanos) {
+    int take(Flow flow, int wantedBytes, long nowNanos) {
+        return credit.trySpend(wantedBytes) ? wantedBytes : takeFromBucket(flow, wantedBytes, nowNanos);
+    }
+
+    private synchronized int takeFromBucket(Flow flow, int wantedBytes, long nowNanos) {
         refill(nowNanos);
+        if (tryPassWithCredit(wantedBytes, nowNanos)) {
+            return wantedBytes;
+        }
         boolean inTurn = flow.hadTurn && nowNanos - flow.turnNanos < TURN_NANOS;
         long allowed = inTurn ? flow.turnLeftBytes : waiting() == 0 ? wantedBytes : 0;
         // Tokens that pile up are turns that their flows did not need.
@@ -113,6 +126,20 @@ final class Shaper {
             enqueue(flow, wantedBytes - bytes);
         }
         return bytes;
+    }
+
+    /** If tokens are plentiful, charges {@code bytes} and renews the worker's credit. Otherwise recalls all credit. */
+    private boolean tryPassWithCredit(int bytes, long nowNanos) {
+        if (busy(nowNanos) || tokens - bytes <= bytesIn(BURST_NANOS) / 2) {
+            charge(-credit.recall());
+            return false;
+        }
+        charge(bytes + credit.renew((long) bytesIn(CREDIT_NANOS) / StripedLongs.STRIPES));
+        return true;
+    }
+
+    private boolean busy(long nowNanos) {
+        return waiting() > 0 || nowNanos - grantedNanos < BUSY_NANOS;
     }
 
     private void enqueue(Flow flow, int wantedBytes) {
@@ -180,8 +207,15 @@ final class Shaper {
     }
 
     /** Whether a datagram may pass. Datagrams get what connections leave, and at least half of the rate. */
-    synchronized boolean admitDatagram(int bytes, long nowNanos) {
+    boolean admitDatagram(int bytes, long nowNanos) {
+        return (bytes > 0 && credit.trySpend(bytes)) || admitFromBucket(bytes, nowNanos);
+    }
+
+    private synchronized boolean admitFromBucket(int bytes, long nowNanos) {
         refill(nowNanos);
+        if (tryPassWithCredit(bytes, nowNanos)) {
+            return true;
+        }
         if (tokens <= bytesIn(BURST_NANOS) / 2) {
             if (datagramTokens <= 0) {
                 droppedDatagrams++;
@@ -193,7 +227,7 @@ final class Shaper {
         return true;
     }
 
-    private void charge(int bytes) {
+    private void charge(long bytes) {
         tokens -= bytes;
         passedBytes += bytes;
     }
@@ -202,8 +236,8 @@ final class Shaper {
     private void refill(long nowNanos) {
         long elapsedNanos = Math.max(0, nowNanos - refilledNanos);
         refilledNanos += elapsedNanos;
-        boolean busy = waiting() > 0 || nowNanos - grantedNanos < BUSY_NANOS;
-        tokens = Math.min(tokens + bytesIn(elapsedNanos), bytesIn(busy ? CATCH_UP_NANOS : BURST_NANOS));
+        double sizeBytes = bytesIn(busy(nowNanos) ? CATCH_UP_NANOS : BURST_NANOS) - credit.lentBytes();
+        tokens = Math.min(tokens + bytesIn(elapsedNanos), sizeBytes);
         datagramTokens = Math.min(datagramTokens + bytesIn(elapsedNanos) / 2, bytesIn(DATAGRAM_BURST_NANOS));
     }
 
@@ -216,7 +250,7 @@ final class Shaper {
     }
 
     synchronized long passedBytes() {
-        return passedBytes;
+        return passedBytes - credit.unspentBytes();
     }
 
     synchronized long droppedDatagrams() {

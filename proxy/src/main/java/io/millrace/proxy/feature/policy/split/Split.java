@@ -10,7 +10,6 @@ import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.ProxyAction;
 import io.millrace.proxy.traffic.policy.Request;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +30,7 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
 
     private final Share[] shares;
     private final @Nullable KeyRule clientKey;
-    private final AtomicLong sequence;
+    private final SplitSequence sequence;
     private final boolean sticky;
 
     Split(SplitConfig config, Function<String, Pool> pools, PolicyScope scope) {
@@ -47,7 +46,7 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
                 .orElse(null);
         this.sticky = Arrays.stream(shares).anyMatch(share -> share.pool().affinityOrNull() != null);
         // Each change of endpoints compiles the route again. Starting over would favour the first pool.
-        this.sequence = scope.keep(Split.class, AtomicLong.class, AtomicLong::new);
+        this.sequence = scope.keep(Split.class, SplitSequence.class, SplitSequence::new);
     }
 
     @Override
@@ -60,8 +59,7 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
     @Override
     public Pool pool(Client client) {
         // Only the address can bring a connection back to the pool that has its session.
-        Share share =
-                at(sticky || clientKey != null ? client.sourceKey().hash() : sequence.getAndIncrement(), serving());
+        Share share = at(sticky || clientKey != null ? client.sourceKey().hash() : sequence.next(), serving());
         share.chosen().increment();
         return share.pool();
     }
@@ -74,8 +72,7 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
             }
         }
         // A pool that hashes on the client expects to see it again, so the same key chooses the pool.
-        return at(
-                clientKey == null ? sequence.getAndIncrement() : request.owner().hashKey(clientKey), serving);
+        return at(clientKey == null ? sequence.next() : request.owner().hashKey(clientKey), serving);
     }
 
     /** One bit for each share whose pool can serve. */

@@ -11,7 +11,6 @@ import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.ProxyAction;
 import io.millrace.proxy.traffic.policy.Request;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ final class StatusSplit implements LocalAction, ConnectionAction.Chooser {
     private final Split pools;
     private final long poolWeight;
     private final long totalWeight;
-    private final AtomicLong sequence;
+    private final SplitSequence sequence;
 
     StatusSplit(SplitConfig config, Split pools, PolicyScope scope) {
         this.shares = config.statuses().stream()
@@ -43,7 +42,7 @@ final class StatusSplit implements LocalAction, ConnectionAction.Chooser {
                 config.shares().stream().mapToLong(SplitConfig.Share::weight).sum();
         this.totalWeight =
                 poolWeight + Arrays.stream(shares).mapToLong(Share::weight).sum();
-        this.sequence = scope.keep(StatusSplit.class, AtomicLong.class, AtomicLong::new);
+        this.sequence = scope.keep(StatusSplit.class, SplitSequence.class, SplitSequence::new);
     }
 
     @Override
@@ -73,7 +72,7 @@ final class StatusSplit implements LocalAction, ConnectionAction.Chooser {
 
     /** Null when it is the pools' turn. */
     private @Nullable Share next() {
-        long rest = Split.spread(sequence.getAndIncrement(), totalWeight);
+        long rest = Split.spread(sequence.next(), totalWeight);
         for (Share share : shares) {
             rest -= share.weight();
             if (rest < 0) {
