@@ -4,7 +4,7 @@
 #   bench/discovery.sh [SECONDS] [ENDPOINTS] [CHANGES]    default: 600 s, 5,000 endpoints, 50 changes a second
 #
 # A change adds, terminates or removes one pod. The node checks every endpoint over HTTP, serves 100 requests a second, and is scraped
-# every 15 s. Each minute, a row gives its CPU time, its heap after a full collection, its resident memory and its metric series.
+# every 15 s. Each minute, a row gives its CPU time, its pauses, its resident memory and its metric series.
 # The cost for each change is the CPU time above that of 30 s without changes. The delay lasts until the admin API shows a new endpoint.
 # That is an upper bound, because the admin API limits its own CPU time. MILLRACE_JVM_OPTS replaces the memory limit.
 #
@@ -47,7 +47,8 @@ EOF
 ulimit -n "$(ulimit -Hn)"
 nginx -e stderr -c "$work/nginx.conf" 2>"$work/nginx.log" &
 await_start 'the backend' $! "$work/nginx.log" test -s "$work/nginx.pid"
-MILLRACE_JVM_OPTS=${MILLRACE_JVM_OPTS--XX:MaxRAM=1g} "$home/bin/millrace" run "$work/millrace.yaml" 2>"$work/log" &
+MILLRACE_JVM_OPTS="${MILLRACE_JVM_OPTS--XX:MaxRAM=1g} -Xlog:safepoint:file=$work/pauses:uptime:filecount=0" \
+  "$home/bin/millrace" run "$work/millrace.yaml" 2>"$work/log" &
 "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dsun.net.httpserver.nodelay=true -cp "$classpath" \
-  io.millrace.bench.discovery.DiscoveryBench $! "${1:-600}" "${2:-5000}" "${3:-50}" || fail "$(tail -n 5 "$work/log")"
+  io.millrace.bench.discovery.DiscoveryBench $! "${1:-600}" "${2:-5000}" "${3:-50}" "$work/pauses" || fail "$(tail -n 5 "$work/log")"
 echo "the node has logged $(wc -l <"$work/log") lines, $(grep -c -E ' (WARN|ERROR) ' "$work/log" || true) of them warnings or errors"

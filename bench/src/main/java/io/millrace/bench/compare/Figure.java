@@ -11,6 +11,7 @@ enum Figure {
     PER_SECOND("perSecond", "req/s", true, 0),
     RESIDENT_MIB("residentMebibytes", "memory MiB", false, 0),
     RELOADED_MIB("reloadedMebibytes", "MiB after reloads and a scrape", false, 0),
+    IDLE_MIB("idleMebibytes", "MiB when idle after that", false, 0),
     BODY_BYTES("bodyBytes", "body bytes", false, 0),
     ERRORS("errors", "errors", false, 0),
     RATE_ASKED("rateAsked", "rate asked", true, 0),

@@ -17,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
  * The time from the start to the first response, and the resident memory after every site has answered one request. Each
  * site has a certificate, five routes and a pool. A response counts if it has the site's certificate and endpoint.
  *
- * <p>Millrace then reloads a changed file several times, serves every site again and is scraped.
+ * <p>Millrace then reloads a changed file several times, serves every site again, is scraped and is left idle.
  */
 @NullMarked
 record ManySitesStudy(String name, String title) implements Study.OnFresh {
@@ -40,6 +41,7 @@ record ManySitesStudy(String name, String title) implements Study.OnFresh {
 
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int RELOADS = 5;
+    private static final Duration IDLE = Duration.ofSeconds(7);
 
     @Override
     public Door door() {
@@ -52,6 +54,7 @@ record ManySitesStudy(String name, String title) implements Study.OnFresh {
                 Figure.FIRST_BYTE_MILLIS,
                 Figure.RESIDENT_MIB,
                 Figure.RELOADED_MIB,
+                Figure.IDLE_MIB,
                 Figure.LONGEST_PAUSE_MILLIS,
                 Figure.ERRORS);
     }
@@ -93,6 +96,8 @@ record ManySitesStudy(String name, String title) implements Study.OnFresh {
                         PauseLog.parse(Proc.read(pauses.toString()), millis / 1000)
                                         .longestNanos()
                                 / 1e6);
+                LockSupport.parkNanos(IDLE.toNanos());
+                figures.put(Figure.IDLE_MIB, Proc.residentBytes(server.pid()) / 1048576.0);
             }
             figures.put(Figure.ERRORS, (double) failed);
             return new Measured(figures, failed == 0 ? Map.of() : Map.of("site not served", failed));

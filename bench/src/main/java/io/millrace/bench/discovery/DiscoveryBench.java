@@ -2,6 +2,7 @@ package io.millrace.bench.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.bench.compare.host.PauseLog;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -36,20 +37,22 @@ public final class DiscoveryBench {
     private final LongAdder failures = new LongAdder();
     private final RollingService service;
     private final ProcessHandle node;
+    private final Path safepointLog;
     private List<String> metrics = List.of();
 
-    private DiscoveryBench(RollingService service, ProcessHandle node) {
+    private DiscoveryBench(RollingService service, ProcessHandle node, Path safepointLog) {
+        this.safepointLog = safepointLog;
         this.service = service;
         this.node = node;
     }
 
-    /** Arguments: the node's process id, seconds, endpoints, changes a second. */
+    /** Arguments: the node's process id, seconds, endpoints, changes a second, the node's safepoint log. */
     public static void main(String[] args) {
         try {
             RollingService service = new RollingService(Integer.parseInt(args[2]), POD_PORT);
             service.listen(API_PORT);
             new DiscoveryBench(
-                            service, ProcessHandle.of(Long.parseLong(args[0])).orElseThrow())
+                            service, ProcessHandle.of(Long.parseLong(args[0])).orElseThrow(), Path.of(args[4]))
                     .run(Integer.parseInt(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
             System.exit(0);
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -61,7 +64,7 @@ public final class DiscoveryBench {
     private void run(int seconds, int endpoints, int rate) throws IOException, InterruptedException {
         awaitOk(ADMIN + "/ready?pool=shop");
         var unusedLoad = timers.scheduleAtFixedRate(this::request, 0, 10, TimeUnit.MILLISECONDS);
-        System.out.println("phase    second  CPU %  live heap MB  resident MB  series  endpoints up");
+        System.out.println("phase    second  CPU %  paused %  longest pause ms  resident MB  series  endpoints up");
         measure("warm-up", 0, 2 * SCRAPE_SECONDS);
         double idleCores = measure("idle", 0, 2 * SCRAPE_SECONDS);
         if (sum("millrace_discovery_endpoints") != endpoints) {
@@ -84,14 +87,16 @@ public final class DiscoveryBench {
         System.out.printf(
                 "process CPU %.1f %% of a core, idle %.1f %%: %.2f ms for each change%n",
                 100 * cores, 100 * idleCores, 1e3 * (cores - idleCores) / rate);
+        System.out.printf("live heap %.0f MB%n", liveHeapBytes() / 0x1p20);
         measureDelay();
         System.out.printf("%d of %d requests failed%n", failures.sum(), requests.sum());
     }
 
-    /** Prints one row, and returns the cores that the node has used. The full collection is left out of them. */
+    /** Prints one row, and returns the cores that the node has used. */
     private double measure(String phase, int from, int seconds) throws IOException, InterruptedException {
         long beganNanos = System.nanoTime();
         Duration cpuBefore = cpu();
+        int logged = Files.readString(safepointLog).length();
         for (int second = 0; second < seconds; second += SCRAPE_SECONDS) {
             long dueNanos = beganNanos + TimeUnit.SECONDS.toNanos(Math.min(seconds, second + SCRAPE_SECONDS));
             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
@@ -103,12 +108,14 @@ public final class DiscoveryBench {
         }
         double cores = (double) cpu().minus(cpuBefore).toNanos() / (System.nanoTime() - beganNanos);
         long residentBytes = residentBytes();
+        PauseLog pauses = PauseLog.parse(Files.readString(safepointLog).substring(logged), 0);
         System.out.printf(
-                "%-8s %6d %6.1f %13.1f %12.0f %7d %13d%n",
+                "%-8s %6d %6.1f %9.1f %17.0f %12.0f %7d %13d%n",
                 phase,
                 from + seconds,
                 100 * cores,
-                liveHeapBytes() / 0x1p20,
+                100.0 * pauses.totalNanos() / (System.nanoTime() - beganNanos),
+                pauses.longestNanos() / 1e6,
                 residentBytes / 0x1p20,
                 metrics.size(),
                 metrics.stream()
@@ -183,7 +190,7 @@ public final class DiscoveryBench {
         return 1024 * Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1"));
     }
 
-    /** The histogram follows a full collection, and ends with the total. */
+    /** The histogram follows a full collection, which would lower the resident memory of later rows. */
     private long liveHeapBytes() throws IOException {
         Process jcmd = new ProcessBuilder(
                         System.getProperty("java.home") + "/bin/jcmd", "" + node.pid(), "GC.class_histogram")

@@ -141,7 +141,10 @@ final class Foreground {
                     catchUp(orders, running.reloads());
                 }
             }
-            obey(orders, running, file != null, upgrades);
+            HeapTrimmer trimmer = new HeapTrimmer(running.node());
+            try (trimmer) {
+                obey(orders, running, file != null, upgrades);
+            }
         }
     }
 

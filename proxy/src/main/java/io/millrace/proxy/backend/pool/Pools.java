@@ -217,7 +217,7 @@ public final class Pools {
                         known.computeIfAbsent(identity(config, zone, each), added -> new Endpoint(added, workers));
                 Endpoint endpoint = byPlace.computeIfAbsent(found.nameInPool(), name -> found);
                 members.add(endpoint);
-                plans.add(plan(config, zone, each, endpoint, tls));
+                plans.add(reused(plan(config, zone, each, endpoint, tls), before, endpoint));
             }
         }
         PoolPlan plan = new PoolPlan(
@@ -235,6 +235,13 @@ public final class Pools {
             pool.replace(before);
         }
         return pool;
+    }
+
+    /** An equal plan of the previous version is in the old generation already, so the collector need not copy it. */
+    private static MemberPlan reused(MemberPlan plan, Pool before, Endpoint endpoint) {
+        MemberPlan earlier =
+                before != null && before.has(endpoint) ? before.plan().members().get(before.placeOf(endpoint)) : null;
+        return plan.equals(earlier) ? earlier : plan;
     }
 
     private static FirstCheck firstCheck(Balance balance) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 /** A response body that is held compressed, and expanded block by block as a client reads. Threading: filled, then shared. */
 @NullMarked
 public final class CompressedBody {
-    private static final int BLOCK_BYTES = 256 << 10;
+    static final int BLOCK_BYTES = 256 << 10;
 
     private final List<byte[]> blocks = new ArrayList<>();
     private long length;

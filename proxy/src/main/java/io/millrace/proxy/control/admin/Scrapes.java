@@ -14,11 +14,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Scrapes {
-    /** A larger scrape is held compressed, because it could exhaust the heap. */
-    static final int MAX_PLAIN_BYTES = 15 << 20;
+    /** A larger scrape is held compressed, because the buffer stays on the heap. */
+    static final int MAX_PLAIN_BYTES = 4 << 20;
 
     private final BiConsumer<ByteBuf, Runnable> writer;
     private ByteBuf buffer = newBuffer();
+
+    /** After a large scrape, the next is compressed from its start, so the buffer stays small. */
+    private boolean expectsLarge;
 
     /** @param writer runs its second argument after each line */
     public Scrapes(BiConsumer<ByteBuf, Runnable> writer) {
@@ -31,14 +34,18 @@ public final class Scrapes {
             buffer.release();
             buffer = newBuffer();
         }
+        int limitBytes = expectsLarge ? CompressedBody.BLOCK_BYTES / 2 : MAX_PLAIN_BYTES;
         CompressedBody large = new CompressedBody();
         writer.accept(buffer.clear(), () -> {
-            if (buffer.readableBytes() > MAX_PLAIN_BYTES) {
+            if (buffer.readableBytes() > limitBytes) {
                 large.moveFrom(buffer);
             }
         });
+        expectsLarge = large.length() + buffer.readableBytes() > MAX_PLAIN_BYTES;
         if (large.length() > 0) {
             large.moveFrom(buffer);
+            buffer.release();
+            buffer = newBuffer();
             return new Answer.Large(PrometheusText.CONTENT_TYPE, large);
         }
         return new Answer.Buffered(PrometheusText.CONTENT_TYPE, buffer);

@@ -126,7 +126,10 @@ final class DiscoveredSet {
             instances.stream()
                     .filter(each -> !each.state().shuttingDown())
                     .forEach(each -> shuttingDown.remove(each.address()));
-            shuttingDown.retainAll(EndpointSets.addresses(endpoints));
+            shuttingDown.retainAll(endpoints.stream()
+                    .map(Instance::address)
+                    .filter(shuttingDown::contains)
+                    .collect(Collectors.toSet()));
         }
     }
 

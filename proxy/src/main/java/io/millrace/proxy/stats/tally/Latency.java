@@ -1,18 +1,16 @@
 package io.millrace.proxy.stats.tally;
 
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
  * How long something took, over and over: since the beginning by the bounds that are shown, and of the last minute to within 1 %.
  *
  * <p>Threading: guarded as the {@link Tally} that has it. Time: instants of the monotonic clock.
- * <br>Limits: once something was timed, 0.2 KiB, and 0.5 KiB for each doubling from the shortest to the longest latency that was ever seen, so 15 KiB more at most.
+ * <br>Limits: once something was timed, 0.2 KiB and its {@link BucketCounts}.
  */
 final class Latency {
 
     private static final long HALF_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int[] NO_COUNTS = {};
     private static final long[] NO_RANGES = {};
 
     /*
@@ -20,11 +18,9 @@ final class Latency {
      * took his instant before that, and comes later, counts to the new one.
      *
      * Where 1,000 endpoints take turns, a latency costs little but the looks into memory that it takes. So there is one count to add to, in
-     * `present`, which is one array from its shortest to its longest latency; what leaves the last minute goes over to `earlier`.
+     * `recent`, which is null until something is timed; what leaves the last minute goes over to `earlier`.
      */
-    private int[] present = NO_COUNTS;
-    private int[] past = NO_COUNTS;
-    private int firstDoubling;
+    private BucketCounts recent;
     private long half = Long.MIN_VALUE;
     private long sumNanos;
     private long[] earlier = NO_RANGES;
@@ -32,35 +28,11 @@ final class Latency {
     void add(long nanos, long nowNanos) {
         turnTo(nowNanos);
         sumNanos += nanos;
-        int bucket = Scale.bucketOf(nanos);
-        int index = bucket - firstBucket();
-        if (index < 0 || index >= present.length) {
-            reach(bucket / Scale.SUBS);
-            index = bucket - firstBucket();
-        }
-        present[index]++;
-    }
-
-    private int firstBucket() {
-        return firstDoubling * Scale.SUBS;
-    }
-
-    private void reach(int doubling) {
-        if (present.length == 0) {
-            firstDoubling = doubling;
+        if (recent == null) {
+            recent = new BucketCounts();
             earlier = new long[Bounds.count()];
         }
-        int first = Math.min(firstDoubling, doubling);
-        int end = Math.max(firstDoubling + present.length / Scale.SUBS, doubling + 1);
-        present = widened(present, first, end);
-        past = widened(past, first, end);
-        firstDoubling = first;
-    }
-
-    private int[] widened(int[] counts, int first, int end) {
-        int[] wider = new int[(end - first) * Scale.SUBS];
-        System.arraycopy(counts, 0, wider, (firstDoubling - first) * Scale.SUBS, counts.length);
-        return wider;
+        recent.add(Scale.bucketOf(nanos));
     }
 
     private void turnTo(long nowNanos) {
@@ -68,25 +40,17 @@ final class Latency {
         if (now <= half) {
             return;
         }
-        if (now != half + 1) {
-            leave(present);
+        if (recent != null) {
+            recent.rotate(earlier);
+            if (now != half + 1) {
+                recent.rotate(earlier);
+            }
         }
-        leave(past);
-        int[] last = present;
-        present = past;
-        past = last;
         half = now;
     }
 
-    private void leave(int[] counts) {
-        addToRanges(counts, earlier);
-        Arrays.fill(counts, 0);
-    }
-
-    private void addToRanges(int[] counts, long[] ranges) {
-        for (int index = 0; index < counts.length; index++) {
-            ranges[Bounds.rangeOf(firstBucket() + index)] += counts[index];
-        }
+    private int size() {
+        return recent == null ? 0 : recent.size();
     }
 
     /** How much of the last minute has passed since {@code sinceNanos}, which is what {@link #addLastMinuteTo} covers. */
@@ -97,8 +61,8 @@ final class Latency {
     /** @param sums by the buckets of {@link Scale} */
     void addLastMinuteTo(long[] sums, long nowNanos) {
         turnTo(nowNanos);
-        for (int index = 0; index < present.length; index++) {
-            sums[firstBucket() + index] += present[index] + past[index];
+        for (int index = 0; index < size(); index++) {
+            sums[recent.bucketAt(index)] += recent.countAt(index);
         }
     }
 
@@ -106,20 +70,21 @@ final class Latency {
     long lastMinuteNanosAt(int permille, long nowNanos) {
         turnTo(nowNanos);
         long total = 0;
-        for (int index = 0; index < present.length; index++) {
-            total += present[index] + past[index];
+        for (int index = 0; index < size(); index++) {
+            total += recent.countAt(index);
         }
-        return Percentiles.nanosAt(permille, total, firstBucket(), index -> present[index] + past[index]);
+        return total == 0 ? 0 : Scale.nanosOf(recent.bucketAt(Percentiles.indexAt(permille, total, recent::countAt)));
     }
 
     /** Null where nothing was timed yet. */
     Histogram histogramOrNull() {
-        if (present.length == 0) {
+        if (recent == null) {
             return null;
         }
         long[] counts = earlier.clone();
-        addToRanges(present, counts);
-        addToRanges(past, counts);
+        for (int index = 0; index < size(); index++) {
+            counts[Bounds.rangeOf(recent.bucketAt(index))] += recent.countAt(index);
+        }
         return new Histogram(counts, sumNanos);
     }
 }

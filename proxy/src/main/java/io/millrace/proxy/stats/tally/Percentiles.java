@@ -43,14 +43,12 @@ public final class Percentiles {
      * @param permille from 1 to 1000
      */
     public long nanosAt(int permille) {
-        return nanosAt(permille, total(), 0, bucket -> counts[bucket]);
+        long total = total();
+        return total == 0 ? 0 : Scale.nanosOf(indexAt(permille, total, bucket -> counts[bucket]));
     }
 
-    /** @param count how many of {@code total} are in {@code firstBucket} of {@link Scale}, asked for as 0, and in those behind it */
-    static long nanosAt(int permille, long total, int firstBucket, IntToLongFunction count) {
-        if (total == 0) {
-            return 0;
-        }
+    /** The index at which the counts reach that share of their {@code total}, which is above 0. */
+    static int indexAt(int permille, long total, IntToLongFunction count) {
         long rank = (total * permille + 999) / 1000;
         int index = 0;
         long seen = count.applyAsLong(0);
@@ -58,6 +56,6 @@ public final class Percentiles {
             index++;
             seen += count.applyAsLong(index);
         }
-        return Scale.nanosOf(firstBucket + index);
+        return index;
     }
 }

@@ -8,6 +8,8 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpContent;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +19,25 @@ class ScrapesTest {
 
     private ByteBuf send() {
         return ((Answer.Buffered) scrapes.next()).body().retainedDuplicate();
+    }
+
+    @Test
+    void theBufferStaysSmallAfterALargeScrapeUntilScrapesShrink() {
+        List<Integer> buffered = new ArrayList<>();
+        Scrapes changing = new Scrapes((out, afterLine) -> {
+            for (int line = 0; line < count; line++) {
+                out.writeZero(1 << 16);
+                afterLine.run();
+                buffered.add(out.capacity());
+            }
+        });
+        count = 70;
+        changing.next();
+        buffered.clear();
+        count = 20;
+        assertThat(((Answer.Large) changing.next()).body().length()).isEqualTo(20 << 16);
+        assertThat(buffered).allMatch(bytes -> bytes <= CompressedBody.BLOCK_BYTES);
+        assertThat(changing.next()).isInstanceOf(Answer.Buffered.class);
     }
 
     @Test

@@ -9,7 +9,10 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TallyTest {
     private static final long NOW = SECONDS.toNanos(999_990);
@@ -108,20 +111,25 @@ class TallyTest {
     }
 
     /** By all that was ever allocated for them, which is more than what they hold. */
-    @Test
-    void aThousandEndpointsTakeLessThan50MegabytesWhateverTheySee() {
+    @ParameterizedTest
+    @CsvSource({"0, 2000000", "200, 55000000"})
+    void aThousandEndpointsTakeBoundedMemoryAndLittleWhileQuiet(int moreLatencies, long mostBytes) {
+        long[] latencies = LongStream.concat(
+                        LongStream.of(1, SECONDS.toNanos(10_000)),
+                        LongStream.range(0, moreLatencies).map(SECONDS::toNanos))
+                .toArray();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int endpoint = 0; endpoint < 1000; endpoint++) {
             Tally one = new Tally();
             for (long nowNanos : new long[] {NOW, NOW + SECONDS.toNanos(30)}) {
-                for (long nanos : new long[] {1, SECONDS.toNanos(10_000)}) {
+                for (long nanos : latencies) {
                     one.ended(200, 0, nanos, nanos, nowNanos);
                     one.timed(Phase.CONNECT, nanos, nowNanos);
                 }
             }
         }
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isBetween(30_000_000L, 50_000_000L);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isBetween(mostBytes / 4, mostBytes);
     }
 
     @Test

@@ -55,7 +55,8 @@ public record Identity(
         Identity read = pairOrNull(files, provider, loading);
         Identity pair = read == null ? beforeOrNull : read;
         if (files.ocsp() == null) {
-            return pair;
+            // An equal copy would stay alive until all files are read, and so reach the old generation.
+            return beforeOrNull != null && beforeOrNull.equals(pair) ? beforeOrNull : pair;
         }
         byte[] answer = answerOrNull(files.ocsp(), loading);
         if (answer == null && beforeOrNull != null) {

@@ -1,0 +1,32 @@
+package io.millrace.proxy.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class CollectionScheduleTest {
+    private final CollectionSchedule schedule = new CollectionSchedule(160 << 20, 0);
+
+    @ParameterizedTest
+    @CsvSource({
+        "60, 0, false, false",
+        "150, 0, true, false",
+        "170, 70, true, true",
+        "390, 200, true, false",
+        "410, 200, true, true",
+        "250, 200, false, false"
+    })
+    void trafficPostponesACollection(long usedMib, long liveMib, boolean whenIdle, boolean whenBusy) {
+        assertThat(schedule.isDue(usedMib << 20, liveMib << 20, true, 0)).isEqualTo(whenIdle);
+        assertThat(schedule.isDue(usedMib << 20, liveMib << 20, false, 0)).isEqualTo(whenBusy);
+    }
+
+    @Test
+    void pausesUnderTrafficTakeAtMostHalfAPercent() {
+        schedule.onCollected(0, 5);
+        assertThat(schedule.isDue(1L << 30, 0, false, 999)).isFalse();
+        assertThat(schedule.isDue(1L << 30, 0, false, 1000)).isTrue();
+    }
+}
