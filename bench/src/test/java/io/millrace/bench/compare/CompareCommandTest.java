@@ -34,7 +34,7 @@ class CompareCommandTest {
         assertThat(Studies.named(List.of("production-latency")))
                 .extracting(Study::name)
                 .containsExactly("latency-30", "latency-60", "latency-90");
-        assertThat(Studies.named(List.of("production", "content", "buffering", "minimal")))
+        assertThat(Studies.named(List.of("production", "content", "buffering", "workers", "minimal")))
                 .filteredOn(study -> !(study instanceof RouteCostStudy))
                 .containsExactlyElementsOf(Studies.all().stream()
                         .filter(RequestsPerCpuSecond.class::isInstance)
