@@ -88,6 +88,7 @@ final class Comparison {
                     servers.put(contender, lab.start(contender, group));
                 }
             }
+            wanted.forEach(study -> prime(study, servers));
             wanted.forEach(study -> warmUp(study, servers));
             wanted.forEach(study -> prepare(study, servers));
             for (int round = 1; round <= lab.settings().rounds(); round++) {
@@ -98,6 +99,17 @@ final class Comparison {
         } finally {
             servers.values().forEach(Server::close);
         }
+    }
+
+    /** Shows a JVM each workload, and the end of its connections. Code that is compiled without them is discarded when they come. */
+    private void prime(Study.OnRunning study, Map<Contender, Server> servers) {
+        servers.forEach((contender, server) -> {
+            if (study instanceof RequestsPerCpuSecond requests
+                    && study.suits(contender)
+                    && lab.jvmOrNull(contender) != null) {
+                requests.load(lab, server, 1);
+            }
+        });
     }
 
     private void warmUp(Study.OnRunning study, Map<Contender, Server> servers) {

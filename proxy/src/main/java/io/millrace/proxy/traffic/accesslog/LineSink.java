@@ -197,7 +197,6 @@ public final class LineSink {
             long end = ring.end();
             for (ByteBuffer next = ring.peek(end); next.hasRemaining(); next = ring.peek(end)) {
                 dropped.add(ring.taken(next.limit(), end));
-
                 lastLinesLost = true;
             }
         }

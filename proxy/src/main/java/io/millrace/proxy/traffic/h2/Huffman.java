@@ -162,7 +162,6 @@ final class Huffman {
     }
 
     private static int codeLength(long bits) {
-
         int length = SHORTEST;
         while (top(bits, length) >= CODE_LIMIT[length]) {
             length++;

@@ -55,7 +55,6 @@ final class RequestHeadWriter {
             Client client,
             byte[] endpointAddress,
             Marks marks) {
-
         byte[] certificateLines = client.certificateLines();
         long present = writeKeptFields(out, head, policy, trusted, certificateLines.length > 0, marks);
         if ((present & bit(FieldName.HOST)) == 0) {

@@ -496,7 +496,6 @@ public final class RequestHead extends Head {
                         expect = i;
                     }
                 }
-
                 default -> {}
             }
         }
