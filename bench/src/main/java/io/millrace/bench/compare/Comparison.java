@@ -104,9 +104,7 @@ final class Comparison {
     /** Shows a JVM each workload, and the end of its connections. Code that is compiled without them is discarded when they come. */
     private void prime(Study.OnRunning study, Map<Contender, Server> servers) {
         servers.forEach((contender, server) -> {
-            if (study instanceof RequestsPerCpuSecond requests
-                    && study.suits(contender)
-                    && lab.jvmOrNull(contender) != null) {
+            if (study instanceof RequestsPerCpuSecond requests && study.suits(contender) && contender.runsOnJvm()) {
                 requests.load(lab, server, 1);
             }
         });
