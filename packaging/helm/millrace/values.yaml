@@ -43,8 +43,8 @@ resources:
   requests: { cpu: "1", memory: 1Gi }
   limits: { memory: 1Gi }
 
-# Objects, routes and pools may fill half of the heap. Connections get half of the direct memory.
-jvmOptions: -XX:MaxRAMPercentage=60 -XX:MaxDirectMemorySize=256m
+# They follow, and can override, the sizes of the heap and the direct memory that the memory limit sets.
+jvmOptions: ""
 
 env: []
 volumes: []

@@ -49,8 +49,11 @@ spec:
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
-            - { name: MILLRACE_JVM_OPTS, value: {{ toJson .Values.jvmOptions }} }
+            - { name: MILLRACE_JVM_OPTS, value: {{ cat (include "millrace.memoryOptions" .) .Values.jvmOptions | trim | toJson }} }
             {{- range .Values.env }}
+            {{- if eq .name "MILLRACE_JVM_OPTS" }}
+              {{- fail "env cannot have MILLRACE_JVM_OPTS: set jvmOptions" }}
+            {{- end }}
             - {{ toJson . }}
             {{- end }}
           ports:

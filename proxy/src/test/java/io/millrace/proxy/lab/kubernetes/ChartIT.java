@@ -96,6 +96,7 @@ class ChartIT {
             service: { extraPorts: [ { name: a, port: 9900 } ] }    | would expose the admin API
             config: { kubernetes: { class: other } }                | set class.name
             config: { node: { shutdown-grace: 5m } }                | set shutdown.graceSeconds
+            env: [ { name: MILLRACE_JVM_OPTS, value: -Xss1m } ]     | set jvmOptions
             listeners: { web: { bind: 8080 } }                      | add a listener to config.listeners
             """)
     void aMistakeIsRefused(String values, String message) throws Exception {
@@ -103,6 +104,19 @@ class ChartIT {
 
         assertThat(result.exit()).isNotZero();
         assertThat(result.output()).contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            resources: { limits: { memory: 512Mi } }      | -XX:MaxRAMPercentage=45 -XX:MaxDirectMemorySize=128m
+            resources: { limits: { memory: 1.5G } }       | -XX:MaxRAMPercentage=60 -XX:MaxDirectMemorySize=357m
+            resources: { limits: { memory: 4294967296 } } | -XX:MaxRAMPercentage=60 -XX:MaxDirectMemorySize=1024m
+            resources: { limits: null }                   | ''
+            jvmOptions: -Xss1m                            | -XX:MaxRAMPercentage=60 -XX:MaxDirectMemorySize=256m -Xss1m
+            """)
+    void theHeapAndTheDirectMemoryFollowTheLimit(String values, String options) throws Exception {
+        assertThat(render(values).get("Deployment/edge").findValue("env").findValuesAsText("value"))
+                .containsExactly(options);
     }
 
     @Test
