@@ -61,4 +61,13 @@ class PortRenameTest {
         cluster.apply(SERVICE.replace("old-a", "new-a").replace("old-b", "old-a"));
         assertThat(ports()).isEmpty();
     }
+
+    @Test
+    void theSliceOfAnotherPortWithTheSameNumberStaysOut() {
+        // A Service without a selector can send each port to other machines.
+        cluster.apply(
+                SERVICE.replace("web", "9090"),
+                slice("app", 9090).replaceFirst("name: app", "name: second").replace("name: http", "name: old-b"));
+        assertThat(ports()).containsExactly(8080);
+    }
 }

@@ -54,8 +54,10 @@ public final class PortRenames {
             if (!names(slice.path("ports")).contains(portName)) {
                 slice.path("ports")
                         .valueStream()
+                        .filter(port -> !current.contains(name(port)))
                         .filter(port -> port.path("port").equals(own.path("targetPort"))
-                                || (!current.contains(name(port)) && (hadNameOf(own, port) || hadNameOf(port, own))))
+                                || hadNameOf(own, port)
+                                || hadNameOf(port, own))
                         .findFirst()
                         .ifPresent(port -> ((ObjectNode) port).put("name", portName));
             }
