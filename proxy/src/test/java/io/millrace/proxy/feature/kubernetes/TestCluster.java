@@ -8,6 +8,7 @@ import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
+import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.Machine;
 import io.millrace.proxy.feature.kubernetes.status.ApiCalls;
@@ -85,6 +86,23 @@ public final class TestCluster {
 
     Translation translateAfresh() {
         return Translation.of(new Inputs(store, inputs.file()), MACHINE, budget(AMPLE_BYTES));
+    }
+
+    public HostRecord hostRecord() {
+        return translate().hosts();
+    }
+
+    /** Does what the holder of the Lease would. */
+    public TestCluster recordHosts() {
+        return storeHosts(hostRecord().wanted());
+    }
+
+    public TestCluster storeHosts(String text) {
+        ObjectKey key = HostRecord.key(inputs.settings());
+        ObjectNode object = Manifests.parse(Manifests.object("ConfigMap", key.namespace() + "/" + key.name(), ""));
+        object.putObject("data").put(HostRecord.DATA_KEY, text);
+        store.put(key.kind(), object);
+        return this;
     }
 
     public Config config() {

@@ -30,14 +30,17 @@ record ServedIngresses(List<Ingress> all, Map<String, List<Ingress>> byHost, Hos
                     .asText()
                     .equals("true");
             List<Ingress> all = new ArrayList<>();
+            List<Ingress> others = new ArrayList<>();
             for (ApiObject each : inputs.all(ObjectKind.INGRESS)) {
                 Ingress ingress = inputs.get(new Ingress.Read(each));
                 boolean named = ingress.className.isEmpty() ? isDefault : ingress.className.equals(name);
                 if (named && (isOurs || (object == null && ingress.hasLegacyClass))) {
                     all.add(ingress);
+                } else {
+                    others.add(ingress);
                 }
             }
-            HostClaims claims = new HostClaims(inputs, all);
+            HostClaims claims = new HostClaims(inputs, all, others);
             return new ServedIngresses(
                     all, byHost(all, claims, inputs.settings().ingress()), claims);
         }

@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HostClaimsTest {
     private static final String WILDCARD = ingress("wild", "*.test", "", "Prefix / a");
     private static final String EXACT = ingress("other/exact", "a.test", "", "Prefix / c");
+    private static final String GATEWAY = gateway("edge", "{ name: a, protocol: HTTP, port: 80 }");
+    private static final String WILDCARD_ROUTE = httpRoute("wild", "'*.test'", "{}");
 
     private static TestCluster cluster(String ingressKeys) {
         return new TestCluster("", ingressKeys)
@@ -78,5 +80,68 @@ class HostClaimsTest {
                                 : each.chain().contains(own.getCertificate()) ? " gateway" : " default"))
                 .containsExactlyInAnyOrder(expected.split(", "));
         assertThat(cluster.status(edge).findValuesAsText("reason")).contains(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1", "70000"})
+    void withoutAUsableRecordAnIngressKeepsItsHostFromAYoungerRoute(int damagedLines) {
+        TestCluster cluster = cluster("").apply(EXACT, GATEWAY, WILDCARD_ROUTE);
+        if (damagedLines > 0) {
+            cluster.storeHosts("not a claim//\n".repeat(damagedLines));
+        }
+        assertThat(hosts(cluster)).contains("a.test");
+        assertThat(hosts(cluster.recordHosts())).contains("a.test");
+        assertThat(cluster.hostRecord().wanted())
+                .isEqualTo(cluster.hostRecord().stored())
+                .doesNotContain("//");
+    }
+
+    @Test
+    void anEditedIngressTakesNothingFromARouteEvenIfNoHostIsRecorded() {
+        TestCluster cluster = cluster("").apply(EXACT.replace("millrace", "nginx"), GATEWAY, WILDCARD_ROUTE);
+        assertThat(hosts(cluster.recordHosts().apply(EXACT))).doesNotContain("a.test");
+    }
+
+    @Test
+    void namespacesShareAHostByPathUnderAWildcard() {
+        TestCluster cluster = cluster("").apply(WILDCARD, ingress("own", "a.test", "", "Prefix /a a"), EXACT);
+        assertThat(cluster.warnings()).isEmpty();
+        assertThat(cluster.listener("web").routes())
+                .map(RouteConfig::pool)
+                .containsSubsequence("shop.a.80", "other.c.80");
+    }
+
+    @Test
+    void aHostReturnsAfterAChangeOfClassIsRolledBack() {
+        TestCluster cluster = cluster("").apply(EXACT, WILDCARD).recordHosts();
+        assertThat(hosts(cluster.apply(EXACT.replace("millrace", "nginx")).recordHosts()))
+                .doesNotContain("a.test");
+        assertThat(hosts(cluster.apply(EXACT))).contains("a.test");
+        cluster.delete(EXACT);
+        assertThat(cluster.hostRecord().wanted()).doesNotContain("a.test");
+    }
+
+    @Test
+    void aHostReturnsAfterAReservationIsRolledBack() {
+        TestCluster before = cluster("").apply(EXACT, WILDCARD);
+        TestCluster mistaken = cluster("hosts: [ { host: a.test, namespaces: typo } ]")
+                .apply(EXACT, WILDCARD)
+                .storeHosts(before.hostRecord().wanted());
+        assertThat(hosts(mistaken)).doesNotContain("a.test");
+        assertThat(hosts(before.storeHosts(mistaken.hostRecord().wanted()))).contains("a.test");
+    }
+
+    @Test
+    void aWildcardThatHasLeftTheClassBlocksNoName() {
+        TestCluster cluster = cluster("").apply(WILDCARD).recordHosts();
+        assertThat(hosts(cluster.apply(WILDCARD.replace("millrace", "nginx"), EXACT)))
+                .containsOnly("a.test");
+    }
+
+    @Test
+    void aNewRouteDoesNotRecomputeRecordedClaims() {
+        TestCluster cluster = cluster("").apply(EXACT, GATEWAY).recordHosts();
+        var before = cluster.hostRecord();
+        assertThat(cluster.apply(WILDCARD_ROUTE).hostRecord()).isSameAs(before);
     }
 }

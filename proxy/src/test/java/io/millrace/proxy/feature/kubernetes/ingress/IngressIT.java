@@ -387,4 +387,15 @@ class IngressIT {
         start(ingress("other/old", "a.example", "", "Prefix / c"), ingress("other/older", "b.test", "", "Prefix / c"));
         expect("a.example/ -> a /\nb.test/ -> a /");
     }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    @Tag("kubernetes")
+    void aStartWaitsForTheRightToReadTheRecord() throws Exception {
+        api.fail(".*/configmaps", 403);
+        start(ingress("app", "a.test", "", "Prefix / a"));
+        expect("a.test/ -> 503");
+        api.fail("", 0);
+        Await.until("the route", () -> get("a.test/").equals("a /"));
+    }
 }
