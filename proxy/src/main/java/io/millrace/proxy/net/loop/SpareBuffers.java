@@ -16,6 +16,7 @@ public final class SpareBuffers implements MemoryHolder {
 
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final int MOST = 64;
+    private static final int SMALL_BYTES = 1024;
 
     private final ByteBufAllocator allocator;
     private final ArrayDeque<ByteBuf> spare = new ArrayDeque<>();
@@ -38,6 +39,27 @@ public final class SpareBuffers implements MemoryHolder {
             spare.addLast(buffer.clear());
         } else {
             buffer.release();
+        }
+    }
+
+    /**
+     * As {@link #take}, for callers of which thousands may hold a buffer at once. If none is kept, the result starts
+     * small and can grow. Ownership: the caller's, until {@link #restock}.
+     */
+    public ByteBuf takeKeptOrSmall(int bytes) {
+        return spare.isEmpty() ? allocator.directBuffer(Math.max(SMALL_BYTES, bytes)) : take(bytes);
+    }
+
+    /** As {@link #giveBack}, but keeps a new buffer in place of a small one, so that the next turn has enough. */
+    public void restock(ByteBuf buffer) {
+        if (buffer.maxCapacity() == BUFFER_BYTES) {
+            giveBack(buffer);
+            return;
+        }
+        boolean small = buffer.capacity() <= BUFFER_BYTES;
+        buffer.release();
+        if (small && spare.size() < MOST) {
+            spare.addLast(allocator.directBuffer(BUFFER_BYTES, BUFFER_BYTES));
         }
     }
 

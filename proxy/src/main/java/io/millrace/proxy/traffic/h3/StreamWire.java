@@ -62,7 +62,9 @@ final class StreamWire {
     private ByteBuf room(int bytes) {
         worker.memory().noteGrowth(2L * bytes);
         if (gathered == null) {
-            gathered = worker.spareBuffers().take(bytes);
+            gathered = blocked()
+                    ? worker.allocator().directBuffer(bytes)
+                    : worker.spareBuffers().takeKeptOrSmall(bytes);
         } else if (bytes > gathered.maxWritableBytes()) {
             ByteBuf full = gathered;
             gathered = worker.allocator()
@@ -90,7 +92,7 @@ final class StreamWire {
         channel.unsafe().write(end ? new DefaultQuicStreamFrame(data, true) : data, written);
         if (written.isDone()) {
             failed = !written.isSuccess();
-            worker.spareBuffers().giveBack(data);
+            worker.spareBuffers().restock(data);
             return;
         }
         data.release();
