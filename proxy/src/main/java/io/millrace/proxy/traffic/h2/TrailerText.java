@@ -18,7 +18,7 @@ public final class TrailerText implements FieldReceiver {
     private static final byte[] LAST_CHUNK = {'0', '\r', '\n'};
 
     /** Trailers travel as bare lines, so a never-indexed one has a tab after its colon. That is white space to any parser. */
-    private static final byte NEVER_INDEXED = '\t';
+    public static final byte NEVER_INDEXED = '\t';
 
     private final Text text = new Text();
     private final ChunkReader reader;

@@ -179,7 +179,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         }
         remoteEnded = true;
         if (!frames.betweenFrames()) {
-            listener.onMalformed();
+            onConnectionError(new Http3Exception(Http3ErrorCode.H3_FRAME_ERROR, "the stream ends within a frame"));
         } else if (held != null) {
             deliverHeld(true);
         } else if (headDelivered) {

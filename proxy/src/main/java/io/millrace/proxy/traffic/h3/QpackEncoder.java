@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.h3;
 
+import io.millrace.proxy.traffic.h2.TrailerText;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.millrace.proxy.traffic.wire.ShortText;
 import io.netty.buffer.ByteBuf;
@@ -67,7 +68,7 @@ final class QpackEncoder {
             while (valueFrom < valueTo && isSpace(lines[valueTo - 1])) {
                 valueTo--;
             }
-            section.add(lines, from, colon, valueFrom, valueTo, false);
+            section.add(lines, from, colon, valueFrom, valueTo, lines[colon + 1] == TrailerText.NEVER_INDEXED);
             from = end + 2;
         }
         return section.result();

@@ -47,7 +47,7 @@ final class SectionCheck implements FieldReceiver {
                     onPseudoHeader(line);
                 }
             }
-            case HOST -> hasAuthority = true;
+            case HOST -> hasAuthority |= line.valueLength() > 0;
             case TE -> malformed |= !line.valueIsAnyCase(TRAILERS, TRAILERS.length);
             default -> malformed |= line.isConnectionSpecific();
         }

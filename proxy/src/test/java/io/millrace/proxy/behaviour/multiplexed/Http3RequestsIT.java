@@ -251,21 +251,32 @@ class Http3RequestsIT {
     }
 
     @Test
-    void aMissingAuthorityBadTrailersAndACutFrameAreMalformed() throws Exception {
+    void aMissingAuthorityAndBadTrailersAreMalformed() throws Exception {
         try (Http3Client client = site.start()) {
             List<Call> calls = List.of(
                     client.open().headers(":method", "GET", ":scheme", "https", ":path", "/"),
+                    client.open().headers(":method", "GET", ":scheme", "https", ":path", "/", "host", ""),
                     client.start("POST", "/").headers("connection", "close"),
                     client.start("POST", "/").headers("te", "gzip"),
-                    client.start("POST", "/").headers(":path", "/"),
-                    client.start("POST", "/")
-                            .raw((byte) 0, (byte) 2, (byte) 'a')
-                            .end());
+                    client.start("POST", "/").headers(":path", "/"));
             for (Call call : calls) {
                 assertThat(call.reply().resetCode()).isEqualTo(Http3ErrorCode.H3_MESSAGE_ERROR.code());
             }
             assertThat(client.get("/").status()).isEqualTo("200");
         }
+    }
+
+    @Test
+    void aCutFrameEndsTheConnectionAndDoesNotCompleteTheBody() throws Exception {
+        try (Http3Client client = site.start()) {
+            Call call = client.start("POST", "/").raw((byte) 0, (byte) 2, (byte) 'a');
+            site.awaitRequests(1);
+            call.end();
+
+            assertThat(client.closeCode()).isEqualTo(Http3ErrorCode.H3_FRAME_ERROR.code());
+        }
+        site.awaitBackendClosed();
+        assertThat(site.backend.connection(0).received()).doesNotEndWith("\r\n0\r\n\r\n");
     }
 
     @Test

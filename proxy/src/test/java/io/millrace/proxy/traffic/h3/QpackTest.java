@@ -173,6 +173,14 @@ class QpackTest {
                 .isEqualTo("0000" + "d9" + "fc" + "520131" + "720130" + "31780179");
     }
 
+    @Test
+    void aTrailerStaysNeverIndexed() {
+        byte[] lines = "x:\ty\r\nx: y\r\n".getBytes(StandardCharsets.US_ASCII);
+
+        assertThat(ByteBufUtil.hexDump(QpackEncoder.encodeTrailers(lines, lines.length)))
+                .isEqualTo("0000" + "31780179" + "21780179");
+    }
+
     /** Its first header is dropped. */
     private static ResponseHead head(byte[] lines) {
         ResponseHead head = new ResponseHead(HttpWorker.responseRules());
