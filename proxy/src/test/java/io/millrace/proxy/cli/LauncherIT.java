@@ -201,6 +201,29 @@ class LauncherIT {
     }
 
     @Test
+    void omitsHeapRatiosThatMayConflictWithTheUsersOptions() throws Exception {
+        build();
+        environment.put("MILLRACE_JAVA", jdk("java-25", "25.0.1").toString());
+        for (String option : List.of(
+                "-XX:-UseAdaptiveSizePolicy", "-Xminf0.2", "-XX:-UseParallelGC", "@opts", "-XX:VMOptionsFile=opts")) {
+            environment.put("MILLRACE_JVM_OPTS", option);
+            assertThat(run(launcher).lines()).contains("[" + option + "]").doesNotContain("[-XX:MaxHeapFreeRatio=10]");
+        }
+    }
+
+    @Test
+    void findsACollectorInJavasOwnVariables() throws Exception {
+        build();
+        for (String variable : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            environment.put(variable, "-XX:+UseG1GC");
+            assertThat(run(launcher).lines()).isNotEmpty().doesNotContain("[-XX:+UseParallelGC]");
+            environment.remove(variable);
+        }
+        environment.put("MILLRACE_JVM_OPTS", "-XX:+UseMaximumCompactionOnSystemGC");
+        assertThat(run(launcher).lines()).contains("[-XX:+UseParallelGC]");
+    }
+
+    @Test
     void givesCommandsOfAMomentASmallJvm() throws Exception {
         build();
         assertThat(run(launcher, "ctl", "status").lines())
