@@ -35,7 +35,11 @@ public final class IdleUpstreams {
      */
     public boolean tryPush(LoneUpstream connection, Worker worker, IdleQuota quota) {
         assert connection.among == null;
-        while (size.getPlain() - borrowed >= quota.reserved() && !tryBorrow(quota.shared())) {
+        // After a reload has lowered the quota, connections that were within the reserve must borrow too.
+        while (size.getPlain() - borrowed >= quota.reserved()) {
+            if (tryBorrow(quota.shared())) {
+                continue;
+            }
             if (oldest == null) {
                 return false;
             }

@@ -66,6 +66,20 @@ class IdleUpstreamsTest {
         assertThat(borrowed).hasValue(2);
     }
 
+    @Test
+    void aLowerQuotaAppliesToConnectionsThatAreAlreadyIdle() throws Exception {
+        AtomicInteger borrowed = new AtomicInteger();
+        IdleUpstreams idle = new IdleUpstreams(borrowed);
+        onWorker(() -> {
+            for (String name : List.of("a", "b", "c", "d")) {
+                idle.tryPush(new Named(name), worker(), IdleQuota.of(100, 2));
+            }
+            return idle.tryPush(idle.popOrNull(), worker(), IdleQuota.of(3, 2));
+        });
+        assertThat(closed).containsExactly("a", "b");
+        assertThat(borrowed).hasValue(1);
+    }
+
     private int fill(IdleUpstreams idle) throws Exception {
         for (int pushed = 0; pushed < 5; pushed++) {
             onWorker(() -> idle.tryPush(new Named("a"), worker(), IdleQuota.of(4, 2)));

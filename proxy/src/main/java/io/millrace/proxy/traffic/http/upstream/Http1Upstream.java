@@ -255,7 +255,7 @@ final class Http1Upstream extends LoneUpstream
         int before = idle.size();
         boolean kept = idle.tryPush(this, worker, pool.idleQuota());
         if (idle.size() <= before) {
-            pool.counters().idleFull().increment();
+            pool.counters().idleFull().add(before + 1L - idle.size());
         }
         return kept;
     }
