@@ -107,7 +107,7 @@ public final class HpackInput {
     }
 
     /** As {@link #literal(DecodedHeader)}, but credentials that equal the connection's last ones are not decoded again. */
-    public DecodedHeader literal(DecodedHeader entry, LastCredentials last) throws Http2Error {
+    DecodedHeader literal(DecodedHeader entry, LastCredentials last) throws Http2Error {
         if (entry.kind() != FieldName.AUTHORIZATION) {
             return literal(entry);
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * values differ. Limits: {@value #MAX_BYTES} bytes.
  */
 @NullMarked
-public final class LastCredentials {
+final class LastCredentials {
 
     private static final int MIN_ENCODED_BYTES = 64;
     private static final int MAX_BYTES = 4096;
@@ -63,7 +63,7 @@ public final class LastCredentials {
         System.arraycopy(line.bytes(), line.start(), bytes, encodedLength, line.length());
     }
 
-    public int heldBytes() {
+    int heldBytes() {
         return bytes.length;
     }
 }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class RecentLiterals {
     static final int MAX_BYTES = 8 * 1024;
 
+    /** A shorter never-indexed value could be guessed whole, and the saved time would confirm the guess. */
+    private static final int MIN_SECRET_BYTES = 64;
+
     private static final int POSITIONS = 48;
     private static final int ENTRY_BYTES = 80;
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -50,7 +53,7 @@ final class RecentLiterals {
     /** Copies a line that was decoded from {@code section[from, to)}, if it is worth that and there is room. */
     void add(int position, DecodedHeader line, byte[] section, int from, int to) {
         int encodedBytes = to - from;
-        if (position >= POSITIONS || encodedBytes < Long.BYTES) {
+        if (position >= POSITIONS || encodedBytes < (line.neverIndexed() ? MIN_SECRET_BYTES : Long.BYTES)) {
             return;
         }
         int needed = encodedBytes + line.length();

@@ -36,6 +36,19 @@ class QpackTest {
     }
 
     @Test
+    void aShortNeverIndexedValueIsNotRemembered() throws Http3Exception {
+        QpackDecoder cookies = new QpackDecoder(1000);
+        byte[] section = {0, 0, 0x75, 8, 'p', 'i', 'n', '=', '1', '2', '3', '4'};
+
+        cookies.decode(section, line -> assertThat(line.neverIndexed()).isTrue());
+        assertThat(cookies.heldBytes()).isZero();
+
+        section[2] = 0x55;
+        cookies.decode(section, line -> assertThat(line.neverIndexed()).isFalse());
+        assertThat(cookies.heldBytes()).isPositive();
+    }
+
+    @Test
     void theStaticTableIsNettysButForTheSpacesThatNettyLacks() throws Exception {
         assertThat(QpackTable.SIZE).isEqualTo(99);
         for (int index = 0; index < QpackTable.SIZE; index++) {
