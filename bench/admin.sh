@@ -111,7 +111,7 @@ events() {
   done
 }
 
-sed -e "s|@WORK@|$work|g; s|@FILES@|$work|g; s|@BACKEND@|$backend_port|g; s|@PRODUCTION_BACKEND@|$((backend_port + 3))|g" "$home/bench/peers/backend.conf" >"$work/backend.conf"
+sed -e "s|@WORK@|$work|g; s|@FILES@|$work|g; s|@BACKEND_WORKERS@|1|; s|@BACKEND@|$backend_port|g; s|@PRODUCTION_BACKEND@|$((backend_port + 3))|g" "$home/bench/peers/backend.conf" >"$work/backend.conf"
 cat >"$work/millrace.yaml" <<YAML
 node: { workers: 1, prioritize-traffic: ${PRIORITIZE_TRAFFIC:-true} }
 admin: { bind: 127.0.0.1:$admin_port }
