@@ -22,19 +22,6 @@ import java.util.StringJoiner;
  * <p>Spec: RFC 9112 sections 2 to 6, RFC 9110 sections 5, 7 and 8.6. No folded lines; lines end with CRLF, in responses also with a bare LF.
  */
 public abstract sealed class Head permits RequestHead, ResponseHead {
-    /*
-     * Syntax is judged as the bytes arrive, meaning when the head is complete. The syntax machine:
-     *
-     *   START_LINE ──────────▶ LINE_START ──token──▶ NAME ──:──▶ BEFORE_VALUE ──▶ VALUE ──CR──▶ LINE_FEED
-     *   (in the subclass)       │      ▲                                                          │
-     *                           CR     └──────────────────────────LF──────────────────────────────┘
-     *                           ▼
-     *                     LAST_LINE_FEED ──LF──▶ judge: what the fields mean together
-     *
-     * A part may be left and resumed between any two bytes. While there are bytes, each part hands over to the next one by calling it, so that a whole line
-     * costs one turn of the loop in `advance`; `part` is written only where bytes or the line end.
-     */
-
     static final int NONE = -1;
 
     private static final int INITIAL_BYTES = 1024;
@@ -42,12 +29,12 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     private static final int INITIAL_FIELDS = 16;
     private static final int OFFSETS_PER_FIELD = 4;
     private static final int LAST_MARK = Long.SIZE - 1;
-    private static final int OBJECT_BYTES = 320;
+    private static final int OBJECT_BYTES = 344;
     /** The offsets, the kind and the flag of one field in the index arrays. */
     private static final int INDEX_BYTES_PER_FIELD = OFFSETS_PER_FIELD * Integer.BYTES + Integer.BYTES + 1;
 
     private HeadRules rules;
-    private Part part = Part.START_LINE;
+    private final HeadParser parser = new HeadParser(this);
     private byte[] bytes;
     private int filled;
     private int position;
@@ -132,7 +119,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     public final Progress advance() {
         int end = Math.min(filled, rules.maxHeadBytes());
         while (position < end && length == 0 && refusal == null) {
-            position = step(bytes, position, end);
+            position = parser.step(bytes, position, end);
         }
         if (refusal != null) {
             return Progress.REFUSED;
@@ -151,7 +138,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         if (refusal != null) {
             return;
         }
-        assert line.isValidRegular() && part == Part.LINE_START && position == filled;
+        assert line.isValidRegular() && parser.isAtLineStart() && position == filled;
         if (fieldCount == rules.maxFields() || filled + line.length() > rules.maxHeadBytes()) {
             refuse(fieldCount == rules.maxFields() ? Refusal.TOO_MANY_FIELDS : Refusal.HEAD_TOO_LARGE);
             return;
@@ -176,7 +163,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
 
     /** Makes the object ready for the next message and forgets all bytes fed, those beyond the head too. */
     public final void reset() {
-        part = Part.START_LINE;
+        parser.reset();
         filled = 0;
         position = 0;
         length = 0;
@@ -517,7 +504,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
 
     final void startLineRead(int minor) {
         minorVersion = minor;
-        part = Part.LINE_START;
+        parser.onStartLineRead();
     }
 
     final int refuseAt(int offset, Refusal why) {
@@ -530,145 +517,22 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         return refuseAt(offset, Refusal.lineBreakOr(bytes[offset], why));
     }
 
-    // ---- the syntax machine
-
-    private int step(byte[] b, int from, int end) {
-        return switch (part) {
-            case START_LINE -> startLine(b, from, end);
-            case LINE_START -> lineStart(b, plainLines(b, from, end), end);
-            case NAME -> name(b, from, end);
-            case BEFORE_VALUE -> beforeValue(b, from, end);
-            case VALUE -> value(b, from, end);
-            case LINE_FEED -> lineFeed(b, from);
-            case LAST_LINE_FEED -> lastLineFeed(b, from);
-        };
-    }
-
-    /**
-     * Takes whole lines of the usual form: letters and hyphens, a colon and one space, printable ASCII, CRLF. Returns the offset, before
-     * {@code end}, of the first line that it leaves to the state machine.
-     */
-    private int plainLines(byte[] b, int from, int end) {
-        int start = from;
-        while (fieldCount < rules.maxFields()) {
-            int colon = Octets.lettersEnd(b, start, end);
-            int value = colon + 2;
-            if (colon == start
-                    || value >= end
-                    || b[colon] != ':'
-                    || b[colon + 1] != Octets.SP
-                    || b[value] == Octets.SP) {
-                break;
-            }
-            int cr = Octets.skipPrintable(b, value, end);
-            if (cr + 2 >= end || b[cr] != Octets.CR || b[cr + 1] != Octets.LF || b[cr - 1] == Octets.SP) {
-                break;
-            }
-            FieldName kind = FieldName.of(b, start, colon);
-            addField(
-                    start,
-                    colon,
-                    cr,
-                    kind,
-                    kind != FieldName.OTHER && kind.authenticates() && AuthSchemes.connectionBased(b, value, cr));
-            start = cr + 2;
-        }
-        return start;
-    }
+    // ---- for the parser
 
     /** Indexes a line whose value follows the colon after one space. */
-    private void addField(int start, int colon, int valueEnd, FieldName kind, boolean authenticatesConnection) {
+    final void addField(int start, int colon, int valueEnd, FieldName kind, boolean authenticatesConnection) {
         beginField(start);
         endName(colon, kind);
-        offsets[OFFSETS_PER_FIELD * fieldCount + 2] = colon + 2;
+        beginValue(colon + 2);
         endField(valueEnd, authenticatesConnection);
     }
 
-    private int lineStart(byte[] b, int from, int end) {
-        if (b[from] == Octets.CR) {
-            return from + 1 < end ? lastLineFeed(b, from + 1) : pause(Part.LAST_LINE_FEED, end);
-        }
-        if (Octets.space(b[from])) {
-            return refuseAt(from, Refusal.FOLDED_FIELD);
-        }
-        if (!Octets.token(b[from])) {
-            return takeBareLineFeed(b[from]) ? lastLineFeed(b, from) : refuseOctet(from, Refusal.BAD_FIELD_NAME);
-        }
-        if (fieldCount == rules.maxFields()) {
-            return refuseAt(from, Refusal.TOO_MANY_FIELDS);
-        }
-        beginField(from);
-        return name(b, from, end);
-    }
-
-    private int name(byte[] b, int from, int end) {
-        int p = Octets.lettersEnd(b, from, end);
-        while (p < end && Octets.token(b[p])) {
-            oddNames |= Octets.odd(b[p]);
-            p++;
-        }
-        if (p == end) {
-            return pause(Part.NAME, end);
-        }
-        if (b[p] != ':') {
-            return refuseOctet(p, Refusal.BAD_FIELD_NAME);
-        }
-        endName(p, FieldName.of(b, offsets[OFFSETS_PER_FIELD * fieldCount], p));
-        return beforeValue(b, p + 1, end);
-    }
-
-    private int beforeValue(byte[] b, int from, int end) {
-        int p = from;
-        while (p < end && Octets.space(b[p])) {
-            p++;
-        }
-        if (p == end) {
-            return pause(Part.BEFORE_VALUE, end);
-        }
-        offsets[OFFSETS_PER_FIELD * fieldCount + 2] = p;
-        return value(b, p, end);
-    }
-
-    private int value(byte[] b, int from, int end) {
-        int p = Octets.fieldValueEnd(b, from, end);
-        if (p == end) {
-            return pause(Part.VALUE, end);
-        }
-        if (b[p] != Octets.CR && !takeBareLineFeed(b[p])) {
-            return refuseOctet(p, Refusal.BAD_FIELD_VALUE);
-        }
-        endValue(b, p);
-        if (b[p] == Octets.LF) {
-            return lineFeed(b, p);
-        }
-        return p + 1 < end ? lineFeed(b, p + 1) : pause(Part.LINE_FEED, end);
-    }
-
-    private int lineFeed(byte[] b, int from) {
-        if (b[from] != Octets.LF) {
-            return refuseAt(from, Refusal.BARE_LINE_BREAK);
-        }
-        return pause(Part.LINE_START, from + 1);
-    }
-
-    /** Leaves the machine at an offset, to go on with a part there. */
-    private int pause(Part next, int offset) {
-        if (part != next) {
-            part = next;
-        }
-        return offset;
-    }
-
-    private int lastLineFeed(byte[] b, int from) {
-        if (b[from] != Octets.LF) {
-            return refuseAt(from, Refusal.BARE_LINE_BREAK);
-        }
-        length = from + 1;
+    final void complete(int end) {
+        length = end;
         Refusal why = judgeMeaning();
         if (why != null) {
             refuse(why);
         }
-        return from + 1;
     }
 
     private Progress refuse(Refusal why) {
@@ -677,7 +541,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         return Progress.REFUSED;
     }
 
-    private void beginField(int start) {
+    final void beginField(int start) {
         if (fieldCount == kinds.length) {
             int capacity = Math.min(2 * fieldCount, Math.max(fieldCount + 1, rules.maxFields()));
             offsets = Arrays.copyOf(offsets, capacity * OFFSETS_PER_FIELD);
@@ -687,7 +551,11 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         offsets[OFFSETS_PER_FIELD * fieldCount] = start;
     }
 
-    private void endName(int end, FieldName kind) {
+    final void onNameOctet(byte octet) {
+        oddNames |= Octets.odd(octet);
+    }
+
+    final void endName(int end, FieldName kind) {
         offsets[OFFSETS_PER_FIELD * fieldCount + 1] = end;
         kinds[fieldCount] = kind;
         seenKinds |= 1L << kind.code();
@@ -695,7 +563,11 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         dropped[fieldCount] = kind.hopByHop();
     }
 
-    private void endValue(byte[] b, int end) {
+    final void beginValue(int start) {
+        offsets[OFFSETS_PER_FIELD * fieldCount + 2] = start;
+    }
+
+    final void endValue(byte[] b, int end) {
         int start = offsets[OFFSETS_PER_FIELD * fieldCount + 2];
         int p = end;
         while (p > start && Octets.space(b[p - 1])) {
@@ -711,16 +583,5 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
             dropped[fieldCount] = false;
         }
         fieldCount++;
-    }
-
-    /** The piece of the head that the next byte belongs to. */
-    private enum Part {
-        START_LINE,
-        LINE_START,
-        NAME,
-        BEFORE_VALUE,
-        VALUE,
-        LINE_FEED,
-        LAST_LINE_FEED
     }
 }
