@@ -16,6 +16,7 @@ final class PathRoutes {
 
     private final Inputs inputs;
     private final IngressPath path;
+    private final Map<String, Object> match;
     private final Annotations annotations;
     private final LimitAnnotations limits;
     private final Map<String, Object> policies = new HashMap<>();
@@ -26,6 +27,7 @@ final class PathRoutes {
         Ingress ingress = claim.main().ingress();
         this.inputs = inputs;
         path = claim.main().path();
+        match = IgnoredHosts.matchOf(claim.main(), inputs);
         // cert-manager can add its path to the application's own Ingress, and the CA has no credentials.
         annotations = path.isSolver() ? new Annotations(Map.of()) : ingress.annotations;
         limits = new LimitAnnotations(annotations, ingress.key());
@@ -67,7 +69,7 @@ final class PathRoutes {
     /** In the order in which they are tried. */
     List<Map<String, Object>> on(ListenerConfig listener, boolean hasTls) throws InvalidException {
         List<Map<String, Object>> routes = new ArrayList<>();
-        Map<String, Object> match = path.match();
+
         boolean forced = annotations.flag("force-ssl-redirect", false);
         boolean needsTls = (annotations.flag("ssl-redirect", true) && hasTls) || forced;
         if (needsTls && listener.tls() == null && !path.isChallenge()) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests through a node that serves Ingresses. */
@@ -131,6 +133,39 @@ class IngressIT {
                 y.x.test/ -> 404
                 y.x.test/any -> other/c /any
                 """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a.test, *.test", "a.test, ''", "*.a.test, ''"})
+    @ExpectedLog("kubernetes: ")
+    void aHostThatIsReservedForOthersDoesNotReachAnOpenRuleOfTheNamespace(String guarded, String open)
+            throws Exception {
+        String ignored = ingress("guarded", guarded, "whitelist-source-range=10.0.0.0/8", "Prefix /staff a");
+        api.apply(ignored, ingress("open", open, "", "Prefix / a"));
+        node = TestNode.start(file("", "hosts: [ { host: '" + guarded + "', namespaces: other } ]"));
+        String host = guarded.replace('*', 'x');
+
+        assertThat(get(host + "/staff")).isEqualTo("404");
+        assertThat(get(host.toUpperCase(Locale.ROOT) + ".:80/staff")).isEqualTo("404");
+        assertThat(get("b.test/staff")).isEqualTo("a /staff");
+
+        api.delete(ignored);
+        Await.until("the open rule", () -> get(host + "/staff").equals("a /staff"));
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void aHostUnderAForeignWildcardReachesOnlyItsOwner() throws Exception {
+        start(
+                ingress("other/wild", "*.test", "", "Prefix /c c"),
+                ingress("guarded", "a.test", "whitelist-source-range=10.0.0.0/8", "Prefix / a"),
+                ingress("open", "*.test", "", "Prefix / a"));
+
+        expect("""
+        a.test/staff -> 404
+        a.test/c -> other/c /c
+        b.test/staff -> a /staff
+        """);
     }
 
     @Test
