@@ -24,6 +24,9 @@ public final class RouteMemory {
     private static final long CHARACTER_BYTES = 4;
     private static final long INSTRUCTION_BYTES = 128;
 
+    /** Each route has its own index of the hosts that it excludes. */
+    private static final long EXCLUDED_HOST_BYTES = 384;
+
     /** A class such as {@code \pL} is one instruction with a large table. */
     private static final long UNICODE_CLASS_BYTES = 8 << 10;
 
@@ -52,8 +55,11 @@ public final class RouteMemory {
         }
         try {
             RouteConfig route = Fragments.route(keys, form);
-            bytes += INSTRUCTION_BYTES
-                    * regexes(route.match()).mapToLong(Pattern::programSize).sum();
+            bytes += regexBytes(route.match());
+            for (MatchConfig excluded : route.match().not()) {
+                bytes += regexBytes(excluded)
+                        + EXCLUDED_HOST_BYTES * excluded.hosts().size();
+            }
             return route;
         } catch (Fragments.InvalidException e) {
             bytes += REFUSED_REGEX_BYTES * count("regex=", text);
@@ -63,6 +69,11 @@ public final class RouteMemory {
 
     private static int count(String part, String text) {
         return (text.length() - text.replace(part, "").length()) / part.length();
+    }
+
+    private static long regexBytes(MatchConfig match) {
+        return INSTRUCTION_BYTES
+                * regexes(match).mapToLong(Pattern::programSize).sum();
     }
 
     private static Stream<Pattern> regexes(MatchConfig match) {
