@@ -147,6 +147,7 @@ class IngressIT {
 
         assertThat(get(host + "/staff")).isEqualTo("404");
         assertThat(get(host.toUpperCase(Locale.ROOT) + ".:80/staff")).isEqualTo("404");
+        assertThat(get(host + "../staff")).isEqualTo("404");
         assertThat(get("b.test/staff")).isEqualTo("a /staff");
 
         api.delete(ignored);
@@ -166,6 +167,35 @@ class IngressIT {
         a.test/c -> other/c /c
         b.test/staff -> a /staff
         """);
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void anIgnoredSolverLeavesItsHostToTheWildcard() throws Exception {
+        String solver = "Exact /.well-known/acme-challenge/t cm-acme-http-solver-x";
+        start(
+                ingress("other/wild", "*.test", "", "Prefix /c c"),
+                ingress("open", "*.test", "", "Prefix / a"),
+                ingress("solver", "a.test", "", solver),
+                ingress("guarded", "b.test", "whitelist-source-range=10.0.0.0/8", solver, "Prefix / a"));
+
+        expect("a.test/ -> a /\nb.test/ -> 404");
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    @Tag("kubernetes")
+    void anIgnoredHostBeyondTheFirstThousandClosesNoOtherHost() throws Exception {
+        for (String name : List.of("x", "y")) {
+            List<String> rules = IntStream.range(100, 700)
+                    .mapToObj(number -> "{ host: " + name + number + ".test }")
+                    .toList();
+            api.apply(Manifests.object("Ingress", name, "spec: { ingressClassName: millrace, rules: " + rules + " }"));
+        }
+        api.apply(ingress("open", "", "", "Prefix / a"));
+        node = TestNode.start(file("", "hosts: [ { host: '*.test', namespaces: other } ]"));
+
+        expect("x100.test/ -> 404\ny699.test/ -> 404\na.example/ -> a /");
     }
 
     @Test
