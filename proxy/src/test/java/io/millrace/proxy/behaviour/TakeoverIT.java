@@ -280,7 +280,7 @@ class TakeoverIT {
             List<Future<List<Player>>> players = Stream.of(1, 2, 3, 4)
                     .map(network -> background.start(() -> play(network, game, enough)))
                     .toList();
-            Await.until("flows are known", () -> sessions(other, "game") >= 3000);
+            Await.risesTo(3000, "known flows", () -> (long) sessions(other, "game"));
             enough.set(true);
             List<Player> all = new ArrayList<>();
             for (Future<List<Player>> each : players) {

@@ -5,6 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Bounded waits for a condition, the only way a test waits for something it cannot read from a socket. */
@@ -26,6 +27,16 @@ public final class Await {
     public static void until(Duration atMost, Supplier<String> what, BooleanSupplier condition) {
         if (!holdsWithin(atMost, condition)) {
             throw new AssertionError("not within " + atMost.toMillis() + " ms: " + what.get());
+        }
+    }
+
+    /** Waits until a count reaches {@code target}. It fails if the count stops rising, but not if the machine is slow. */
+    public static void risesTo(long target, String what, LongSupplier count) {
+        long reached = count.getAsLong();
+        while (reached < target) {
+            long before = reached;
+            until(what + " above " + before + " (expected: " + target + ")", () -> count.getAsLong() > before);
+            reached = Math.max(before + 1, count.getAsLong());
         }
     }
 

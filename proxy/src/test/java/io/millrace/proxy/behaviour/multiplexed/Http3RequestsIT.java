@@ -144,7 +144,9 @@ class Http3RequestsIT {
             assertThat(sent).isNotDone();
 
             reads.countDown();
-            assertThat(call.end().reply().body()).isEqualTo("all");
+            call.end();
+            Await.risesTo(body.length, "bytes at the backend", site.backend::receivedBytes);
+            assertThat(call.reply().body()).isEqualTo("all");
         }
         assertThat(site.backend.receivedBytes()).isGreaterThan(body.length);
     }
