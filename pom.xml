@@ -604,6 +604,7 @@
       <properties>
         <test.scope>(lab | ${test.subjectTags}) &amp; !(${test.profileTags})</test.scope>
         <test.phase>integration-test</test.phase>
+        <test.mostSeconds>5400</test.mostSeconds>
       </properties>
     </profile>
     <profile>

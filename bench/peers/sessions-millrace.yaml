@@ -10,8 +10,8 @@ pools:
     zones: [ { name: z, endpoints: [ @BACKENDS@ ] } ]
   - name: game
     balance: round-robin
-    # Clients are silent until all have asked. Four times the usual idle time and size leave the rate at which new flows are told as it is.
-    affinity: { table: { on: flow, idle: 2m, size: 4000000 } }
+    # Clients are silent until all have asked. Twelve times the usual idle time and size leave the rate at which new flows are told as it is.
+    affinity: { table: { on: flow, idle: 6m, size: 12000000 } }
     zones: [ { name: z, endpoints: [ @BACKENDS@ ] } ]
 cluster:
   bind: "@HOST@:7946"

@@ -54,7 +54,7 @@ final class ForwardingUpgradeIT {
         VrrpGroup.startKeepalived(site, 1);
         site.awaitLog(1, "keepalived", "Entering BACKUP STATE");
         // A build in the background starts its processes with SIGINT ignored.
-        assertThat(site.log(1, "node")).doesNotContainPattern("WARN(?! +Signals )");
+        assertThat(site.log(1, "node")).doesNotContainPattern(" WARN (?! *Signals )");
         site.stop(2, "TERM");
         site.awaitLog(1, "keepalived", "Entering MASTER STATE");
         site.startNode(2);

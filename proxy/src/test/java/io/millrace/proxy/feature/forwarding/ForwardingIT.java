@@ -122,7 +122,7 @@ class ForwardingIT {
             }
             lab.reload(0, preferringB(PLAIN).replaceAll("(\"[^ ]*22]?:7000\")", "{ address: $1, state: drain }"));
             lab.connect(TCP, 1, '!');
-            lab.reload(0, PLAIN);
+            lab.reload(0, config(TCP, "", QUICK_FAILBACK));
             lab.awaitNewClients(TCP, 'a');
         }
     }
