@@ -4,7 +4,6 @@ import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.quic.QuicConnection;
-import io.millrace.proxy.net.quic.UnreportedFin;
 import io.millrace.proxy.traffic.h2.ErrorCode;
 import io.millrace.proxy.traffic.h2.FieldReceiver;
 import io.millrace.proxy.traffic.h2.RequestListener;
@@ -121,11 +120,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     public void onData(ByteBuf data) {
         deliverHeld(false);
         if (listener != null) {
-            if (probeNanos != FIRST_PROBE_NANOS) {
-                // These may be the last bytes, and only the deadline finds an unreported FIN.
-                probeNanos = FIRST_PROBE_NANOS;
-                worker.setDeadline(deadline, probeNanos);
-            }
             unconsumedBytes += data.readableBytes();
             listener.onData(data, data.readableBytes());
             if (unconsumedBytes > 0) {
@@ -439,10 +433,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     private final class StreamDeadline extends Deadline {
         @Override
         protected void onDeadline() {
-            UnreportedFin.deliver(channel);
-            if (listener == null) {
-                return;
-            }
             if (headDelivered) {
                 probeNanos = Math.min(2 * probeNanos, LONGEST_PROBE_NANOS);
                 worker.setDeadline(this, probeNanos);

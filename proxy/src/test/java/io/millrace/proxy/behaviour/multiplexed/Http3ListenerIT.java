@@ -183,40 +183,6 @@ class Http3ListenerIT {
     }
 
     @Test
-    @Tag("lab")
-    void noticesTheEndOfARequestThatComesWithRetransmittedData() throws Exception {
-        CountDownLatch complete = new CountDownLatch(1);
-        site.start().close();
-        site.backend.script(BackendScript.http(request -> {
-            complete.countDown();
-            return Answers.ok("all");
-        }));
-        try (UdpDetour detour = new UdpDetour(site.node.web());
-                Http3Client client = Http3Client.connect(detour.address())) {
-            Http3Client.Call call = client.start("POST", "/").data("first");
-            awaitAtBackend("first");
-
-            // The acknowledgement of the data is lost, and so is the FIN. The client then sends both in one frame.
-            detour.deaf = true;
-            call.data("second");
-            awaitAtBackend("second");
-            detour.losses.set(2);
-            call.end();
-            Await.passed(complete);
-            detour.deaf = false;
-
-            assertThat(call.reply().body()).isEqualTo("all");
-        }
-    }
-
-    private void awaitAtBackend(String text) {
-        Await.until(
-                text,
-                () -> site.backend.connections().stream()
-                        .anyMatch(each -> each.received().contains(text)));
-    }
-
-    @Test
     void appliesTheAccessListAlsoAfterAChangeOfAddress() throws Exception {
         site.start("access: { deny: [ 127.0.0.3 ] }").close();
         try (UdpDetour detour = new UdpDetour(site.node.web());

@@ -8,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Stands between one UDP client and a server, like a NAT whose outer address can change. */
@@ -21,9 +20,6 @@ final class UdpDetour implements AutoCloseable {
 
     /** Whether datagrams to the client are lost. */
     volatile boolean deaf;
-
-    /** How many of the next datagrams to the server are lost. */
-    final AtomicInteger losses = new AtomicInteger();
 
     /** Datagrams to the server wait for this. */
     volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
@@ -40,9 +36,7 @@ final class UdpDetour implements AutoCloseable {
             first.compareAndSet(null, Arrays.copyOf(packet.getData(), packet.getLength()));
             packet.setSocketAddress(this.server);
             released.join();
-            if (losses.getAndUpdate(left -> Math.max(0, left - 1)) == 0) {
-                outer.send(packet);
-            }
+            outer.send(packet);
         });
     }
 
