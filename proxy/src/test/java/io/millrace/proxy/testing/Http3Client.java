@@ -251,6 +251,11 @@ public final class Http3Client implements AutoCloseable {
             stream.shutdownInput(Http3ErrorCode.H3_REQUEST_CANCELLED.code()).awaitUninterruptibly();
         }
 
+        /** Sends RESET_STREAM alone. */
+        public void cancelUpload() {
+            stream.shutdownOutput(Http3ErrorCode.H3_REQUEST_CANCELLED.code()).awaitUninterruptibly();
+        }
+
         public void reset() {
             stream.shutdown(Http3ErrorCode.H3_REQUEST_CANCELLED.code()).awaitUninterruptibly();
         }

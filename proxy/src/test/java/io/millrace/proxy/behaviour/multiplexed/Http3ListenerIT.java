@@ -51,6 +51,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How a listener's certificates, limits, reloads and stop apply to HTTP/3. */
 @ExtendWith(CleanState.class)
 class Http3ListenerIT {
+    /** Makes a datagram that can be told from all others by its size. */
+    private static final int FRAME_BYTES = 600;
+
     @AutoClose
     private Http3Site site;
 
@@ -180,6 +183,70 @@ class Http3ListenerIT {
         try (Http3Client third = site.connect()) {
             assertThat(third.get("/").status()).isEqualTo("200");
         }
+    }
+
+    @ParameterizedTest
+    @Tag("lab")
+    @ValueSource(strings = {"POST", "GET"})
+    void noticesTheEndOfARequestThatComesWithRetransmittedBytes(String method) throws Exception {
+        site.start("buffering: on").close();
+        site.backend.script(BackendScript.http(request -> Answers.ok("all")));
+        try (UdpDetour detour = new UdpDetour(site.node.web());
+                Http3Client client = Http3Client.connect(detour.address())) {
+            Http3Client.Call call = method.equals("GET")
+                    ? client.start(method, "/")
+                    : client.start(method, "/", "content-length", "4").data("body");
+
+            assertThat(client.get("/").body())
+                    .as("a response that acknowledges all so far")
+                    .isEqualTo("all");
+
+            // The acknowledgement of a reserved frame is lost, and so is the FIN. The client then sends both together.
+            CountDownLatch sentTwice = new CountDownLatch(2);
+            detour.deaf = true;
+            detour.loses = bytes -> {
+                if (bytes > FRAME_BYTES) {
+                    sentTwice.countDown();
+                }
+                return bytes < FRAME_BYTES && sentTwice.getCount() == 1;
+            };
+            call.raw(frame(0x21)).end();
+            Await.passed(sentTwice);
+            detour.deaf = false;
+
+            assertThat(call.reply().body()).isEqualTo("all");
+        }
+    }
+
+    @Test
+    @Tag("lab")
+    void aResetAfterLostDataAndTheEndDoesNotCompleteTheUpload() throws Exception {
+        site.start("timeouts: { request-body: 3s }").close();
+        try (UdpDetour detour = new UdpDetour(site.node.web());
+                Http3Client client = Http3Client.connect(detour.address())) {
+            Http3Client.Call call = client.start("POST", "/").data("first");
+            Await.until(
+                    "the start of the upload",
+                    () -> site.backend.connections().stream()
+                            .anyMatch(each -> each.received().contains("first")));
+
+            detour.loses = bytes -> bytes > FRAME_BYTES;
+            call.raw(frame(0)).data("last").end().cancelUpload();
+
+            var backend = site.backend.connection(0);
+            Await.until(
+                    "the end of the upload",
+                    () -> backend.seenEndingOrNull() != null
+                            || backend.received().endsWith("0\r\n\r\n"));
+            assertThat(backend.received()).endsWith("first\r\n");
+        }
+    }
+
+    private static byte[] frame(int type) {
+        return ByteBuffer.allocate(3 + FRAME_BYTES)
+                .put((byte) type)
+                .putShort((short) (0x4000 | FRAME_BYTES))
+                .array();
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntPredicate;
 
 /** Stands between one UDP client and a server, like a NAT whose outer address can change. */
 final class UdpDetour implements AutoCloseable {
@@ -20,6 +21,9 @@ final class UdpDetour implements AutoCloseable {
 
     /** Whether datagrams to the client are lost. */
     volatile boolean deaf;
+
+    /** Which datagrams to the server are lost, by their size. */
+    volatile IntPredicate loses = bytes -> false;
 
     /** Datagrams to the server wait for this. */
     volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
@@ -36,7 +40,9 @@ final class UdpDetour implements AutoCloseable {
             first.compareAndSet(null, Arrays.copyOf(packet.getData(), packet.getLength()));
             packet.setSocketAddress(this.server);
             released.join();
-            outer.send(packet);
+            if (!loses.test(packet.getLength())) {
+                outer.send(packet);
+            }
         });
     }
 
