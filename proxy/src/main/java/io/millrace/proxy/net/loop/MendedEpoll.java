@@ -15,7 +15,7 @@ import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.ArrayDeque;
 
 /**
- * Netty's epoll handler with rounds that one can ask for, and without two faults that it has in 4.2.21, each of which loses
+ * Netty's epoll handler with rounds that one can ask for, and without two faults that it has in 4.2.22, each of which loses
  * connections.
  *
  * <p>A registration survives a time in which no event is wanted. A connection that is paused after its peer has sent FIN

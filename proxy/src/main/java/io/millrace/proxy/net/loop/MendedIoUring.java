@@ -6,18 +6,14 @@ import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
-import io.netty.channel.unix.Buffer;
 import io.netty.channel.uring.IoUringIoEvent;
 import io.netty.channel.uring.IoUringIoHandle;
-import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.util.concurrent.EventExecutor;
-import java.lang.reflect.Field;
-import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Netty's io_uring handler without three faults that it has in 4.2.21: a connection whose peer has sent FIN may never be
- * written to again, a reset that comes right behind data is not noticed, and a loop that ends may have the kernel write into freed memory.
+ * Netty's io_uring handler without two faults that it has in 4.2.22: a connection whose peer has sent FIN may never be
+ * written to again, and a reset that comes right behind data is not noticed.
  *
  * <p>Threading: as Netty's.
  */
@@ -50,9 +46,6 @@ final class MendedIoUring implements IoHandler {
     private static final long SHORTEST_WAIT_MILLIS = 1;
     private static final long LONGEST_WAIT_MILLIS = 32;
 
-    /** Where all rings read the count of their wake-ups to, which nobody looks at. Ownership: never freed. */
-    private static final ByteBuffer WAKE_UPS = ByteBuffer.allocateDirect(Long.BYTES);
-
     private final IoHandler ring;
     private final EventExecutor loop;
     private final RingCancellation pending;
@@ -61,20 +54,6 @@ final class MendedIoUring implements IoHandler {
         this.ring = ring;
         this.loop = loop;
         pending = new RingCancellation(ring);
-        if (ring instanceof IoUringIoHandler netty) {
-            readWakeUpsToLastingMemory(netty);
-        }
-    }
-
-    /** Why: Netty frees its own place for them without waiting for the end of its last read, which then damages the heap of the C library. */
-    private static void readWakeUpsToLastingMemory(IoUringIoHandler netty) {
-        try {
-            Field address = IoUringIoHandler.class.getDeclaredField("eventfdReadBufAddress");
-            address.setAccessible(true);
-            address.setLong(netty, Buffer.memoryAddress(WAKE_UPS));
-        } catch (ReflectiveOperationException otherNetty) {
-            throw new LinkageError("Netty has no IoUringIoHandler.eventfdReadBufAddress", otherNetty);
-        }
     }
 
     /** @param ring Netty's own */

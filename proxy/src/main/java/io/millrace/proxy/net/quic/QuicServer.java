@@ -177,10 +177,7 @@ final class QuicServer {
 
     private void send(DatagramPacket packet) {
         try {
-            // Netty writes an empty datagram after each connection, to learn when the others have left.
-            if (packet.content().isReadable()) {
-                acceptor.send(packet.content(), local, moved.real(packet.recipient()));
-            }
+            acceptor.send(packet.content(), local, moved.real(packet.recipient()));
         } finally {
             packet.release();
         }

@@ -4,7 +4,6 @@ import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.quic.QuicConnection;
-import io.millrace.proxy.net.quic.UnreportedFin;
 import io.millrace.proxy.traffic.h2.ErrorCode;
 import io.millrace.proxy.traffic.h2.FieldReceiver;
 import io.millrace.proxy.traffic.h2.RequestListener;
@@ -70,9 +69,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     private int unconsumedBytes;
     private long probeNanos = FIRST_PROBE_NANOS;
 
-    /** Negative if the length of the body is not known. */
-    private long bodyBytesLeft = -1;
-
     Http3Stream(Http3Connection connection, QuicStreamChannel channel, QuicConnection quic, Worker worker) {
         this.connection = connection;
         this.channel = channel;
@@ -124,12 +120,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     public void onData(ByteBuf data) {
         deliverHeld(false);
         if (listener != null) {
-            bodyBytesLeft -= data.readableBytes();
-            if (bodyBytesLeft == 0) {
-                // Only the deadline finds an unreported FIN.
-                probeNanos = FIRST_PROBE_NANOS;
-                worker.setDeadline(deadline, probeNanos);
-            }
             unconsumedBytes += data.readableBytes();
             listener.onData(data, data.readableBytes());
             if (unconsumedBytes > 0) {
@@ -178,9 +168,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         if (check.malformed()) {
             Objects.requireNonNull(listener).onMalformed();
             return null;
-        }
-        if (!headDelivered) {
-            bodyBytesLeft = check.expectedBodyBytes();
         }
         return check;
     }
@@ -446,12 +433,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     private final class StreamDeadline extends Deadline {
         @Override
         protected void onDeadline() {
-            if (bodyBytesLeft == 0 && frames.betweenFrames()) {
-                UnreportedFin.deliver(channel);
-            }
-            if (listener == null) {
-                return;
-            }
             if (headDelivered) {
                 probeNanos = Math.min(2 * probeNanos, LONGEST_PROBE_NANOS);
                 worker.setDeadline(this, probeNanos);

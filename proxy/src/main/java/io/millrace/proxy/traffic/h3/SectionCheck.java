@@ -16,8 +16,6 @@ import org.jspecify.annotations.NullMarked;
 final class SectionCheck implements FieldReceiver {
     private static final byte[] AUTHORITY = ascii(":authority");
     private static final byte[] METHOD = ascii(":method");
-    private static final byte[] GET = ascii("GET");
-    private static final byte[] HEAD = ascii("HEAD");
     private static final byte[] TRAILERS = ascii("trailers");
     private static final byte[][] METHODS_WITH_BODY = {ascii("POST"), ascii("PUT"), ascii("PATCH"), ascii("CONNECT")};
 
@@ -26,7 +24,6 @@ final class SectionCheck implements FieldReceiver {
     private long contentLength = -1;
     private boolean hasAuthority;
     private boolean methodWithBody;
-    private boolean safeMethod;
     private boolean malformed;
 
     SectionCheck(FieldReceiver receiver, boolean trailers) {
@@ -61,7 +58,6 @@ final class SectionCheck implements FieldReceiver {
         malformed |= trailers || !line.isValidPseudo();
         hasAuthority |= line.nameIs(AUTHORITY);
         if (line.nameIs(METHOD)) {
-            safeMethod = line.valueIsAnyCase(GET, GET.length) || line.valueIsAnyCase(HEAD, HEAD.length);
             for (byte[] method : METHODS_WITH_BODY) {
                 methodWithBody |= line.valueIsAnyCase(method, method.length);
             }
@@ -86,11 +82,6 @@ final class SectionCheck implements FieldReceiver {
 
     boolean malformed() {
         return malformed || (!trailers && !hasAuthority);
-    }
-
-    /** The declared length. Without one, it is 0 for GET and HEAD, and otherwise -1. */
-    long expectedBodyBytes() {
-        return contentLength < 0 && safeMethod ? 0 : contentLength;
     }
 
     /** Whether such a request usually has a body. */

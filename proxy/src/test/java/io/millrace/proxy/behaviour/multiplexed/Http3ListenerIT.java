@@ -195,7 +195,7 @@ class Http3ListenerIT {
                 Http3Client client = Http3Client.connect(detour.address())) {
             Http3Client.Call call = method.equals("GET")
                     ? client.start(method, "/")
-                    : client.start(method, "/", "content-length", "4").data("body");
+                    : client.start(method, "/").data("body");
 
             assertThat(client.get("/").body())
                     .as("a response that acknowledges all so far")
@@ -221,7 +221,7 @@ class Http3ListenerIT {
     @Test
     @Tag("lab")
     void aResetAfterLostDataAndTheEndDoesNotCompleteTheUpload() throws Exception {
-        site.start("timeouts: { request-body: 3s }").close();
+        site.start("").close();
         try (UdpDetour detour = new UdpDetour(site.node.web());
                 Http3Client client = Http3Client.connect(detour.address())) {
             Http3Client.Call call = client.start("POST", "/").data("first");

@@ -201,11 +201,7 @@ abstract class Connection implements Closeable {
         @Override
         Response exchange(String path, String upload, String... headers) throws IOException {
             try {
-                // Without a length, an upload can time out after a retransmission, as the manual says.
-                Stream<String> length =
-                        upload.isEmpty() ? Stream.empty() : Stream.of("content-length", "" + upload.length());
-                String[] all = Stream.concat(Stream.of(headers), length).toArray(String[]::new);
-                Http3Client.Call stream = client.open().headers(pairs(path, upload, all));
+                Http3Client.Call stream = client.open().headers(pairs(path, upload, headers));
                 if (!stream.sent() && closing()) {
                     throw new Failure(Call.Result.RETRYABLE, "GOAWAY");
                 }
