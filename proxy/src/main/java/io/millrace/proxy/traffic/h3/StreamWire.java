@@ -96,8 +96,7 @@ final class StreamWire {
             return;
         }
         data.release();
-        if (channel.bytesBeforeUnwritable() > 0) {
-            // The write waits although there is room: quiche has forgotten the stream after the client's STOP_SENDING.
+        if (CancelledStreams.isCancelled(channel)) {
             failed = true;
         } else {
             worker.memory().noteGrowth(data.capacity());

@@ -242,6 +242,37 @@ class Http3ListenerIT {
         }
     }
 
+    @Test
+    @Tag("lab")
+    void aCancellationThatOvertakesItsRequestReachesTheBackend() throws Exception {
+        site.start().close();
+        site.backend.script(connection -> {
+            if (connection.requestOrNull().target().equals("/")) {
+                connection.send("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
+            }
+            BackendScript.silent().serve(connection);
+        });
+        try (UdpDetour detour = new UdpDetour(site.node.web());
+                Http3Client client = Http3Client.connect(detour.address())) {
+            assertThat(client.get("/").status()).isEqualTo("200");
+
+            detour.loses = bytes -> bytes > FRAME_BYTES;
+            client.start("GET", "/silent", "x-padding", "X".repeat(FRAME_BYTES))
+                    .end()
+                    .cancelResponse();
+            CountDownLatch retransmitted = new CountDownLatch(2);
+            detour.loses = bytes -> {
+                if (bytes > FRAME_BYTES) {
+                    retransmitted.countDown();
+                }
+                return bytes > FRAME_BYTES && retransmitted.getCount() > 0;
+            };
+
+            site.awaitMeter(1, "millrace.http.exchanges.failed", "reason", "client_gone");
+            site.awaitBackendClosed();
+        }
+    }
+
     private static byte[] frame(int type) {
         return ByteBuffer.allocate(3 + FRAME_BYTES)
                 .put((byte) type)
