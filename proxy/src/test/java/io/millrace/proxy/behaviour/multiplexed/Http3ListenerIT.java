@@ -363,7 +363,7 @@ class Http3ListenerIT {
         List<byte[]> hellos = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             try (UdpDetour detour = new UdpDetour(site.node.web())) {
-                Http3Client.connect(detour.address()).close();
+                closeAfterARequest(Http3Client.connect(detour.address()));
                 hellos.add(detour.firstDatagram());
                 site.awaitMeter(0, "millrace.listener.connections.open");
             }
@@ -439,6 +439,13 @@ class Http3ListenerIT {
         }
     }
 
+    /** The node may miss the close of a client whose handshake is not yet confirmed. */
+    private static void closeAfterARequest(Http3Client client) throws IOException {
+        try (client) {
+            assertThat(client.get("/").status()).isEqualTo("200");
+        }
+    }
+
     private void send(DatagramSocket socket, byte[] bytes) throws IOException {
         socket.send(new DatagramPacket(bytes, bytes.length, site.node.web()));
     }
@@ -504,7 +511,7 @@ class Http3ListenerIT {
 
     @Test
     void aReloadFailsIfTheUdpPortIsTaken() throws Exception {
-        site.start().close();
+        closeAfterARequest(site.start());
         site.awaitMeter(0, "millrace.listener.connections.open");
         site.node.reload(site.setup().replace("http3: on", "http3: off"));
         try (DatagramSocket taken = new DatagramSocket(site.node.web())) {
