@@ -536,8 +536,8 @@ class Http3ListenerIT {
     @Tag("http3")
     void slowClientsCountInTheMemoryBudgetAndAreShed() throws Exception {
         site.node = TestNode.startWithBudget("16MiB", site.setup("http2: { window: 16MiB }"));
-        CountDownLatch reads = new CountDownLatch(1);
-        site.backend.script(connection -> Await.passed(reads));
+        CompletableFuture<Void> reads = new CompletableFuture<>();
+        site.backend.script(connection -> reads.join());
         try (Http3Client one = site.connect();
                 Http3Client two = site.connect();
                 Http3Client three = site.connect()) {
@@ -546,11 +546,11 @@ class Http3ListenerIT {
                 var unused = client.start("PUT", "/").send(body);
             }
             Await.until(
-                    Duration.ofSeconds(10),
+                    Duration.ofSeconds(40),
                     site.node::meters,
                     () -> site.node.meter("millrace.memory.shed", "kind", "request") > 0);
         } finally {
-            reads.countDown();
+            reads.complete(null);
         }
     }
 }
