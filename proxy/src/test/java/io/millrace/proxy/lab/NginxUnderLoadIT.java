@@ -8,6 +8,7 @@ import io.millrace.proxy.testing.ExpectedLog;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +25,6 @@ final class NginxUnderLoadIT {
     @TempDir
     private static Path folder;
 
-    @AutoClose
     private static LabNode node;
 
     @AutoClose
@@ -45,6 +45,14 @@ final class NginxUnderLoadIT {
                 backup.address(),
                 "health-check: { type: tcp, interval: 500ms, timeout: 20s, fall: 2, fast-interval: 200ms }",
                 "failover: { hold-down: 500ms, ramp-step: 50%, ramp-interval: 200ms, slow-start: 500ms }");
+    }
+
+    /** Stops the node before nginx, or its health checks would log their failure. */
+    @AfterAll
+    static void stopNode() {
+        if (node != null) {
+            node.close();
+        }
     }
 
     private static SteadyLoad gets(String path) {
