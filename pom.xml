@@ -649,6 +649,7 @@
       <id>benchmarks</id>
       <properties>
         <test.scope>benchmarks</test.scope>
+        <test.mostSeconds>3600</test.mostSeconds>
         <test.phase>integration-test</test.phase>
         <test.forks>1</test.forks>
         <test.proxyForks>1</test.proxyForks>
