@@ -28,10 +28,11 @@ final class Pipes extends Deadline {
     private static final int LARGE_BYTES = 256 * 1024;
 
     /**
-     * Large pipes at once. Why so few: a pipe is back at once unless the reader is slow, and then its size is no matter; and the kernel counts the
-     * pages that all pipes of a user may hold.
+     * Large pipes at once. Each blocked reader holds one, which leaves small ones to the fast readers. With many processors
+     * a worker gets fewer, because the kernel limits the size of all pipes of a user.
      */
-    private static final int MOST_LARGE = 4;
+    static final int MOST_LARGE =
+            Math.max(4, Math.min(32, 64 / Runtime.getRuntime().availableProcessors()));
 
     /** Long enough for the next answer of a busy connection, short enough that a worker at rest holds none. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);

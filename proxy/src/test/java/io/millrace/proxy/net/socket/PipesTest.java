@@ -59,13 +59,19 @@ final class PipesTest {
     }
 
     @Test
-    void fourOfManyAreLargeAndTheseAreTakenFirst() {
+    void onlySomeAreLargeAndTheseAreTakenFirst() {
         Await.until("a large one", () -> onLoop(this::nextIsLarge));
-        List<Pipe> taken =
-                onLoop(() -> Stream.generate(pipes::takeOrNull).limit(8).toList());
-        assertThat(taken.stream().filter(Pipe::large)).hasSize(4);
-        worker.submit(() -> taken.forEach(pipes::giveBack)).syncUninterruptibly();
-        assertThat(onLoop(this::nextIsLarge)).isTrue();
+        List<Pipe> taken = onLoop(() ->
+                Stream.generate(pipes::takeOrNull).limit(Pipes.MOST_LARGE + 4).toList());
+        assertThat(taken.stream().filter(Pipe::large)).hasSize(Pipes.MOST_LARGE);
+        assertThat(onLoop(() -> {
+                    pipes.giveBack(taken.get(0));
+                    pipes.giveBack(taken.get(taken.size() - 1));
+                    return nextIsLarge();
+                }))
+                .isTrue();
+        worker.submit(() -> taken.subList(1, taken.size() - 1).forEach(pipes::giveBack))
+                .syncUninterruptibly();
     }
 
     @Test
