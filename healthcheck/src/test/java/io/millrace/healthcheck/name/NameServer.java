@@ -164,9 +164,10 @@ final class NameServer implements AutoCloseable {
     private static DnsResponse filled(DnsResponse response, DnsQuery query, Reply reply) {
         response.setCode(reply.code()).setTruncated(reply.truncated()).setRecursionAvailable(reply.recursive());
         for (DnsRecordType type : reply.authority()) {
+            // The root name; an SOA record has two of them and five numbers.
+            byte[] data = new byte[type.equals(DnsRecordType.SOA) ? 22 : 1];
             response.addRecord(
-                    DnsSection.AUTHORITY,
-                    new DefaultDnsRawRecord("com", type, 60, Unpooled.wrappedBuffer(new byte[1])));
+                    DnsSection.AUTHORITY, new DefaultDnsRawRecord("com", type, 60, Unpooled.wrappedBuffer(data)));
         }
         response.addRecord(DnsSection.QUESTION, query.<DnsQuestion>recordAt(DnsSection.QUESTION));
         reply.records().forEach(record -> response.addRecord(DnsSection.ANSWER, record));
