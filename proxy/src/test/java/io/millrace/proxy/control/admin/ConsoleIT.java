@@ -160,8 +160,9 @@ public class ConsoleIT {
         browser.await("document.querySelector('.tap [role=status]').textContent.startsWith('Showing')");
         try (RawClient client = RawClient.connect(node.node().addresses("web").get(0))) {
             client.send("GET /cart?token=secret HTTP/1.1\r\nHost: a\r\n\r\n");
-            browser.await(
-                    "document.querySelector('.tapped li')?.textContent.match(/503 failed.*token=[*].*connect_refused/)");
+            // The last request of the background traffic can be listed too.
+            browser.await("[...document.querySelectorAll('.tapped li')]"
+                    + ".some(li => li.textContent.match(/503 failed.*token=[*].*connect_refused/))");
         }
         browser.photograph(PICTURES.resolve("tap.png"));
         assertThat(barriers(browser)).isEmpty();
