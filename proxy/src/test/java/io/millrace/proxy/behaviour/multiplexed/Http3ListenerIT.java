@@ -479,6 +479,11 @@ class Http3ListenerIT {
             assertThat(call.reply().body()).isEqualTo("done");
             assertThat(client.closeCode()).isEqualTo(Http3ErrorCode.H3_NO_ERROR.code());
         }
+        awaitFreeUdpPort();
+    }
+
+    /** The port may outlast a reload: it waits for its last connection, and on NIO for the worker's next poll. */
+    private void awaitFreeUdpPort() {
         Await.until("the UDP port is free", () -> {
             try (DatagramSocket socket = new DatagramSocket(site.node.web())) {
                 return socket.isBound();
@@ -514,6 +519,7 @@ class Http3ListenerIT {
         closeAfterARequest(site.start());
         site.awaitMeter(0, "millrace.listener.connections.open");
         site.node.reload(site.setup().replace("http3: on", "http3: off"));
+        awaitFreeUdpPort();
         try (DatagramSocket taken = new DatagramSocket(site.node.web())) {
             assertThatThrownBy(() -> site.node.reload(site.setup()))
                     .hasMessageContaining("UDP port " + taken.getLocalPort() + " for http3: the port is in use");
