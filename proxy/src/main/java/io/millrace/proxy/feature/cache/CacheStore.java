@@ -65,6 +65,8 @@ final class CacheStore {
         this.maintenance = maintenance;
         this.index = Caffeine.newBuilder()
                 .executor(maintenance)
+                // Without it, Caffeine records no use until the cache is half full.
+                .initialCapacity(1024)
                 .maximumWeight(indexLimit(sizeBytes))
                 .weigher(CacheStore::weigh)
                 .evictionListener(this::onEvicted)
@@ -234,13 +236,16 @@ final class CacheStore {
         }
     }
 
-    /** Gives the index what is left beside bodies outside it. It moves in steps, since a change resets Caffeine's tuning. */
+    /**
+     * Gives the index what is left beside bodies outside it, but at least half of the size: evicting a body that a slow client
+     * reads frees nothing, so such clients could empty the cache. It moves in steps, since a change resets Caffeine's tuning.
+     */
     private void resizeIndex() {
         resizeQueued.set(false);
         long indexed = eviction.weightedSize().orElseThrow();
         long size = memory.limitBytes();
         long step = size / 32;
         long outside = Math.max(0, memory.usedBytes() - indexed) + wantedBytes.getAndSet(0);
-        eviction.setMaximum(Math.max(0, indexLimit(size) - outside / step * step));
+        eviction.setMaximum(Math.max(size / 2, indexLimit(size) - outside / step * step));
     }
 }

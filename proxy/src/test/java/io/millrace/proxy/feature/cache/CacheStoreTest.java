@@ -83,6 +83,19 @@ final class CacheStoreTest {
     }
 
     @Test
+    void slowClientsDoNotEvictWhatIsPopular() {
+        put("a/popular", SCOPE, 20_000).close();
+        IntStream.rangeClosed(1, 3).forEach(second -> store.variants("a/popular", TimeUnit.SECONDS.toNanos(second)));
+        List<StoredBody.Reader> slow = IntStream.range(0, 40)
+                .mapToObj(i -> put("a/" + i, SCOPE, 50_000))
+                .toList();
+        slow.stream().filter(Objects::nonNull).forEach(StoredBody.Reader::close);
+
+        assertThat(slow).as("some found no room").containsNull();
+        assertThat(store.variants("a/popular", 0)).hasSize(1);
+    }
+
+    @Test
     void aBodyThatHasOverflowedGivesItsRoomBackWhileItStreams() {
         StoredBody body = StoredBody.begin(store.memory, -1);
         StoredBody.Reader reader = body.open(() -> {});
