@@ -12,8 +12,8 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Netty's io_uring handler without two faults that it has in 4.2.22: a connection whose peer has sent FIN may never be
- * written to again, and a reset that comes right behind data is not noticed.
+ * Netty's io_uring handler without two faults that it has in 4.2.22: a blocked write to a peer that has sent FIN is
+ * retried in a busy loop, and a reset that comes right behind data is not noticed.
  *
  * <p>Threading: as Netty's.
  */
@@ -22,10 +22,7 @@ final class MendedIoUring implements IoHandler {
     /*
      * The kernel answers every question of a ring for readiness with POLLRDHUP as well, asked for or not. Once the peer has
      * sent FIN, the question whether there is room to write is therefore answered at once, and the answer is not about room.
-     * Netty takes it for one about the input, waits for that about room for ever, and writes nothing meanwhile.
-     *
-     * Netty asks once for the end of the input and needs to be told once. Each further answer which tells of that end alone
-     * can only be to a question for room. It is kept back, and after a while Netty is told that there is room: it tries to
+     * It is kept back, and after a while Netty is told that there is room: it tries to
      * write, and asks again if there was none. The while doubles from 1 to 32 ms, and is short again after each write.
      *
      * With received bytes the kernel says whether there are more. It counts a FIN behind them as more, but not a reset, and
@@ -36,7 +33,9 @@ final class MendedIoUring implements IoHandler {
 
     private static final byte RECV = 27;
 
-    private static final int POLLIN = 0x1;
+    /** Netty's user data of a poll for writability. Its other polls report POLLRDHUP too, and must not be changed. */
+    private static final long WRITE_POLL = 2;
+
     private static final int POLLOUT = 0x4;
     private static final int POLLERR = 0x8;
     private static final int POLLHUP = 0x10;
@@ -102,7 +101,6 @@ final class MendedIoUring implements IoHandler {
     @SuppressWarnings("try")
     private final class Handle implements IoUringIoHandle {
         private final IoUringIoHandle handle;
-        private boolean toldEnd;
         private boolean broken;
         private long waitMillis = SHORTEST_WAIT_MILLIS;
 
@@ -123,11 +121,9 @@ final class MendedIoUring implements IoHandler {
         private void onReady(IoRegistration registration, IoUringIoEvent answer) {
             int ready = Math.max(0, answer.res());
             broken |= (ready & (POLLERR | POLLHUP)) != 0;
-            boolean endAlone = (ready & (POLLIN | POLLOUT | POLLRDHUP)) == POLLRDHUP;
-            if (endAlone && toldEnd) {
+            if (answer.userData() == WRITE_POLL && (ready & (POLLOUT | POLLRDHUP)) == POLLRDHUP) {
                 tellOfRoomLater(registration, answer.userData());
             } else {
-                toldEnd |= endAlone;
                 handle.handle(registration, answer);
             }
         }

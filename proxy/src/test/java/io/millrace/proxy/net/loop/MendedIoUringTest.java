@@ -35,6 +35,30 @@ final class MendedIoUringTest {
     @Test
     void aChannelWhosePeerHasSentFinIsToldOfRoomToWrite() throws Exception {
         assumeTrue(IoUring.isAvailable(), "io_uring");
+        afterThePeersFin((channel, peer) -> {
+            for (int i = 0; i < WRITES; i++) {
+                channel.write(Unpooled.directBuffer(MEGABYTE).writerIndex(MEGABYTE));
+            }
+            channel.flush();
+            assertThat(peer.getInputStream().readNBytes(WRITES * MEGABYTE)).hasSize(WRITES * MEGABYTE);
+        });
+    }
+
+    /** A poll that is still armed keeps the socket open. The close is due after any delayed poll result. */
+    @Test
+    void aCloseReachesAPeerThatHasSentFin() throws Exception {
+        assumeTrue(IoUring.isAvailable(), "io_uring");
+        afterThePeersFin((channel, peer) -> {
+            channel.eventLoop().schedule(() -> channel.close(), 100, TimeUnit.MILLISECONDS);
+            assertThat(peer.getInputStream().read()).isEqualTo(-1);
+        });
+    }
+
+    private interface Exchange {
+        void run(IoUringSocketChannel channel, Socket peer) throws IOException;
+    }
+
+    private static void afterThePeersFin(Exchange exchange) throws Exception {
         EndSeen end = new EndSeen();
         IoUringSocketChannel channel = new IoUringSocketChannel();
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
@@ -46,12 +70,8 @@ final class MendedIoUringTest {
             try (Socket peer = server.accept()) {
                 peer.shutdownOutput();
                 assertThat(end.seen.await(10, TimeUnit.SECONDS)).isTrue();
-                for (int i = 0; i < WRITES; i++) {
-                    channel.write(Unpooled.directBuffer(MEGABYTE).writerIndex(MEGABYTE));
-                }
-                channel.flush();
                 peer.setSoTimeout(10_000);
-                assertThat(peer.getInputStream().readNBytes(WRITES * MEGABYTE)).hasSize(WRITES * MEGABYTE);
+                exchange.run(channel, peer);
             }
         }
     }
