@@ -111,6 +111,9 @@ public final class Lan implements AutoCloseable {
     void powerCycle(int host) {
         String mac = run("ip", "netns", "exec", name + host, "cat", "/sys/class/net/eth0/address")
                 .trim();
+        // In this order, no process sees its interface disappear.
+        detach(host);
+        killProcesses(name + host);
         onSwitch("ip", "link", "delete", "host" + host);
         takeAway(name + host);
         addHost(host);
@@ -242,11 +245,15 @@ public final class Lan implements AutoCloseable {
     }
 
     private static void takeAway(String namespace) {
+        killProcesses(namespace);
+        run("ip", "netns", "delete", namespace);
+    }
+
+    private static void killProcesses(String namespace) {
         run("ip", "netns", "pids", namespace)
                 .lines()
                 .map(Long::valueOf)
                 .forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
-        run("ip", "netns", "delete", namespace);
     }
 
     private static List<String> namespaces(String prefix) {
