@@ -192,13 +192,33 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
 
         @Override
         public void accept(FillEvent event) {
-            client.worker().tryExecute(() -> {
+            StoredResponse response = event.response();
+            if (response != null) {
+                // A newer response may replace it in the store before this worker opens it.
+                response.body.retain();
+            }
+            if (!client.worker().tryExecute(() -> handle(event))) {
+                releaseBody(event);
+            }
+        }
+
+        private void handle(FillEvent event) {
+            try {
                 if (equals(waiter) && sender == null && !tryUse(event, sinceNanos)) {
                     retrying = event instanceof FillEvent.Delayed;
                     joins += retrying ? 0 : 1;
                     stopFollowing(event == FillEvent.Delayed.STREAMING);
                 }
-            });
+            } finally {
+                releaseBody(event);
+            }
+        }
+
+        private static void releaseBody(FillEvent event) {
+            StoredResponse response = event.response();
+            if (response != null) {
+                response.body.release();
+            }
         }
     }
 

@@ -322,8 +322,9 @@ final class Fill implements Fetch.Listener {
         if (confirmed != null) {
             current.cancel();
             notifyOwner(confirmed);
-            end();
+            withdraw();
             release(confirmed.stored() ? confirmed : new Unshared(304));
+            end();
             return;
         }
         boolean covered = failed && storage.fallback() != null;
@@ -412,12 +413,15 @@ final class Fill implements Fetch.Listener {
         if (!body.overflowed()) {
             storage.keep(complete.response());
         }
+        // The store may drop the body at any time, and the followers have no references yet.
+        body.retain();
         close();
         release(complete);
         Fill retry = fills.find(key);
         if (retry != null && !storage.outdated() && storage.elapsedNanos() < MAX_WAIT_NANOS) {
             retry.release(complete);
         }
+        body.release();
     }
 
     @Override

@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 sealed interface FillEvent {
 
+    /** Null if it brings no response. The fill holds a reference to the body while it reports the event. */
+    default @Nullable StoredResponse response() {
+        return null;
+    }
+
     /** The head of a response that is being stored. Followers cannot rely on its body yet. */
     record Begun(StoredResponse response) implements FillEvent {}
 

@@ -72,6 +72,22 @@ final class CacheCollapsingIT {
     }
 
     @Test
+    void aFollowerGetsItsResponseEvenIfTheStorePrefersANewerOne() throws Exception {
+        // One worker fixes the order: the first client is done with the body before the follower opens it.
+        site.close();
+        site = new CachedSite(1, CachedSite.config("", "pool: app, cache: on"));
+        Held first = begin(0);
+        first.connection().send(CHUNKED + chunk("first"));
+        clients.get(0).reader().responseHead();
+        site.respond("newer", CachedSite.EXPIRED);
+        assertThat(site.get("/", "Cache-Control: no-cache").text()).isEqualTo("newer");
+        clients.add(site.begin("/"));
+        first.connection().send(chunk(""));
+        assertThat(clients.get(1).response().text()).isEqualTo("first");
+        assertThat(site.requests).hasSize(2);
+    }
+
+    @Test
     void aPrivateResponseReleasesTheFollowersAndNobodyQueuesAgain() throws Exception {
         Held first = begin(3);
         first.connection().send(Answers.ok("mine", "Cache-Control: private\r\n"));
