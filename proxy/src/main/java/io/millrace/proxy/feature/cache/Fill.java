@@ -413,15 +413,14 @@ final class Fill implements Fetch.Listener {
         if (!body.overflowed()) {
             storage.keep(complete.response());
         }
-        // The store may drop the body at any time, and the followers have no references yet.
-        body.retain();
-        close();
+        withdraw();
         release(complete);
         Fill retry = fills.find(key);
         if (retry != null && !storage.outdated() && storage.elapsedNanos() < MAX_WAIT_NANOS) {
             retry.release(complete);
         }
-        body.release();
+        // This comes last: it gives up the reference to the body, and stops watching for purges.
+        close();
     }
 
     @Override
