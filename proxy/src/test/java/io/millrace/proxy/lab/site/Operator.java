@@ -17,10 +17,7 @@ record Operator(Site site, History history) {
             case DEREGISTERED ->
                 hold(event, () -> site.deregister(event.target()), () -> site.register(event.target()));
             case DRILL -> drill(event);
-            case FULL_DISK -> {
-                SmallDisk disk = site.node(event.target()).disk;
-                hold(event, () -> disk.run("! cat /dev/zero >filler 2>/dev/null"), () -> disk.run("rm filler"));
-            }
+            case FULL_DISK -> keepFull(event, site.node(event.target()).disk);
             case NEW_HEADERS, WRONG_PORT, WRONG_KEYS, WRONG_AUDIENCE, GUARDED_WRONG_PORT ->
                 reloadAndRollBack(event, site.node(event.target()));
             default -> command(event, site.node(event.target()));
@@ -32,6 +29,18 @@ record Operator(Site site, History history) {
             begin.run();
             pause(event);
             end.run();
+        });
+    }
+
+    /** Fills the disk every second, because the node frees space when it has sent a buffered body. */
+    private void keepFull(Event event, SmallDisk disk) throws Exception {
+        history.during(event.kind(), event.targets(), () -> {
+            long untilMillis = history.nowMillis() + event.lengthMillis();
+            do {
+                disk.run("! cat /dev/zero >>filler 2>/dev/null");
+                Pace.pause(Duration.ofMillis(Math.min(1000, untilMillis - history.nowMillis())));
+            } while (history.nowMillis() < untilMillis);
+            disk.run("rm filler");
         });
     }
 
