@@ -27,7 +27,11 @@ record Excuses(History history) {
                 connectionMet(call, Kind.RESTART, Kind.KILL)
                         || (relayed ? poolFails(call) : connectionMet(call, Kind.UPGRADE));
             case DROPPED -> met(call, Kind.RESTART, Kind.KILL) || (relayed && poolFails(call));
-            case BROKEN -> connectionMet(call, Kind.KILL) || backendDied(call) || serviceFails(call);
+            case BROKEN ->
+                connectionMet(call, Kind.KILL)
+                        || backendDied(call)
+                        || serviceFails(call)
+                        || (relayed && outlastedShutdownGrace(call));
             case ERROR -> serviceFails(call);
         };
     }
@@ -38,6 +42,13 @@ record Excuses(History history) {
 
     private boolean connectionMet(Call call, Kind... kinds) {
         return history.had(call.node(), call.idleSinceMillis() - CLOSE_MILLIS, call.endMillis(), kinds);
+    }
+
+    /** A stopping node cannot ask a TCP client to reconnect, so it cuts the connection when the grace period ends. */
+    private boolean outlastedShutdownGrace(Call call) {
+        return history.of(call.node(), Kind.RESTART)
+                .anyMatch(stop -> stop.overlaps(call.startMillis(), call.endMillis())
+                        && call.endMillis() >= stop.fromMillis() + SiteConfig.SHUTDOWN_GRACE_MILLIS);
     }
 
     private boolean serviceFails(Call call) {

@@ -51,6 +51,19 @@ class JudgeTest {
     }
 
     @Test
+    void aRestartMayCutOnlyRelayedConnectionsThatOutlastTheGracePeriod() {
+        event(10, 26, Kind.RESTART, "lb-1");
+        call(25, Service.RELAY, Call.Result.BROKEN, "");
+        assertThat(Judge.findings(history)).isEmpty();
+        call(24, Service.RELAY, Call.Result.BROKEN, "");
+        call(27, Service.RELAY, Call.Result.BROKEN, "");
+        assertFinds("BROKEN for relay at lb-1 (2)");
+        history.calls.clear();
+        call(25, Service.CART, Call.Result.BROKEN, "");
+        assertFinds("BROKEN for cart");
+    }
+
+    @Test
     void onlyAKillMayLoseACachedPage() {
         call(1, Service.PAGES, Call.Result.SERVED, "a1");
         event(2, 60, Kind.DEAD, "a1", "a2", "b1", "b2");

@@ -39,7 +39,8 @@ record Operator(Site site, History history) {
             do {
                 disk.run("! cat /dev/zero >>filler 2>/dev/null");
                 Pace.pause(Duration.ofMillis(Math.min(1000, untilMillis - history.nowMillis())));
-            } while (history.nowMillis() < untilMillis);
+            } while (history.nowMillis() < untilMillis
+                    && !Thread.currentThread().isInterrupted());
             disk.run("rm filler");
         });
     }

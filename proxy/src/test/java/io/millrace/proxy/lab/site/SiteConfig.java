@@ -5,11 +5,12 @@ final class SiteConfig {
     static final String HOST = "www.example.test";
     static final int BURST = 20;
     static final int RELAY_PORT = 7000;
+    static final long SHUTDOWN_GRACE_MILLIS = 15_000;
 
     static final String MAIN = """
             include: [ $NAME-sites/*.yaml ]
             plugins: [ stamp.jar ]
-            node: { name: $NAME, workers: 2, state-dir: "$DISK/state", shutdown-grace: 15s }
+            node: { name: $NAME, workers: 2, state-dir: "$DISK/state", shutdown-grace: $GRACE }
             admin: { bind: "$ADDRESS:9900" }
             cluster:
               bind: "$ADDRESS:7946"
@@ -95,6 +96,7 @@ final class SiteConfig {
                 .replace("$ADDRESS", node.address)
                 .replace("$FORWARDED", node.forwardedAddress())
                 .replace("$DISK", node.disk.path().toString())
+                .replace("$GRACE", SHUTDOWN_GRACE_MILLIS + "ms")
                 .replace("$REVISION", revision + " " + reload);
         return switch (reload) {
             case GOOD_RELOAD -> good;
