@@ -46,9 +46,11 @@ record Excuses(History history) {
 
     /** A stopping node cannot ask a TCP client to reconnect, so it cuts the connection when the grace period ends. */
     private boolean outlastedShutdownGrace(Call call) {
-        return history.of(call.node(), Kind.RESTART)
-                .anyMatch(stop -> stop.overlaps(call.startMillis(), call.endMillis())
-                        && call.endMillis() >= stop.fromMillis() + SiteConfig.SHUTDOWN_GRACE_MILLIS);
+        boolean stalled = call.endMillis() - call.startMillis() > Outages.DELAY.toMillis();
+        return !stalled
+                && history.of(call.node(), Kind.RESTART)
+                        .anyMatch(stop -> stop.overlaps(call.startMillis(), call.endMillis())
+                                && call.endMillis() >= stop.fromMillis() + SiteConfig.SHUTDOWN_GRACE_MILLIS);
     }
 
     private boolean serviceFails(Call call) {

@@ -57,7 +57,9 @@ class JudgeTest {
         assertThat(Judge.findings(history)).isEmpty();
         call(24, Service.RELAY, Call.Result.BROKEN, "");
         call(27, Service.RELAY, Call.Result.BROKEN, "");
-        assertFinds("BROKEN for relay at lb-1 (2)");
+        history.calls.add(new Call(
+                "bob", "lb-1", Service.RELAY, "/relay", 15_000, 15_000, 25_000, Call.Result.BROKEN, "timeout"));
+        assertFinds("BROKEN for relay at lb-1 (3)");
         history.calls.clear();
         call(25, Service.CART, Call.Result.BROKEN, "");
         assertFinds("BROKEN for cart");
