@@ -34,8 +34,11 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     /** Netty's channel and handlers, and quiche's state. */
     private static final int OBJECT_BYTES = 3 * 1024;
 
-    /** How long a request that seldom has a body waits for the end of its stream, which may come in a later packet. */
-    private static final long END_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /**
+     * How long a request that seldom has a body waits for data or the end of its stream. After that it counts as having a body,
+     * and bypasses the cache. So this must allow for retransmissions of a lost FIN on a slow link.
+     */
+    private static final long END_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** Only a write shows that the client has cancelled. It also keeps a quiet connection from timing out. */
     private static final long FIRST_PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);

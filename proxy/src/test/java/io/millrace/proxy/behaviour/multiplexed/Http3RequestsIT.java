@@ -10,9 +10,11 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.Http3Client.Call;
 import io.millrace.proxy.testing.Http3Client.Reply;
+import io.millrace.proxy.testing.Pace;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -88,6 +90,19 @@ class Http3RequestsIT {
         assertThat(site.backend.connection(0).received())
                 .contains("Transfer-Encoding: chunked\r\n")
                 .endsWith("0\r\nx-check: 1\r\n\r\n");
+    }
+
+    @Test
+    void aGetWhoseFinIsLateIsServedFromTheCache() throws Exception {
+        try (Http3Client client = site.start("cache: { default-ttl: 1h }")) {
+            assertThat(client.get("/").headers().get("cache-status")).endsWith("stored");
+
+            Call call = client.start("GET", "/");
+            // The delay of a retransmission on a slow link.
+            Pace.pause(Duration.ofMillis(700));
+
+            assertThat(call.end().reply().headers().get("cache-status")).startsWith("millrace; hit");
+        }
     }
 
     @Test
