@@ -24,6 +24,7 @@ final class SectionCheck implements FieldReceiver {
     private long contentLength = -1;
     private boolean hasAuthority;
     private boolean methodWithBody;
+    private boolean hasExpect;
     private boolean malformed;
 
     SectionCheck(FieldReceiver receiver, boolean trailers) {
@@ -47,6 +48,7 @@ final class SectionCheck implements FieldReceiver {
                     onPseudoHeader(line);
                 }
             }
+            case EXPECT -> hasExpect = true;
             case HOST -> hasAuthority |= line.valueLength() > 0;
             case TE -> malformed |= !line.valueIsAnyCase(TRAILERS, TRAILERS.length);
             default -> malformed |= line.isConnectionSpecific();
@@ -86,6 +88,6 @@ final class SectionCheck implements FieldReceiver {
 
     /** Whether such a request usually has a body. */
     boolean expectsBody() {
-        return methodWithBody || contentLength >= 0;
+        return methodWithBody || hasExpect || contentLength >= 0;
     }
 }
