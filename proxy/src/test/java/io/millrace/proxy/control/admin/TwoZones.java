@@ -1,6 +1,7 @@
 package io.millrace.proxy.control.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.RawClient;
@@ -89,6 +90,13 @@ public final class TwoZones implements AutoCloseable {
         for (AdminNode node : nodes) {
             awaitValue(node, "/pools/app", "/mayFailBack", "true");
         }
+    }
+
+    /** The routing follows a moment after the first health checks. A drill that starts before it has no traffic to move. */
+    public static void awaitRoutingToPrimary(Node node) {
+        Await.until(
+                "the primary has the traffic",
+                () -> node.health().pools().get(0).members().get(0).share() > 0);
     }
 
     public static String whoServes(AdminNode node) {

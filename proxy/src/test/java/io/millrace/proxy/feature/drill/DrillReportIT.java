@@ -55,6 +55,7 @@ class DrillReportIT {
         AdminNode node = zones.start(name, text);
         awaitValue(node, "/pools/app", "/zones/0/endpoints/0/health", "up");
         awaitValue(node, "/pools/app", "/zones/1/endpoints/0/health", "up");
+        TwoZones.awaitRoutingToPrimary(node.node());
         return node;
     }
 

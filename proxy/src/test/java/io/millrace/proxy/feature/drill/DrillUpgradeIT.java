@@ -61,6 +61,7 @@ final class DrillUpgradeIT {
                 "the endpoints are up",
                 () -> node.node().health().pools().get(0).members().stream()
                         .allMatch(member -> member.health() == Health.UP));
+        TwoZones.awaitRoutingToPrimary(node.node());
         return node;
     }
 
