@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.http;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
 
@@ -30,6 +31,14 @@ public interface DownstreamStream {
     /** The time that the client gives the present request to be answered, as one of gRPC says; {@link Long#MAX_VALUE} for any. */
     default long callNanos() {
         return Long.MAX_VALUE;
+    }
+
+    /**
+     * Offers to delay a request until it is known whether a body follows, since the cache takes only requests without one.
+     * After true, the stream calls {@link Exchange#endBodyWait} or abandons the exchange.
+     */
+    default boolean tryBodyWait(RequestHead head) {
+        return false;
     }
 
     /** An interim answer (1xx). */

@@ -172,9 +172,19 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             fail(Failure.AMBIGUOUS);
         } else if (route != null && tls != null && !tls.covers(head.bytes(), head.hostStart(), head.hostEnd())) {
             fail(Failure.MISDIRECTED);
-        } else {
+        } else if (!request.plan().intercepts() || !downstream.tryBodyWait(head)) {
             act(request.plan().filter(request), begunNanos);
         }
+    }
+
+    /** Continues after {@link DownstreamStream#tryBodyWait}. The wait does not count against the request timeout. */
+    public void endBodyWait(boolean empty) {
+        if (empty) {
+            head.dropChunked();
+        }
+        extendRequestTimeout(ageNanos());
+        moved();
+        act(request.plan().filter(request), worker.nowNanos());
     }
 
     /** Begins with the request of a {@link Subrequest}, which goes straight to the pool of {@code plan}. */

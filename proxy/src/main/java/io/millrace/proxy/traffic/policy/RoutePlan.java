@@ -125,6 +125,11 @@ public final class RoutePlan {
         return proxyAction == null ? null : proxyAction.pool(request);
     }
 
+    /** Whether a request can reach an {@link Interceptor}. */
+    public boolean intercepts() {
+        return forwarding.interceptor() != null && proxyAction != null;
+    }
+
     public boolean filtersResponses() {
         return responseFilters.length > 0;
     }

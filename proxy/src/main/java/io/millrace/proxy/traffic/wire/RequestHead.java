@@ -262,6 +262,11 @@ public final class RequestHead extends Head {
         add(CONTENT_LENGTH, Long.toString(length));
     }
 
+    /** Forwards a request whose chunked body has turned out to be empty as one without a body. */
+    public void dropChunked() {
+        meaning().replaceChunked(-1);
+    }
+
     /** The proxy has sent 100 (Continue) itself, so the backend is not asked for one. */
     public void dropExpect() {
         expectContinue = false;

@@ -31,6 +31,7 @@ import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.HeadRules;
+import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.Refusal;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -72,6 +73,9 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The limit of {@link #tryBodyWait}. After that the request counts as having a body. */
+    private static final long BODY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** Pieces do not shrink further with the window, so that a client that opens it by a few bytes counts as a flood. */
     private static final int MIN_PIECE_BYTES = 4096;
 
@@ -89,6 +93,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     private HttpSettings settings;
     private boolean headRead;
+    private boolean inBodyWait;
     private boolean toHead;
     private boolean grpc;
     private long callNanos;
@@ -126,6 +131,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     void prepare(HttpSettings current) {
         settings = current;
         headRead = false;
+        inBodyWait = false;
         toHead = false;
         grpc = false;
         callNanos = Long.MAX_VALUE;
@@ -226,7 +232,34 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         boolean awaited = !complete && !head.expectContinue();
         flushAtTurnEnd();
         exchange.begin(head, settings, connection.trusted, connection.client);
-        if (awaited && stream.open() && !answerOver) {
+        if (awaited && !inBodyWait && stream.open() && !answerOver) {
+            startBodyClock();
+        }
+    }
+
+    /** Some HTTP/2 clients end every request with an empty DATA frame. An HTTP/3 stream has already waited for its end. */
+    @Override
+    public boolean tryBodyWait(RequestHead head) {
+        inBodyWait = head.framing() == BodyFraming.CHUNKED
+                && (toHead || head.method() == Method.GET)
+                && !head.expectContinue()
+                && spoken() == Spoken.HTTP_2;
+        if (inBodyWait) {
+            worker.setDeadline(deadline, BODY_WAIT_NANOS);
+        }
+        return inBodyWait;
+    }
+
+    private void endBodyWait(boolean empty) {
+        if (!inBodyWait || answerOver) {
+            return;
+        }
+        inBodyWait = false;
+        worker.cancelDeadline(deadline);
+        complete = empty;
+        flushAtTurnEnd();
+        exchange.endBodyWait(empty);
+        if (!empty && stream.open() && !answerOver) {
             startBodyClock();
         }
     }
@@ -291,6 +324,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
             tunnel.onStreamData(in, bytes);
             return;
         }
+        endBodyWait(false);
         if (lengthLeft >= 0) {
             lengthLeft -= bytes;
             if (lengthLeft < 0) {
@@ -355,6 +389,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
             breakOff();
             return;
         }
+        endBodyWait(lines == null);
         ended = true;
         trailers = lines;
         if (tunnel != null) {
@@ -699,6 +734,9 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
                 stream.reset(ErrorCode.NO_ERROR);
             } else if (answerOver) {
                 checkTaking();
+            } else if (inBodyWait) {
+                endBodyWait(false);
+                connection.flushRequests();
             } else if (bodyClock.running() && !complete && !ended) {
                 checkBodyClock();
             }
