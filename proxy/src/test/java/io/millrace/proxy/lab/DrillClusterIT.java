@@ -128,7 +128,7 @@ class DrillClusterIT {
         long surelyBefore = ended - toleranceMillis;
         assertSwitch(
                 report, between(requests, started, surelyBefore), between(queries, started, surelyBefore), started);
-        assertReturn(report, between(requests, ended, Long.MAX_VALUE), between(queries, ended, Long.MAX_VALUE), ended);
+        assertReturn(report, requests, queries, ended);
     }
 
     /** The longest time that a client sent nothing, which shows a stall of its node or of this JVM. */
@@ -170,9 +170,15 @@ class DrillClusterIT {
         assertThat(report.at("/dns/0/ttlSeconds").asInt()).isEqualTo(10);
     }
 
+    /** Traffic may return so fast that the backup serves nothing after the end. */
     private void assertReturn(JsonNode report, List<Entry> requests, List<Entry> queries, long ended) {
-        assertTime(report, "/times/returnMillis", last(servedBy(requests, "b")) - ended);
-        assertTime(report, "/dns/0/returnMillis", last(servedBy(queries, WEST)) - ended);
+        assertTime(report, "/times/returnMillis", loggedReturnMillis(requests, "b", ended));
+        assertTime(report, "/dns/0/returnMillis", loggedReturnMillis(queries, WEST, ended));
+    }
+
+    /** The time from the end to the backup's last response. The backup must have served until about the end. */
+    private long loggedReturnMillis(List<Entry> log, String backup, long ended) {
+        return Math.max(0, last(servedBy(between(log, ended - toleranceMillis, Long.MAX_VALUE), backup)) - ended);
     }
 
     /** Requests within the tolerance of the start or the end may count or not. */
