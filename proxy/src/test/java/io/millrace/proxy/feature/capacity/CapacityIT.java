@@ -184,14 +184,17 @@ class CapacityIT {
         int[] ports = {ReservedPort.next(), ReservedPort.next()};
         String cluster =
                 "node: { name: n%d, workers: 1 }\ncluster: { bind: 127.0.0.1:%d, peers: [ 127.0.0.1:%d ], ready-within: 1s }\n";
+        // The load is not paced, so each region must be able to carry any rate that the test reaches.
+        String regions = REGIONS.replaceAll("capacity: \\d+", "capacity: 1M");
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
-                AdminNode dns = start("dns", ADMIN + REGIONS);
+                AdminNode dns = start("dns", ADMIN + regions);
                 AdminNode idle = start("n0", cluster.formatted(0, ports[0], ports[1]) + balancer(backend));
                 AdminNode busy = start(
                         "n1",
                         cluster.formatted(1, ports[1], ports[0]) + balancer(backend)
                                 + "demand-report: { address-pool: east, to: 'http://127.0.0.1:"
                                 + dns.admin().address().getPort() + "' }")) {
+            assertThat(dns.json("/capacity").path("carried").asText()).isEqualTo("unknown");
             awaitUnderLoad(busy, idle, "/pools/0/demand/requests");
             awaitUnderLoad(busy, dns, "/addressPools/1/loadNow/requests");
             assertThat(dns.json("/capacity").path("carried").asText()).isEqualTo("yes");
