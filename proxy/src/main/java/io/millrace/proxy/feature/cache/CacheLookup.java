@@ -90,8 +90,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         if (request.control().has("only-if-cached")) {
             count(CacheOutcome.MISS);
             client.respond(RouteCache.NOT_STORED);
-        } else {
-            fetch(stored, nowNanos);
+        } else if (!tryFetch(variants, stored, nowNanos)) {
+            lookUp();
         }
     }
 
@@ -137,7 +137,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
 
     // ---- waiting for a fill
 
-    private void fetch(@Nullable StoredResponse stored, long nowNanos) {
+    /** Returns false if the lookup is out of date: another fill has started or ended, or the stored variants have changed. */
+    private boolean tryFetch(List<StoredResponse> seen, @Nullable StoredResponse stored, long nowNanos) {
         Fills.Key key = key(stored != null);
         // The bytes of a later range may be the last to arrive.
         boolean seeks = Conditions.seeks(client.forwarded());
@@ -146,19 +147,23 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
                 && joins < MAX_JOINS
                 && !request.control().has("no-cache")
                 && !store.fills.isUnshared(request, nowNanos);
-        Fill own = new Fill(route, request, key, client.worker());
-        Fill other = !collapses ? null : isGet() ? store.fills.offer(key, own) : store.fills.find(key);
-        if (other == null) {
-            if (impatient || (seeks && store.fills.find(key) != null)) {
-                own.storeNothing();
-            } else if (retrying) {
-                own.markRetry();
-            }
-            start(own, stored);
-        } else if (!tryFollow(other, stored, nowNanos)) {
-            // That fill has just ended, and may have stored the response.
-            lookUp();
+        Fill other = collapses ? store.fills.find(key) : null;
+        if (other != null) {
+            return tryFollow(other, stored, nowNanos);
         }
+        Fill own = new Fill(route, request, key, client.worker());
+        if (collapses
+                && isGet()
+                && !store.fills.tryOffer(key, own, () -> seen.equals(store.variants(request.url(), nowNanos)))) {
+            return false;
+        }
+        if (impatient || (seeks && store.fills.find(key) != null)) {
+            own.storeNothing();
+        } else if (retrying) {
+            own.markRetry();
+        }
+        start(own, stored);
+        return true;
     }
 
     private void start(Fill own, @Nullable StoredResponse stored) {

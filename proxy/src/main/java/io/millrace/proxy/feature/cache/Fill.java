@@ -168,7 +168,7 @@ final class Fill implements Fetch.Listener {
         if (!tryRunInBackground(stale)) {
             return;
         }
-        if (client.forwarded().method() == Method.GET && fills.offer(key, this) != null) {
+        if (client.forwarded().method() == Method.GET && !fills.tryOffer(key, this, () -> true)) {
             end();
             return;
         }

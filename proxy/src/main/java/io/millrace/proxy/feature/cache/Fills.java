@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +55,14 @@ final class Fills {
     /** Each has a request's hash above the second at which it was set. A wrong or lost mark only changes who waits. */
     private final AtomicLongArray marks = new AtomicLongArray(MARKS);
 
-    /** Offers a fill to later requests. Returns the fill that is offered for its key already, or null. */
-    @Nullable
-    Fill offer(Key key, Fill fill) {
-        return joinable.putIfAbsent(key, fill);
+    /**
+     * Offers a fill to later requests. Returns false if its key already has a fill, or if it is no longer needed.
+     *
+     * @param needed checks the store again, since a fill on another worker may have completed after the caller's lookup. It
+     *     runs while the key is locked, and a fill stores its response before it is withdrawn, so no response is missed.
+     */
+    boolean tryOffer(Key key, Fill fill, BooleanSupplier needed) {
+        return fill.equals(joinable.computeIfAbsent(key, unused -> needed.getAsBoolean() ? fill : null));
     }
 
     void withdraw(Key key, Fill fill) {

@@ -117,6 +117,33 @@ final class CacheCollapsingIT {
         assertThat(site.requests).hasSize(2);
     }
 
+    /** With this many URLs, some fills complete between another worker's lookup and the start of its own fill. */
+    @Test
+    @Tag("cache")
+    void workersThatRaceForAUrlFetchItOnce() throws Exception {
+        int workers = 8;
+        int urls = 10_000;
+        site.close();
+        site = new CachedSite(workers, CachedSite.config("cache: { size: 64MiB }", "pool: app, cache: on"));
+        site.respond("page", FRESH);
+        try (Background threads = new Background()) {
+            assertThat(threads.times(workers, () -> countPages(urls))).containsOnly(urls);
+        }
+        assertThat(site.outcomes("miss")).isEqualTo(urls);
+        assertThat(site.requests).hasSize(urls);
+    }
+
+    /** Requests each URL in turn, and counts the responses with the expected body. */
+    private int countPages(int urls) throws IOException {
+        int pages = 0;
+        try (RawClient client = site.node.connect()) {
+            for (int i = 0; i < urls; i++) {
+                pages += client.exchange(CachedSite.request("/" + i)).text().equals("page") ? 1 : 0;
+            }
+        }
+        return pages;
+    }
+
     @ParameterizedTest
     @CsvSource({"Content-Length: 10, half!", "Transfer-Encoding: chunked, 5~half!~"})
     void aTruncatedBodyIsNotStoredAndItsFollowersAskAgain(String framing, String start) throws Exception {
