@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -31,6 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The cache and HTTP/2 requests whose headers do not end the stream. */
 @ExtendWith(CleanState.class)
 final class Http2OpenRequestsIT {
+    private static final byte HPACK_ADD_ENTRY = 0x40;
+    private static final int HPACK_NEWEST_ENTRY = 0x80 | 62;
+
     @AutoClose
     private RecordingBackend backend;
 
@@ -43,8 +47,10 @@ final class Http2OpenRequestsIT {
     @BeforeEach
     void start() throws Exception {
         backend = RecordingBackend.start(BackendScript.ok("body"));
-        node = TestNode.start(Setup.http(
-                List.of("http2: { enabled: on }", "cache: { default-ttl: 1h }"), List.of(), backend.address()));
+        node = TestNode.startWithBudget(
+                "1MiB",
+                Setup.http(
+                        List.of("http2: { enabled: on }", "cache: { default-ttl: 1h }"), List.of(), backend.address()));
         client = Http2Client.connect(node.web());
     }
 
@@ -110,5 +116,36 @@ final class Http2OpenRequestsIT {
         assertThat(cacheStatus(3)).endsWith("method");
         assertThat(backend.connections()).hasSize(1);
         assertThat(backend.connection(0).received()).startsWith("POST ").doesNotContain("GET");
+    }
+
+    @Test
+    @ExpectedLog("memory budget of 1 MiB reached")
+    void waitingRequestsAreShedWhenMemoryIsFull() throws IOException {
+        client.send(largeOpenRequests(40));
+
+        assertThat(client.answer(1).status()).isEqualTo("503");
+        assertThat(client.ends()).isTrue();
+        assertThat(node.meter("millrace.memory.shed", "kind", "request")).isEqualTo(40);
+        assertThat(backend.connections()).isEmpty();
+        assertThat(node.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n").text()).isEqualTo("body");
+    }
+
+    /** GETs with 40 KB of headers each. HPACK makes them small enough for one read, so that all wait at once. */
+    private static byte[] largeOpenRequests(int count) {
+        byte[] tableEntry = Http2Client.block("x-large", "x".repeat(2_000));
+        tableEntry[0] = HPACK_ADD_ENTRY;
+        ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        for (int i = 0; i < count; i++) {
+            ByteArrayOutputStream block = new ByteArrayOutputStream();
+            block.writeBytes(Http2Client.block(request("GET", "/")));
+            if (i == 0) {
+                block.writeBytes(tableEntry);
+            }
+            for (int copy = 0; copy < 20; copy++) {
+                block.write(HPACK_NEWEST_ENTRY);
+            }
+            frames.writeBytes(Http2Client.bytes(HEADERS, END_HEADERS, 2 * i + 1, block.toByteArray()));
+        }
+        return frames.toByteArray();
     }
 }
