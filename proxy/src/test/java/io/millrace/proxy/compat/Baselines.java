@@ -18,12 +18,17 @@ public final class Baselines {
 
     static final Path DIRECTORY = Path.of("src/test/resources/io/millrace/proxy/compat");
 
-    /** The baselines of features that a release did not have yet. Any other missing baseline is an error. */
-    private static final Map<String, Set<String>> ABSENT = Map.of(
+    /** The releases that lack some baselines, oldest first. */
+    private static final List<String> EARLY_RELEASES = List.of("f26268db", "086bcbee", "0c889612");
+
+    /** The baselines that began with the release after this one. Any other missing baseline is an error. */
+    private static final Map<String, Set<String>> ADDED_AFTER = Map.of(
             "f26268db",
-            Set.of("gtm.txt", "drill-plan.txt", "stored", "acme", "upgrade-messages.txt"),
+            Set.of("gtm.txt", "drill-plan.txt", "stored"),
             "086bcbee",
-            Set.of("acme", "upgrade-messages.txt"));
+            Set.of("acme", "upgrade-messages.txt"),
+            "0c889612",
+            Set.of("acme-order", "cache", "chart-values.txt", "cookie-secret", "flows", "stored/services.txt"));
 
     private Baselines() {}
 
@@ -31,13 +36,17 @@ public final class Baselines {
     public static List<Path> ofEveryRelease(String name) throws IOException {
         try (Stream<Path> entries = Files.list(DIRECTORY)) {
             return entries.filter(Files::isDirectory)
-                    .filter(release -> !ABSENT.getOrDefault(
-                                    release.getFileName().toString(), Set.of())
-                            .contains(name))
+                    .filter(release -> has(release.getFileName().toString(), name))
                     .map(release -> release.resolve(name))
                     .sorted()
                     .toList();
         }
+    }
+
+    private static boolean has(String release, String name) {
+        return EARLY_RELEASES.stream()
+                .dropWhile(earlier -> !earlier.equals(release))
+                .noneMatch(each -> ADDED_AFTER.get(each).contains(name));
     }
 
     /** The file or directory {@code name} of the release that this run records. */
@@ -50,7 +59,7 @@ public final class Baselines {
     }
 
     /** Writes a file of the release that this run records. */
-    static void record(String name, String text) throws IOException {
+    public static void record(String name, String text) throws IOException {
         Path file = recorded(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);

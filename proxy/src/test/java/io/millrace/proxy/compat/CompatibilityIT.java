@@ -8,6 +8,7 @@ import io.millrace.plugin.HttpFilter;
 import io.millrace.proxy.Millrace;
 import io.millrace.proxy.MillraceException;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.feature.forwarding.IdleForwardingMetrics;
 import io.millrace.proxy.testing.EveryMeter;
 import io.millrace.sessionsync.clock.HybridClock;
 import java.io.IOException;
@@ -65,6 +66,11 @@ class CompatibilityIT {
     }
 
     @Test
+    void keepsTheChartsValues() throws IOException {
+        assertCompatible("chart-values.txt", ProgramSurface.chartValues());
+    }
+
+    @Test
     void keepsCommandsAndFlags() throws Exception {
         assertCompatible("command-line.txt", ProgramSurface.commandLine());
     }
@@ -82,6 +88,7 @@ class CompatibilityIT {
     @Test
     void keepsMetricsAndLabels(@TempDir Path directory) throws Exception {
         try (EveryMeter node = EveryMeter.start(directory)) {
+            IdleForwardingMetrics.addTo(node.node().node());
             assertCompatible(
                     "metrics.txt", ProgramSurface.metrics(node.node().node().meters()));
         }

@@ -2,6 +2,7 @@ package io.millrace.proxy.compat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.millrace.proxy.config.schema.ConfigSchema;
@@ -15,11 +16,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -39,10 +44,12 @@ final class ProgramSurface {
             "from",
             "kind",
             "measure",
+            "mode",
             "of",
             "outcome",
             "percentile",
             "phase",
+            "priority",
             "rcode",
             "reason",
             "result",
@@ -78,6 +85,30 @@ final class ProgramSurface {
         Surface surface = new Surface();
         describeSchema(JSON.valueToTree(schema.invoke(root.get(null))), "$", /* input= */ true, surface);
         return surface;
+    }
+
+    /** The Helm chart's values, with the types from its schema, and whether {@code values.yaml} sets them. */
+    static Surface chartValues() throws IOException {
+        Path chart = Path.of("../packaging/helm/millrace");
+        JsonNode schema = JSON.readTree(chart.resolve("values.schema.json").toFile());
+        // Users depend on the content of a definition, not on its name.
+        for (JsonNode parent : schema.findParents("$ref")) {
+            ObjectNode use = (ObjectNode) parent;
+            use.setAll((ObjectNode) schema.at(use.remove("$ref").asText().substring(1)));
+        }
+        Surface surface = new Surface();
+        describeSchema(schema, "$", /* input= */ true, surface);
+        Object defaults =
+                new Load(LoadSettings.builder().build()).loadFromString(Files.readString(chart.resolve("values.yaml")));
+        describeDefaults(JSON.valueToTree(defaults), "$", surface);
+        return surface;
+    }
+
+    private static void describeDefaults(JsonNode values, String path, Surface surface) {
+        for (var value : values.properties()) {
+            surface.add(path + "." + value.getKey(), "has a default");
+            describeDefaults(value.getValue(), path + "." + value.getKey(), surface);
+        }
     }
 
     /** Routes and JSON members, from the OpenAPI document, which {@code ApiDocumentTest} keeps equal to the code. */

@@ -5,6 +5,7 @@ import io.millrace.proxy.testing.TestTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -29,6 +30,7 @@ final class StatefulNode {
 
     private static final String CONFIGURATION = """
             node: { name: n1, workers: 1, transport: %s, state-dir: %s }
+            include: [ site.yaml ]
             admin: { bind: "127.0.0.1:0" }
             cluster: { name: site, bind: "%s:%d", overrides: shared }
             listeners:
@@ -91,6 +93,18 @@ final class StatefulNode {
                 - { name: checked.gtm.example, policies: [ { name: all, default: checked } ] }
             """;
 
+    private static final String INCLUDED = """
+            listeners:
+              - name: limited
+                bind: 127.0.0.1:0
+                protocol: http
+                access-log: off
+                rate-limit: [ { by: source, rate: 1/h }, { by: { header: X-Key }, rate: 2/h, group: keys } ]
+                respond: { status: 200 }
+            pools:
+              - { name: learned, overload: on, endpoints: [ "192.0.2.61:80" ] }
+            """;
+
     private StatefulNode() {}
 
     /**
@@ -99,6 +113,7 @@ final class StatefulNode {
      * @param services the address of its Consul agent, its JWKS server and the endpoint of pool {@code pages}
      */
     static AdminNode start(Path directory, String east, String west, String services) throws Exception {
+        Files.writeString(directory.resolve("site.yaml"), INCLUDED);
         return AdminNode.start(
                 directory,
                 CONFIGURATION.formatted(

@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,20 +32,45 @@ class StoredCookieIT {
     @TempDir
     private Path directory;
 
+    private interface NodeStarter {
+        TestNode start(String... endpoints) throws Exception;
+    }
+
     @ParameterizedTest
     @CsvSource({"127.0.0.1, cookies-ipv4.txt", "[::1], cookies-ipv6.txt"})
     void leadsToItsEndpoint(String host, String baseline) throws Exception {
         if (Baselines.RECORDING) {
-            Baselines.record(baseline, issueCookies(host));
+            Baselines.record(baseline, issueCookies(host, this::startWithSecretFile));
         }
+        assertSticky(host, Baselines.ofEveryRelease(baseline), this::startWithSecretFile);
+    }
+
+    @Test
+    void leadsToItsEndpointWithTheSecretThatTheReleaseGenerated() throws Exception {
+        String host = "127.0.0.1";
+        Path secret = directory.resolve("cookie-secret.json");
+        NodeStarter nodes = endpoints -> TestNode.startWithState(directory, config("LB", endpoints));
+        if (Baselines.RECORDING) {
+            Baselines.record("cookie-secret/cookies.txt", issueCookies(host, nodes));
+            Baselines.record("cookie-secret/cookie-secret.json", Files.readString(secret));
+        }
+        List<Path> releases = Baselines.ofEveryRelease("cookie-secret");
+        assertThat(releases).isNotEmpty();
+        for (Path released : releases) {
+            Files.copy(released.resolve(secret.getFileName()), secret, StandardCopyOption.REPLACE_EXISTING);
+            assertSticky(host, List.of(released.resolve("cookies.txt")), nodes);
+        }
+    }
+
+    private static void assertSticky(String host, List<Path> cookieFiles, NodeStarter nodes) throws Exception {
         HttpServer sticky = PORTS.stream()
                 .flatMap(port -> serve(host, port).stream())
                 .findFirst()
                 .orElseGet(() -> abort("cannot listen on " + host + " at any of " + PORTS));
         int port = sticky.getAddress().getPort();
         try (RecordingBackend other = RecordingBackend.start(BackendScript.ok("other"));
-                TestNode node = start(other.address(), host + ":" + port)) {
-            assertThat(Baselines.ofEveryRelease(baseline)).isNotEmpty().allSatisfy(file -> {
+                TestNode node = nodes.start(other.address(), host + ":" + port)) {
+            assertThat(cookieFiles).isNotEmpty().allSatisfy(file -> {
                 String cookie = Files.readAllLines(file).get(PORTS.indexOf(port));
                 for (int i = 0; i < 4; i++) {
                     WireResponse response = node.exchange(REQUEST + "Cookie: " + cookie + "\r\n\r\n");
@@ -56,11 +83,11 @@ class StoredCookieIT {
         }
     }
 
-    private String issueCookies(String host) throws Exception {
+    private static String issueCookies(String host, NodeStarter nodes) throws Exception {
         StringBuilder cookies = new StringBuilder();
         for (int port : PORTS) {
             HttpServer server = serve(host, port).orElseThrow();
-            try (TestNode node = start(host + ":" + port)) {
+            try (TestNode node = nodes.start(host + ":" + port)) {
                 String header = node.exchange(REQUEST + "\r\n").fields().one("Set-Cookie");
                 cookies.append(header, 0, header.indexOf(';')).append('\n');
             } finally {
@@ -70,16 +97,20 @@ class StoredCookieIT {
         return cookies.toString();
     }
 
-    private TestNode start(String... endpoints) throws Exception {
+    private TestNode startWithSecretFile(String... endpoints) throws Exception {
         Path secret = Files.writeString(directory.resolve("secret"), "a test secret that protects nothing at all\n");
         Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
-        return TestNode.start(1, """
+        return TestNode.start(1, config("{ name: LB, secret-file: " + secret + " }", endpoints));
+    }
+
+    private static String config(String cookie, String... endpoints) {
+        return """
                 listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: shop } ]
                 pools:
                   - name: shop
-                    affinity: { cookie: { name: LB, secret-file: %s } }
+                    affinity: { cookie: %s }
                     zones: [ { name: a, endpoints: [ "%s" ] } ]
-                """.formatted(secret, String.join("\", \"", endpoints)));
+                """.formatted(cookie, String.join("\", \"", endpoints));
     }
 
     /** Empty if the port is taken or the machine lacks the address. */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.proxy.backend.overload.LimitState;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -17,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -54,6 +57,7 @@ final class StoredDataRecorder {
                         request -> Answers.ok(request.target().equals("/jwks") ? JWKS : INSTANCES)));
                 AdminNode node = StatefulNode.start(scratch, east.address(), west.address(), services.address())) {
             StoredDataRecorder recorder = new StoredDataRecorder(node);
+            recorder.changeDiscoveryAndReturn(Files.readString(scratch.resolve("lb.yaml")));
             recorder.reloadClusterAndRollBack();
             recorder.purge();
             recorder.reportDemand();
@@ -62,11 +66,44 @@ final class StoredDataRecorder {
             recorder.holdDnsPolicy();
             recorder.setOverrides();
             recorder.startHold();
-            UpgradeMessages.record(node.node(), stored.resolve("upgrade"));
+            recorder.useRateLimits();
+            recorder.setLearnedLimit();
+            UpgradeMessages.record(node, stored.resolve("upgrade"));
+            Files.writeString(stored.resolve("services.txt"), "http://" + services.address() + "\n");
         }
         Files.delete(scratch.resolve(StatefulNode.STATE).resolve("lock"));
         Baselines.copy(scratch.resolve(StatefulNode.STATE), stored.resolve(StatefulNode.STATE));
         Files.writeString(stored.resolve("report-response.json"), report + "\n");
+    }
+
+    /** Leaves a replaced set of endpoints for each tag. */
+    private void changeDiscoveryAndReturn(String configuration) throws IOException {
+        for (String tag : List.of("v1", "v2")) {
+            Await.until(
+                    "the endpoints are discovered",
+                    () -> get("/pools/pay").toString().contains("192.0.2.51"));
+            node.edit(configuration.replace("tag: v2", "tag: " + tag));
+            post("/reload", Map.of());
+        }
+    }
+
+    private void useRateLimits() throws IOException {
+        try (RawClient client =
+                RawClient.connect(node.node().addresses("limited").get(0))) {
+            assertThat(client.exchange("GET / HTTP/1.1\r\nHost: shop.example\r\nX-Key: a\r\n\r\n")
+                            .status())
+                    .isEqualTo(200);
+        }
+    }
+
+    /** The admin API cannot set one, and a real overload would give other values on each machine. */
+    private void setLearnedLimit() {
+        node.node().inForce().pools().stream()
+                .filter(pool -> pool.name().equals("learned"))
+                .forEach(pool -> pool.endpoints()
+                        .get(0)
+                        .learnedLimit()
+                        .restore(new LimitState(true, 6, 100_000_000, 39.5), NanoClock.now()));
     }
 
     private void reloadClusterAndRollBack() throws IOException {

@@ -1,11 +1,13 @@
 package io.millrace.proxy.compat;
 
 import io.millrace.proxy.control.StateMessage;
+import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
-import io.millrace.proxy.node.Node;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -13,8 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -55,19 +59,31 @@ final class UpgradeMessages {
         }
     }
 
-    /** Writes what the node would offer to a successor now, with one line for each message. */
-    static void record(Node node, Path directory) throws ReflectiveOperationException, IOException {
-        Set<String> kinds = byKind().keySet();
+    /** Writes what the node would send to a successor now, with one line for each message. */
+    static void record(AdminNode node, Path directory) throws ReflectiveOperationException, IOException {
+        Map<String, StateMessage<?>> formats = byKind();
         Files.createDirectory(directory);
-        for (UpgradePart part : node.upgradeParts()) {
-            part.offer(message -> {
-                if (kinds.contains(message.kind().name())) {
-                    Path file = file(directory, message.kind().name());
-                    Files.writeString(file, json(message) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-                }
-            });
+        TransferSink files = message -> {
+            if (formats.containsKey(message.kind().name())) {
+                Path file = file(directory, message.kind().name());
+                Files.writeString(file, json(message) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            }
+        };
+        List<UpgradePart> parts = new ArrayList<>(node.node().upgradeParts());
+        parts.add(node.admin());
+        for (UpgradePart part : parts) {
+            part.offer(files);
+            part.copy(files);
             part.resume();
         }
+        // No part sends this one. The old process does, late in its drain.
+        files.send(withoutMembers(formats.get("drain-overtime/1")));
+    }
+
+    private static <T> TransferMessage withoutMembers(StateMessage<T> format) throws ReflectiveOperationException {
+        Constructor<T> constructor = format.type().getDeclaredConstructor();
+        constructor.setAccessible(true);
+        return format.of(constructor.newInstance());
     }
 
     static Path file(Path directory, String kind) {

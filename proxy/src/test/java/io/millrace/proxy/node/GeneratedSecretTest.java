@@ -21,14 +21,6 @@ final class GeneratedSecretTest {
             """;
 
     @Test
-    void readsFormatVersion1() {
-        StateDirectory sample = new StateDirectory(Path.of("src/test/resources/io/millrace/proxy/state"));
-        assertThat(new GeneratedSecret(sample, null).secret().first())
-                .hasSize(32)
-                .containsOnly(7);
-    }
-
-    @Test
     @ExpectedLog("^state file .* wrong length")
     void aDamagedSecretIsReplacedOnceAPoolNeedsOne(@TempDir Path path) throws IOException {
         Path file = Files.writeString(path.resolve("cookie-secret.json"), "{\"version\":1,\"secret\":\"07\"}");

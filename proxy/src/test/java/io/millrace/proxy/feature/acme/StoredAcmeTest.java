@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StoredAcmeTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ACME = "acme";
+    private static final String OPEN_ORDER = "acme-order";
+    private static final String ACCOUNT_URL = "https://ca.test/account/1";
     private static final String NODE = "n1";
     private static final Set<String> ISSUED = Set.of("a.test", "*.b.test");
     private static final Set<String> WANTED = Set.of("a.test", "*.b.test", "refused.test");
@@ -65,6 +67,45 @@ class StoredAcmeTest {
         Baselines.copy(scratch.resolve(NODE).resolve(ACME), Baselines.recorded(ACME));
     }
 
+    static List<Path> openOrders() throws IOException {
+        return Baselines.ofEveryRelease(OPEN_ORDER);
+    }
+
+    /** The CA has validated a name, but has not issued its certificate. */
+    @BeforeAll
+    static void recordOpenOrderIfAsked(@TempDir Path scratch) throws IOException {
+        if (!Baselines.RECORDING) {
+            return;
+        }
+        StateDirectories directories = new StateDirectories();
+        SimulatedCluster cluster = new SimulatedCluster(directories, scratch, 1);
+        cluster.accountUrl = ACCOUNT_URL;
+        cluster.waiting = new AcmeCa.Waiting("the order is still processing", 0);
+        cluster.start(NODE);
+        cluster.run(Duration.ofMinutes(1));
+        directories.close();
+        Baselines.copy(scratch.resolve(NODE).resolve(ACME), Baselines.recorded(OPEN_ORDER));
+    }
+
+    @ParameterizedTest
+    @MethodSource("openOrders")
+    void aNodeCompletesAnOpenOrder(Path released) throws IOException {
+        assertThat(copyOf(released).account().url()).isEqualTo(ACCOUNT_URL);
+        SimulatedCluster cluster = new SimulatedCluster(directories, directory, 2);
+        cluster.nowMillis += TimeUnit.MINUTES.toMillis(2);
+        SimulatedNode node = cluster.start(NODE);
+        cluster.run(Duration.ofMinutes(1));
+        assertThat(cluster.orders).isEmpty();
+        assertThat(cluster.polls).extracting(PendingOrder::url).containsExactly("https://ca.test/order/1");
+        assertThat(node.served).containsOnlyKeys("a.test");
+    }
+
+    @ParameterizedTest
+    @MethodSource("openOrders")
+    void anOpenOrderThatIsReadAndSavedAgainLosesNothing(Path released) throws IOException {
+        assertSavedAgain(released, Set.of("a.test"));
+    }
+
     @ParameterizedTest
     @MethodSource("releases")
     void aNodeKeepsTheCertificatesTheAccountAndTheSchedule(Path released) throws IOException {
@@ -91,17 +132,21 @@ class StoredAcmeTest {
     @ParameterizedTest
     @MethodSource("releases")
     void aFileThatIsReadAndSavedAgainLosesNothing(Path released) throws IOException {
+        assertSavedAgain(released, WANTED);
+    }
+
+    private void assertSavedAgain(Path released, Set<String> names) throws IOException {
         AcmeFiles source = copyOf(released);
         AcmeFiles target = new AcmeFiles(directories.open(directory), SimulatedCluster.CA);
         target.save(source.account());
-        for (String name : WANTED) {
+        for (String name : names) {
             target.save(source.state(name));
         }
 
         target.store().flush();
         try (Stream<Path> files = Files.walk(released)) {
             assertThat(files.filter(Files::isRegularFile))
-                    .hasSize(1 + WANTED.size())
+                    .hasSize(1 + names.size())
                     .allSatisfy(file -> {
                         Path saved = directory.resolve(ACME).resolve(released.relativize(file));
                         ReleasedJson.assertContains(read(saved), read(file), file.toString());

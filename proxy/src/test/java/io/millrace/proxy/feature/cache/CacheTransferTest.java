@@ -178,23 +178,19 @@ class CacheTransferTest {
     @Test
     void aFileOfVersion1LoadsWithTheDowntimeInItsAges(@TempDir Path directory) throws IOException {
         put("a/ü", "route", "en", 10);
-        Path sample = Path.of("src/test/resources/io/millrace/proxy/compat/cache-1.bin");
+        byte[] file = file(directory, SIZE);
 
-        for (byte[] file : List.of(Files.readAllBytes(sample), file(directory, SIZE))) {
-            next.purge(url -> true);
+        assertThat(CacheFile.read(new ByteArrayInputStream(file), at(160_000, -5), next))
+                .isEqualTo(at(100_000, 10));
 
-            assertThat(CacheFile.read(new ByteArrayInputStream(file), at(160_000, -5), next))
-                    .isEqualTo(at(100_000, 10));
-
-            StoredResponse loaded = next.variants("a/ü", 0).get(0);
-            StoredResponse written = old.variants("a/ü", 0).get(0);
-            assertThat(loaded.ageNanos(-5)).isEqualTo(TimeUnit.SECONDS.toNanos(62));
-            assertThat(loaded.headers).isEqualTo(written.headers);
-            assertThat(bytes(loaded)).isEqualTo(bytes(written));
-            assertThatIOException()
-                    .isThrownBy(() -> CacheFile.read(new ByteArrayInputStream(file), at(0, 0), next))
-                    .withMessageContaining("future");
-        }
+        StoredResponse loaded = next.variants("a/ü", 0).get(0);
+        StoredResponse written = old.variants("a/ü", 0).get(0);
+        assertThat(loaded.ageNanos(-5)).isEqualTo(TimeUnit.SECONDS.toNanos(62));
+        assertThat(loaded.headers).isEqualTo(written.headers);
+        assertThat(bytes(loaded)).isEqualTo(bytes(written));
+        assertThatIOException()
+                .isThrownBy(() -> CacheFile.read(new ByteArrayInputStream(file), at(0, 0), next))
+                .withMessageContaining("future");
     }
 
     @Test

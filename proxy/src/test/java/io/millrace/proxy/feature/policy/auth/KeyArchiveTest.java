@@ -2,10 +2,14 @@ package io.millrace.proxy.feature.policy.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.proxy.compat.Baselines;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.tls.Certificates;
+import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @ExtendWith(CleanState.class)
 final class KeyArchiveTest {
@@ -41,13 +47,28 @@ final class KeyArchiveTest {
         return new KeyArchive(new StateDirectory(path), () -> now).find(URL, trusted);
     }
 
-    @Test
-    void readsFormatVersion1() {
-        KeyArchive archive =
-                new KeyArchive(new StateDirectory(Path.of("src/test/resources/io/millrace/proxy/state")), () -> now);
-        assertThat(KeyParser.published(archive.find(URL, List.of()).jwks()).size())
-                .isPositive();
-        assertThat(archive.find(URL + "?tenant=2", List.of())).isNull();
+    /** The files with the URL of each release's JWKS server. */
+    static List<Path> releases() throws IOException {
+        return Baselines.ofEveryRelease("stored/services.txt");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void readsTheFileOfARelease(Path server) throws IOException {
+        String url = Files.readString(server).strip() + "/jwks";
+        Path state = path.resolve("state");
+        Baselines.copy(server.resolveSibling("state"), state);
+        JsonNode released =
+                new ObjectMapper().readTree(state.resolve("jwt").toFile().listFiles()[0]);
+        now = Instant.ofEpochMilli(released.path("downloadedMillis").asLong()).plusSeconds(60);
+        KeyArchive archive = new KeyArchive(new StateDirectory(state), () -> now);
+
+        WatchedKeys.Download found = archive.find(url, List.of());
+
+        assertThat(found)
+                .isEqualTo(new WatchedKeys.Download(url, released.path("jwks").asText(), 60));
+        assertThat(KeyParser.published(found.jwks()).size()).isPositive();
+        assertThat(archive.find(url + "?tenant=2", List.of())).isNull();
     }
 
     @Test
