@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code millrace upgrade} from a running process of release 0.3.0 to the current build. */
+/** {@code millrace upgrade} from a running process of a release to the current build. */
 @Tag("lab")
 @Timeout(600)
 final class ReleaseUpgradeIT {
@@ -46,9 +46,14 @@ final class ReleaseUpgradeIT {
     private static final Pattern CONTENT_LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     private static final Map<String, String> CACHE_CONTROL = Map.of(
-            "/cached/page", "max-age=600",
-            "/cached/download", "public, max-age=0",
-            "/cached/account", "private; max-age=0");
+            "/cached/page",
+            "max-age=600",
+            "/former/page",
+            "max-age=600",
+            "/cached/download",
+            "public, max-age=0",
+            "/cached/account",
+            "private; max-age=0");
 
     /** No state directory, so that all state comes from the old process. That exits only if its connections move. */
     private static final String CONFIGURATION = """
@@ -61,10 +66,14 @@ final class ReleaseUpgradeIT {
                 access-log: off
                 routes:
                   - { match: { path: /cached/ }, pool: app, cache: { default-ttl: 10m, stale-if-error: 1h } }
+                  - { match: { path: /limited }, pool: app, rate-limit: { by: source, rate: 1/h, burst: 1 } }
+                  - { match: { path: /former/ }, pool: former, cache: on }
+                  - { match: { path: /api/ }, pool: former, auth: { jwt: { issuer: id, audience: api, keys: "http://%s/jwks" } } }
                   - { pool: app }
               - { name: relay, bind: 127.0.0.1:0, protocol: tcp, pool: echo }
             pools:
-              - { name: app, discovery: { file: endpoints.yaml } }
+              - { name: app, discovery: { file: endpoints.yaml }, affinity: { cookie: LB } }
+              - { name: former, discovery: { file: endpoints.yaml } }
               - { name: echo, endpoints: [ "127.0.0.1:%d" ] }
             """;
 
@@ -73,6 +82,7 @@ final class ReleaseUpgradeIT {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<ProcessHandle> processes = new ArrayList<>();
+    private TokenIssuer issuer;
     private HttpServer backend;
     private ServerSocket echo;
     private int webPort;
@@ -80,9 +90,11 @@ final class ReleaseUpgradeIT {
     private volatile boolean cachedPagesFail;
 
     @BeforeEach
-    void startBackends() throws IOException {
+    void startBackends() throws Exception {
+        issuer = new TokenIssuer();
         backend = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         backend.createContext("/", this::respond);
+        backend.createContext("/jwks", issuer);
         backend.start();
         echo = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var unused = threads.submit(() -> {
@@ -104,14 +116,57 @@ final class ReleaseUpgradeIT {
     }
 
     @Test
-    void keepsClientsAndStateButNoCacheEntryOfOneUser() throws Exception {
-        String endpoint = HOST + ":" + backend.getAddress().getPort();
-        Path endpoints = Files.writeString(directory.resolve("endpoints.yaml"), "endpoints: [ '" + endpoint + "' ]\n");
+    void from040KeepsClientsAndStateAndCanRollBack() throws Exception {
+        Process old = start(EarlierRelease.build("7f7c900c"));
+        String token = "Authorization: Bearer " + issuer.token("id", "api");
+        assertThat(List.of(get("/limited"), get("/former/page"), get("/api/", token)))
+                .allMatch(response -> response.startsWith("HTTP/1.1 200"));
+        Path file = directory.resolve("lb.yaml");
+        Files.writeString(file, Files.readString(file).replaceAll(".*former.*\n", ""));
+        post("/reload", "{}");
+        backend.removeContext("/jwks");
+
+        assertUpgradeKeepsClientsAndState(old, "0.4.0");
+
+        assertThat(get("/limited")).startsWith("HTTP/1.1 429");
+        assertThat(get("/api/")).startsWith("HTTP/1.1 200");
+        post("/rollback", "{}");
+        assertThat(get("/api/")).startsWith("HTTP/1.1 401");
+        assertThat(get("/api/", token))
+                .as("with the keys and endpoints that only the release has read")
+                .endsWith("content of /api/");
+        assertThat(get("/former/page")).contains("millrace; hit").endsWith("content of /former/page");
+    }
+
+    @Test
+    @Tag("upgrade")
+    void from030KeepsClientsAndStateButNoCacheEntryOfOneUser() throws Exception {
         Process old = start(EarlierRelease.build("0c889612"));
-        assertThat(admin("/status").at("/node/version").asText()).isEqualTo("0.3.0");
-        post("/pools/app/endpoints/" + endpoint, "{ \"weight\": 7 }");
-        fillCache();
-        Files.writeString(endpoints, "unreadable: [\n");
+        get("/cached/account");
+        get("/cached/download", ALICE);
+        List<String> personal = List.of("/cached/account", "/cached/download");
+        cachedPagesFail = true;
+        assertThat(personal)
+                .as("the release gives them to anybody")
+                .allSatisfy(path -> assertThat(get(path)).endsWith("content of " + path));
+        cachedPagesFail = false;
+
+        assertUpgradeKeepsClientsAndState(old, "0.3.0");
+
+        cachedPagesFail = true;
+        assertThat(personal)
+                .allSatisfy(
+                        path -> assertThat(get(path)).startsWith("HTTP/1.1 500").endsWith("failed"));
+    }
+
+    /** Covers what every release hands over. It leaves the source of the endpoints unreadable. */
+    private void assertUpgradeKeepsClientsAndState(Process old, String version) throws Exception {
+        assertThat(admin("/status").at("/node/version").asText()).isEqualTo(version);
+        post("/pools/app/endpoints/" + endpoint(), "{ \"weight\": 7 }");
+        get("/cached/page");
+        Matcher cookie = Pattern.compile("LB=[^;]+").matcher(get("/live"));
+        assertThat(cookie.find()).isTrue();
+        Files.writeString(directory.resolve("endpoints.yaml"), "unreadable: [\n");
 
         try (Socket relay = connect(awaitPort("listener relay (tcp)"))) {
             assertEchoes(relay, "before");
@@ -120,26 +175,17 @@ final class ReleaseUpgradeIT {
         }
 
         assertThat(admin("/status").at("/node/version").asText()).isEqualTo(Versions.ofMillrace());
-        assertThat(admin("/pools/app/endpoints/" + endpoint).path("weight").asInt())
+        assertThat(admin("/pools/app/endpoints/" + endpoint()).path("weight").asInt())
                 .isEqualTo(7);
         assertThat(get("/cached/page")).contains("millrace; hit").endsWith("content of /cached/page");
-        cachedPagesFail = true;
-        assertThat(List.of(get("/cached/download"), get("/cached/account")))
-                .allSatisfy(response ->
-                        assertThat(response).startsWith("HTTP/1.1 500").endsWith("failed"));
+        assertThat(get("/live", "Cookie: " + cookie.group()))
+                .startsWith("HTTP/1.1 200")
+                .doesNotContainIgnoringCase("Set-Cookie");
         assertThat(log()).doesNotContain("cannot read the state");
     }
 
-    /** Also shows that the release has stored all three responses, and gives them to anybody. */
-    private void fillCache() throws IOException {
-        get("/cached/page");
-        get("/cached/account");
-        get("/cached/download", ALICE);
-        cachedPagesFail = true;
-        for (String path : CACHE_CONTROL.keySet()) {
-            assertThat(get(path)).endsWith("content of " + path);
-        }
-        cachedPagesFail = false;
+    private String endpoint() {
+        return HOST + ":" + backend.getAddress().getPort();
     }
 
     private void upgradeUnderTraffic(Process old) throws Exception {
@@ -190,7 +236,8 @@ final class ReleaseUpgradeIT {
     }
 
     private Process start(EarlierRelease release) throws IOException {
-        Files.writeString(directory.resolve("lb.yaml"), CONFIGURATION.formatted(echo.getLocalPort()));
+        Files.writeString(directory.resolve("endpoints.yaml"), "endpoints: [ '" + endpoint() + "' ]\n");
+        Files.writeString(directory.resolve("lb.yaml"), CONFIGURATION.formatted(endpoint(), echo.getLocalPort()));
         Process node = millrace(release.home(), "run")
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program that embeds a node, compiled against release 0.3.0 and run on the current build. */
+/** A program that embeds a node, compiled against a release and run on the current build. */
 @Tag("lab")
 @Timeout(600)
 final class ReleasedProgramIT {
@@ -65,9 +65,19 @@ final class ReleasedProgramIT {
             """;
 
     @Test
-    void startsReloadsAndStopsANode(@TempDir Path directory) throws Exception {
+    void aProgramFor040StartsReloadsAndStopsANode(@TempDir Path directory) throws Exception {
+        assertRuns("7f7c900c", directory);
+    }
+
+    @Test
+    @Tag("upgrade")
+    void aProgramFor030StartsReloadsAndStopsANode(@TempDir Path directory) throws Exception {
+        assertRuns("0c889612", directory);
+    }
+
+    private static void assertRuns(String commit, Path directory) throws Exception {
         Path source = Files.writeString(directory.resolve("Program.java"), PROGRAM);
-        String released = EarlierRelease.build("0c889612").classPath();
+        String released = EarlierRelease.build(commit).classPath();
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-cp", released, source.toString()))
                 .isZero();
