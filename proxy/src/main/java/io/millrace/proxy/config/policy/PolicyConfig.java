@@ -64,6 +64,11 @@ public interface PolicyConfig {
         return "";
     }
 
+    /** The names of the forwarded headers whose values it makes from headers of the client. */
+    default List<String> derivedRequestHeaders() {
+        return List.of();
+    }
+
     /** Whether it replaces the path prefix that the route matched. */
     default boolean replacesPrefix() {
         return false;

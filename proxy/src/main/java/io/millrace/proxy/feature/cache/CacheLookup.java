@@ -69,7 +69,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         this.policyRequest = policyRequest;
         this.pool = pool;
         this.client = Interception.begin(policyRequest, pool, this);
-        this.request = CacheRequest.of(policyRequest, client.forwarded(), client.cookiePrefix(), route.id, pool);
+        this.request = CacheRequest.of(policyRequest, client.forwarded(), client.cookiePrefix(), route, pool);
     }
 
     static void begin(RouteCache route, Request request, Pool pool) {
@@ -410,7 +410,10 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     }
 
     private void count(CacheOutcome outcome) {
-        route.count(policyRequest, outcome);
+        route.count(
+                policyRequest,
+                outcome,
+                outcome == CacheOutcome.MISS ? request.identity().reason() : null);
     }
 
     private String forwarded(int backendStatus) {

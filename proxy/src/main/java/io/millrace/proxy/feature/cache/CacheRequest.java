@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.wire.CredentialHeaders;
+import io.millrace.proxy.traffic.wire.CredentialParameters;
 import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -14,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the cache needs to know of a request, as the backend would get it.
@@ -27,8 +30,19 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
     /** What the backend may know about the user. */
     enum Identity {
         ANONYMOUS,
+        /** A parameter of the URL may be a credential, which the backend can let expire. */
+        URL_PARAMETER,
+        UNKNOWN_HEADER,
         COOKIE,
-        AUTHENTICATED
+        AUTHENTICATED;
+
+        private final String word = name().toLowerCase(Locale.ROOT);
+
+        /** What a tap shows beside a miss. */
+        @Nullable
+        String reason() {
+            return this == ANONYMOUS ? null : word;
+        }
     }
 
     static final HeaderName CACHE_CONTROL = HeaderName.of("Cache-Control");
@@ -60,15 +74,20 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
         return Stream.of(names).map(HeaderName::of).toArray(HeaderName[]::new);
     }
 
-    static CacheRequest of(Request request, RequestHead head, String cookiePrefix, String route, Pool pool) {
+    static CacheRequest of(Request request, RequestHead head, String cookiePrefix, RouteCache route, Pool pool) {
         TlsFacts tls = request.client().tlsOrNull();
         boolean authenticated = request.authenticated() || (tls != null && tls.verified());
         boolean cookie = false;
+        boolean unknown = false;
         String forwarding = rewrites(head);
         for (int field = 0; field < head.fieldCount(); field++) {
             if (head.dropped(field)) {
                 continue;
             }
+            // What an edit adds is no client's credential, unless it is made of a client's header.
+            unknown = unknown
+                    || (CredentialHeaders.mayIdentify(head, field)
+                            && (field < request.head().fieldCount() || isAny(route.derivedHeaders, head, field)));
             switch (head.kind(field)) {
                 case AUTHORIZATION -> authenticated = true;
                 case CLIENT_CERT, X_SSL_CLIENT_DN, X_SSL_CLIENT_SERIAL, X_SSL_CLIENT_SHA256 ->
@@ -91,10 +110,21 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
         }
         return new CacheRequest(
                 url(head),
-                new Variant.Scope(route, pool.name(), request.client().secure(), forwarding),
-                authenticated ? Identity.AUTHENTICATED : cookie ? Identity.COOKIE : Identity.ANONYMOUS,
+                new Variant.Scope(route.id, pool.name(), request.client().secure(), forwarding),
+                identity(authenticated, cookie, unknown, head),
                 Directives.parse(head.list(CACHE_CONTROL)),
                 cookiePrefix);
+    }
+
+    private static Identity identity(boolean authenticated, boolean cookie, boolean unknownHeader, RequestHead head) {
+        if (authenticated) {
+            return Identity.AUTHENTICATED;
+        } else if (cookie) {
+            return Identity.COOKIE;
+        } else if (unknownHeader) {
+            return Identity.UNKNOWN_HEADER;
+        }
+        return CredentialParameters.any(head) ? Identity.URL_PARAMETER : Identity.ANONYMOUS;
     }
 
     /** Mostly different for different users, and 0 without credentials. It only decides who waits for whom. */
@@ -160,14 +190,14 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
     }
 
     /**
-     * Whether a response may be stored from this request, or served to it. With a cookie or credentials the page may be a
+     * Whether a response may be stored from this request, or served to it. Unless it is anonymous the page may be a
      * personal one, so that takes a lifetime from the backend; with credentials also "public". "public" alone says too
      * little: frameworks send it with max-age=0 for any file, and rely on seeing each request.
      */
     boolean shares(Freshness response) {
         return switch (identity) {
             case ANONYMOUS -> true;
-            case COOKIE -> response.lifetime() > 0;
+            case URL_PARAMETER, UNKNOWN_HEADER, COOKIE -> response.lifetime() > 0;
             case AUTHENTICATED -> response.lifetime() > 0 && response.isPublic();
         };
     }

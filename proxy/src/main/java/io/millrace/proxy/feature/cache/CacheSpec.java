@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
 import io.millrace.healthcheck.probe.Probe.StatusRange;
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.schema.KeepingOff;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
@@ -31,7 +32,7 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
             "default-ttl",
             Scalars.duration("0s", "365d"),
             "such responses are not stored",
-            "Lifetime of responses that state none, for requests without cookies or credentials");
+            "Lifetime of responses that state none, for requests without cookies, credentials or unknown headers");
 
     private static final Key<List<Located<StatusRange>>> STATUS = Key.required(
             "status",
@@ -120,10 +121,15 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
 
     @Override
     public void compile(CacheConfig config, PolicyContext context, PlanBuilder plan) {
-        String id = RouteIds.of(
-                context.listener(), context.listenerPolicies(), Objects.requireNonNull(context.route()), config);
-        RouteCache cache =
-                new RouteCache(id, config, context.part(NodeCache.class).store(), context.scope(), context.files());
+        RouteConfig route = Objects.requireNonNull(context.route());
+        String id = RouteIds.of(context.listener(), context.listenerPolicies(), route, config);
+        RouteCache cache = new RouteCache(
+                id,
+                config,
+                context.part(NodeCache.class).store(),
+                RouteIds.policies(context.listenerPolicies(), route),
+                context.scope(),
+                context.files());
         plan.intercept(cache);
         plan.filterResponses(cache);
     }

@@ -31,8 +31,8 @@ final class CacheTransfer {
     /** It comes early if the time is over. */
     static final byte END = 'E';
 
-    /** A head of version 1, from 0.3.0, ends before this number. */
-    private static final byte HEAD_VERSION = 2;
+    /** A head of version 1, from 0.3.0, ends before this number. Version 2, from 0.4.0, has the layout of 3. */
+    private static final byte HEAD_VERSION = 3;
 
     /** A response without its body. Its block may gain fields at the end. */
     record EntryHead(
@@ -78,23 +78,26 @@ final class CacheTransfer {
         Variant variant = readVariant(in);
         long receivedNanos = in.readLong();
         long bodyBytes = in.readLong();
-        boolean current = in.read() >= HEAD_VERSION;
-        Timing timing = current
+        int version = in.read();
+        Timing timing = version >= 2
                 ? new Timing(receivedNanos, in.readLong(), in.readLong())
                 : Timing.of(receivedNanos, receivedNanos);
-        return current || isSafeFromVersion1(headers, freshness)
+        return version >= HEAD_VERSION || isSafeFromOlderVersion(version, headers, freshness)
                 ? new EntryHead(url, status, headers, freshness, variant, timing, bodyBytes)
                 : null;
     }
 
     /**
-     * Version 1 does not say who asked, and its "public" responses without a lifetime may be one user's. Its sender also
-     * overlooks some headers that restrict a response.
+     * Older versions took requests with some credentials for anonymous, so a response without a lifetime from the backend
+     * may be one user's. Version 1 also overlooks some headers that restrict a response.
      */
-    private static boolean isSafeFromVersion1(HeaderLines headers, Freshness sent) {
+    private static boolean isSafeFromOlderVersion(int version, HeaderLines headers, Freshness sent) {
+        return sent.lifetime() > 0 && (version >= 2 || agreesWithHeaders(headers, sent));
+    }
+
+    private static boolean agreesWithHeaders(HeaderLines headers, Freshness sent) {
         Freshness own = Freshness.of(headers, WallClock.source().instant(), 0);
         return own.shareable()
-                && (!own.isPublic() || own.lifetime() > 0)
                 && own.lifetime() == sent.lifetime()
                 && own.whileRevalidate() == sent.whileRevalidate()
                 && own.ifError() == sent.ifError();

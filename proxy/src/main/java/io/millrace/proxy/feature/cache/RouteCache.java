@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.traffic.http.Interception;
 import io.millrace.proxy.traffic.policy.FilePresence;
@@ -50,13 +51,26 @@ final class RouteCache implements Interceptor, ResponseFilter {
     final CacheConfig config;
     final CacheStore store;
 
+    /** The request headers that edits make from headers of the client. */
+    final HeaderName[] derivedHeaders;
+
     private final @Nullable Predicate<Request> bypassed;
     private final Map<CacheOutcome, PolicyCounter> counters = new EnumMap<>(CacheOutcome.class);
 
-    RouteCache(String id, CacheConfig config, CacheStore store, PolicyScope scope, FilePresence files) {
+    RouteCache(
+            String id,
+            CacheConfig config,
+            CacheStore store,
+            List<PolicyConfig> policies,
+            PolicyScope scope,
+            FilePresence files) {
         this.id = id;
         this.config = config;
         this.store = store;
+        this.derivedHeaders = policies.stream()
+                .flatMap(policy -> policy.derivedRequestHeaders().stream())
+                .map(HeaderName::of)
+                .toArray(HeaderName[]::new);
         this.bypassed = config.bypass().isEmpty() ? null : RequestConditions.anyOf(config.bypass(), files);
         Stream.of(CacheOutcome.values())
                 .forEach(outcome -> counters.put(outcome, scope.counter("cache", outcome.label())));
@@ -93,11 +107,7 @@ final class RouteCache implements Interceptor, ResponseFilter {
         return method == Method.GET || method == Method.HEAD;
     }
 
-    void count(Request request, CacheOutcome outcome) {
-        count(request, outcome, null);
-    }
-
-    private void count(Request request, CacheOutcome outcome, @Nullable String reason) {
+    void count(Request request, CacheOutcome outcome, @Nullable String reason) {
         request.record(Objects.requireNonNull(counters.get(outcome)), reason);
         store.counters.requests(outcome).increment();
     }

@@ -41,9 +41,15 @@ final class RouteIds {
         return routes;
     }
 
-    static String of(String listener, Policies ofListener, RouteConfig route, CacheConfig cache) {
-        List<String> edits = Stream.concat(
+    /** The listener's policies that apply to a route, and then its own. */
+    static List<PolicyConfig> policies(Policies ofListener, RouteConfig route) {
+        return Stream.concat(
                         route.policies().inheritedFrom(ofListener).values().stream(), route.policies().all().stream())
+                .toList();
+    }
+
+    static String of(String listener, Policies ofListener, RouteConfig route, CacheConfig cache) {
+        List<String> edits = policies(ofListener, route).stream()
                 .map(PolicyConfig::requestEdits)
                 .filter(text -> !text.isEmpty())
                 .toList();

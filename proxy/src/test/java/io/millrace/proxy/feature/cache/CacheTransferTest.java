@@ -223,8 +223,8 @@ class CacheTransferTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             Cache-Control   | public, max-age=60            | 60 | true
-            Cache-Control   | max-age=0                     | 0  | true
-            ETag            | a                             | -1 | true
+            Cache-Control   | max-age=0                     | 0  | false
+            ETag            | a                             | -1 | false
             Cache-Control   | public, max-age=0             | 0  | false
             Cache-Control   | public                        | -1 | false
             Cache-Control   | no-store;                     | -1 | false
@@ -232,7 +232,7 @@ class CacheTransferTest {
             Cache-Control   | max-age=60, must-revalidate;  | 60 | false
             X-Accel-Expires | 0                             | -1 | false
             """)
-    void aHeadOfVersion1IsTakenOnlyIfItCannotBePersonal(String name, String value, long lifetime, boolean taken)
+    void anOlderHeadIsTakenOnlyIfItCannotBePersonal(String name, String value, long lifetime, boolean taken)
             throws IOException {
         byte[] head = CacheTransfer.writeHead(
                         "a/",
@@ -256,5 +256,10 @@ class CacheTransferTest {
         assertThat(CacheTransfer.readHead(new DataInputStream(new ByteArrayInputStream(head, 0, version1Bytes)))
                         != null)
                 .isEqualTo(taken);
+        assertThat(CacheTransfer.readHead(new DataInputStream(new ByteArrayInputStream(head))))
+                .isNotNull();
+        head[version1Bytes] = 2;
+        assertThat(CacheTransfer.readHead(new DataInputStream(new ByteArrayInputStream(head))) != null)
+                .isEqualTo(lifetime > 0);
     }
 }

@@ -7,7 +7,14 @@ import java.util.Random;
 
 /** A random page for {@link CacheModelIT}: what its backend sends, and what its headers permit a shared cache to do. */
 record ModelPage(
-        Headers headers, boolean defaultTtl, boolean etag, boolean varies, boolean chunked, int lines, Duration usual) {
+        Headers headers,
+        boolean defaultTtl,
+        boolean etag,
+        boolean varies,
+        boolean chunked,
+        int lines,
+        Duration usual,
+        String credential) {
 
     /** Each line of a body names the user and the version that it was made for. */
     static final int LINE_BYTES = 16;
@@ -35,12 +42,17 @@ record ModelPage(
 
     record Headers(String lines, Audience audience, Reuse reuse) {}
 
-    static final List<User> USERS = List.of(
-            new User("guest", "Accept: */*", Audience.ANONYMOUS),
-            new User("alice", "Authorization: Bearer alice", Audience.CREDENTIALS),
-            new User("bob", "X-Api-Key: bob", Audience.CREDENTIALS),
-            new User("carol", "Cookie: sid=carol", Audience.COOKIE),
-            new User("dave", "Cookie: sid=dave", Audience.COOKIE));
+    /** The guest comes first. */
+    List<User> users() {
+        return List.of(
+                new User("guest", "Accept: */*", Audience.ANONYMOUS),
+                new User("alice", "Authorization: Bearer alice", Audience.CREDENTIALS),
+                new User("bob", "X-Api-Key: bob", Audience.CREDENTIALS),
+                new User("carol", "Cookie: sid=carol", Audience.COOKIE),
+                new User("dave", "Cookie: sid=dave", Audience.COOKIE),
+                new User("erin", credential + ": erin", Audience.COOKIE),
+                new User("frank", credential + ": frank", Audience.COOKIE));
+    }
 
     private static final List<Headers> HEADERS = List.of(
             control("public, max-age=0", Audience.ANONYMOUS, Reuse.IN_OUTAGE),
@@ -74,7 +86,14 @@ record ModelPage(
                 random.nextInt(6) == 0,
                 large || random.nextBoolean(),
                 large ? LARGE_LINES : 4 + random.nextInt(60),
-                Duration.ofMillis(random.nextInt(6) == 0 ? 3_500 : 0));
+                Duration.ofMillis(random.nextInt(6) == 0 ? 3_500 : 0),
+                headerName(random));
+    }
+
+    /** Any name can be that of a credential, also one that begins like an ordinary header. */
+    private static String headerName(Random random) {
+        List<String> prefixes = List.of("", "X-", "Accept-", "Sec-", "CF-", "X-Amz-", "X-Forwarded-");
+        return prefixes.get(random.nextInt(prefixes.size())) + Long.toUnsignedString(random.nextLong(), 36);
     }
 
     boolean large() {
@@ -101,7 +120,7 @@ record ModelPage(
         String tag = "\"" + user.name() + version + "\"";
         String fields = headers.lines().replace("~", "\r\n")
                 + (etag ? "ETag: " + tag + "\r\n" : "")
-                + (varies ? "Vary: Cookie, Authorization, X-Api-Key\r\n" : "");
+                + (varies ? "Vary: Cookie, Authorization, X-Api-Key, " + credential + "\r\n" : "");
         if (whole && request.fields().all("If-None-Match").contains(tag)) {
             return "HTTP/1.1 304 Not Modified\r\n" + fields + "\r\n";
         }

@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.cache;
 
 import static io.millrace.proxy.feature.cache.ModelPage.LINE_BYTES;
-import static io.millrace.proxy.feature.cache.ModelPage.USERS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.proxy.feature.cache.ModelPage.User;
@@ -132,7 +131,11 @@ final class ModelRun {
         Visit visit = new Visit(
                 visits.size(),
                 round,
-                USERS.get(random.nextInt(3) == 0 ? 0 : random.nextInt(USERS.size())),
+                page.users()
+                        .get(
+                                random.nextInt(3) == 0
+                                        ? 0
+                                        : random.nextInt(page.users().size())),
                 troubled ? trouble : Fate.HEALTHY,
                 random.nextInt(8) == 0,
                 random.nextInt(5) == 0 ? random.nextInt(2) * LINE_BYTES : -1,
@@ -152,7 +155,7 @@ final class ModelRun {
 
     /** Returns whether the connection can take another request. */
     boolean respond(WireRequest request, BackendConnection connection) throws IOException {
-        Visit visit = visits.get(Integer.parseInt(request.fields().one("X-Visit")));
+        Visit visit = visits.get(Integer.parseInt(request.fields().one("X-Correlation-Id")));
         if (visit.forwarded().incrementAndGet() > 1 && visit.served() && !page.mayShare(visit.user(), visit.user())) {
             violations.add("sent to the backend twice: " + visit);
         }
@@ -183,8 +186,8 @@ final class ModelRun {
     // ---- the clients
 
     private Void request(Visit visit, InetSocketAddress node) {
-        List<String> headers =
-                new ArrayList<>(List.of("X-Visit: " + visit.id(), visit.user().header()));
+        List<String> headers = new ArrayList<>(
+                List.of("X-Correlation-Id: " + visit.id(), visit.user().header()));
         if (visit.reload()) {
             headers.add("Cache-Control: no-cache");
         }
@@ -221,7 +224,7 @@ final class ModelRun {
             return;
         }
         String[] line = new String(body, 0, LINE_BYTES, ISO_8859_1).strip().split(" +", -1);
-        User madeFor = USERS.stream()
+        User madeFor = page.users().stream()
                 .filter(user -> user.name().equals(line[0]))
                 .findFirst()
                 .orElseThrow();

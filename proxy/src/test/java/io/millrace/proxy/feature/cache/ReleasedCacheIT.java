@@ -190,8 +190,9 @@ class ReleasedCacheIT {
     }
 
     @Test
-    void aResponseWhoseLifetimeCameFromDefaultTtlIsAHit() throws IOException {
-        assertHit(WITHOUT_LIFETIME);
+    void aResponseWhoseLifetimeCameFromDefaultTtlIsDroppedBecauseItMayBePersonal() throws IOException {
+        assertThat(node.exchange(CachedSite.request("/ttl/undeclared")).status())
+                .isEqualTo(503);
     }
 
     @Test

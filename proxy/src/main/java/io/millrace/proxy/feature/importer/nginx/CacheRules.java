@@ -84,7 +84,7 @@ final class CacheRules {
                 .put("bypass", bypass.isEmpty() ? null : List.copyOf(bypass));
         draft.differsInGeneral(
                 cache,
-                "Millrace caches in memory, by the rules of HTTP. proxy_cache_valid does not apply to requests with cookies."
+                "Millrace caches in memory, by the rules of HTTP. proxy_cache_valid applies only to anonymous requests."
                         + " A request that meets cache.bypass is neither served from the cache nor stored");
     }
 

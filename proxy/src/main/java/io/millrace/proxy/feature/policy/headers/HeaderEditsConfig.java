@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.policy.headers;
 import com.google.re2j.Pattern;
 import io.millrace.healthcheck.probe.Probe.StatusRange;
 import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.value.LogPart;
 import io.millrace.proxy.config.value.ValueTemplate;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +57,11 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
                     replacements.stream().flatMap(rule -> rule.to().stream()).map(Replacement.Piece::text));
         }
 
+        boolean readsHeaders() {
+            return operation == Operation.REPLACE
+                    || value.parts().stream().anyMatch(LogPart.RequestField.class::isInstance);
+        }
+
         /** Without the value, which may be a credential. */
         @Override
         public String toString() {
@@ -79,6 +85,14 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
                                 + (edit.replacements().isEmpty() ? "" : edit.replacements()))
                         .collect(Collectors.joining("\n"))
                 : "";
+    }
+
+    @Override
+    public List<String> derivedRequestHeaders() {
+        return edits.stream()
+                .filter(edit -> key.equals(REQUEST) && edit.readsHeaders())
+                .map(Edit::name)
+                .toList();
     }
 
     @Override
