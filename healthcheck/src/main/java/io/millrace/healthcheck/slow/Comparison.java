@@ -1,12 +1,18 @@
 package io.millrace.healthcheck.slow;
 
+import static java.util.stream.Collectors.collectingAndThen;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +43,6 @@ final class Comparison {
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long LONGEST_ROUND_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(2);
-    private static final long TRIAL_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int FIRST_TRIALS = 3;
     private static final int MAX_TRIALS = 48;
 
@@ -50,8 +55,16 @@ final class Comparison {
     private final List<Trial> trials = new ArrayList<>();
     private List<History> others = List.of();
 
-    /** Null between rounds. */
-    private Trial.@Nullable Terms terms;
+    /** What the round compares; null between rounds. */
+    private @Nullable Kinds compared;
+
+    /** The late kinds that used to be in time; null for none. It lasts while the suspicion does. */
+    private @Nullable Kinds slowed;
+
+    private long suspectedNanos;
+
+    /** Since when the suspects have been late without a trial. */
+    private long untestedNanos;
 
     private @Nullable ControlRequests controls;
     private int allowedTrials;
@@ -64,10 +77,19 @@ final class Comparison {
 
     Comparison(long nowNanos) {
         beganNanos = nowNanos - LONGEST_PAUSE_NANOS;
+        suspectedNanos = beganNanos;
     }
 
     boolean running() {
-        return terms != null;
+        return compared != null;
+    }
+
+    /** Whether the suspects have become slow, and no request could be tried on the idle endpoints. */
+    boolean slowAndUntested(long nowNanos) {
+        return slowed != null
+                && allowedTrials > 0
+                && suspectedNanos - untestedNanos > LASTING_NANOS
+                && nowNanos - suspectedNanos < LASTING_NANOS;
     }
 
     /** What makes a round worthwhile; null for nothing. */
@@ -87,21 +109,22 @@ final class Comparison {
                 4 * History.since(well, sinceNanos).size() < suspicion.late().size();
         boolean diverts = idle && mayDivert && !well.isEmpty();
         Kinds changed = suspicion.formerlyInTime(diverts ? beganNanos : nowNanos - LONGEST_ROUND_NANOS);
+        boolean fresh = nowNanos - suspectedNanos > LONGEST_ROUND_NANOS;
+        slowed = changed != null || fresh ? changed : slowed;
+        untestedNanos = nowNanos - suspectedNanos > ROUND_NANOS ? nowNanos : untestedNanos;
+        suspectedNanos = nowNanos;
         if (changed != null) {
             pauseNanos = 0;
             rounds = 0;
         }
         if (rest.isEmpty() || (diverts && nowNanos - beganNanos < pauseNanos && !worsened(suspicion, nowNanos))) {
+            untestedNanos = nowNanos;
             return;
         }
         others = diverts ? nextZone(well) : idle ? rest : well;
-        // Sticky long polls must not go astray. A client that gets no response anyway has nothing to lose.
-        boolean harmed = changed != null || suspicion.mostly(sample -> sample.state == Sample.State.UNANSWERED);
-        Trial.Cost most = harmed ? Trial.Cost.HIGH_AND_STICKY : Trial.Cost.HIGH;
-        terms = new Trial.Terms(changed == null ? suspicion.kinds() : changed, most, nowNanos, TRIAL_STEP_NANOS, true);
-        controls = suspicion.mostly(sample -> sample.sticky)
-                ? new ControlRequests(suspicion.members(), terms.kinds(), nowNanos)
-                : null;
+        compared = changed == null ? suspicion.kinds() : changed;
+        controls =
+                suspicion.mostly(sample -> sample.sticky) ? new ControlRequests(suspicion.members(), compared) : null;
         allowedTrials = !diverts ? 0 : changed == null ? FIRST_TRIALS : MAX_TRIALS / 2;
         beganNanos = nowNanos;
     }
@@ -126,13 +149,19 @@ final class Comparison {
 
     /** Continues the round, and adds the trials that it wants to {@code wanted}. Returns null while there is no proof. */
     @Nullable
-    Result advance(List<History> group, Set<History> serving, List<Trial> wanted, long nowNanos) {
-        Trial.Terms round = Objects.requireNonNull(terms);
+    Result advance(List<History> group, Set<History> serving, boolean sheds, List<Trial> wanted, long nowNanos) {
+        Kinds round = Objects.requireNonNull(compared);
+        if (suspicion(group, nowNanos) != null) {
+            suspectedNanos = nowNanos;
+        }
+        if (trials.stream().anyMatch(trial -> trial.taken.get())) {
+            untestedNanos = nowNanos;
+        }
         others = others.stream().filter(serving::contains).toList();
         List<Sample> elsewhere = History.since(others, beganNanos);
         trials.forEach(trial -> elsewhere.add(trial.sample()));
         elsewhere.removeIf(sample -> sample.state == Sample.State.UNSENT
-                || !round.kinds().contains(sample.kind)
+                || !round.contains(sample.kind)
                 || nowNanos - sample.sentNanos < Sample.LATE_NANOS
                 || (sample.state == Sample.State.UNANSWERED && sample.waitedNanos(nowNanos) < QUICK_NANOS));
         usualNanos = Sample.medianNanos(elsewhere);
@@ -142,7 +171,7 @@ final class Comparison {
         boolean saturated = limited && Sample.medianNanos(History.since(group, nowNanos - 2 * ROUND_NANOS)) >= 0;
         long lateNanos = Math.max(Sample.LATE_NANOS, (saturated ? 2 : 1) * FACTOR * usualNanos);
         long quickNanos = Math.max(QUICK_NANOS / 2, 2 * usualNanos);
-        Kinds kinds = usualNanos < 0 || others.isEmpty() ? null : round.kinds().mostlyServed(elsewhere, lateNanos, 1);
+        Kinds kinds = usualNanos < 0 || others.isEmpty() ? null : round.mostlyServed(elsewhere, lateNanos, 1);
         boolean promising =
                 kinds != null && Lateness.find(group, kinds, quickNanos, lateNanos, any -> true, nowNanos) != null;
 
@@ -153,7 +182,7 @@ final class Comparison {
                     && !found.servedOthersMeanwhile(quickNanos, nowNanos)
                     && (controls == null || controls.confirm(elsewhere, lateNanos, nowNanos))
                     && differs(found, elsewhere, lateNanos)
-                    && coincides(found, lateNanos, nowNanos);
+                    && coincides(found, lateNanos, sheds && slowed != null, nowNanos);
             Lateness proof = Lateness.find(group, kinds, quickNanos, lateNanos, proves, nowNanos);
             if (proof != null) {
                 end();
@@ -162,12 +191,12 @@ final class Comparison {
             }
         }
         if (controls != null) {
-            controls.offer(wanted);
+            controls.offer(wanted, lateNanos, nowNanos);
         }
         if (others.isEmpty() || nowNanos - beganNanos > (promising ? LONGEST_ROUND_NANOS : ROUND_NANOS)) {
             end();
-        } else if (allowedTrials > 0 && !quickAgain(group, round.kinds(), lateNanos, nowNanos)) {
-            offer(round, promising ? MAX_TRIALS : allowedTrials, wanted);
+        } else if (allowedTrials > 0 && !quickAgain(group, round, lateNanos, nowNanos)) {
+            offer(terms(group, round, sheds, nowNanos), promising ? MAX_TRIALS : allowedTrials, wanted);
         }
         return null;
     }
@@ -195,7 +224,7 @@ final class Comparison {
     }
 
     /** Whether the suspects were still late when the others served in time. If not, all may have recovered together. */
-    private boolean coincides(Lateness found, long lateNanos, long nowNanos) {
+    private boolean coincides(Lateness found, long lateNanos, boolean sheds, long nowNanos) {
         List<Sample> elsewhere = History.since(others, found.sinceNanos());
         trials.forEach(trial -> elsewhere.add(trial.sample()));
         elsewhere.removeIf(
@@ -207,7 +236,21 @@ final class Comparison {
         // After a shared slowdown, the endpoints that had the traffic must first finish their old requests.
         boolean shared = pauseNanos > 0 || lateBefore >= FIRST_TRIALS;
         return wellNanos >= (shared ? ROUND_NANOS : CONTRAST_NANOS)
-                && found.continuedAfter(nowNanos - wellNanos, lateNanos);
+                && found.continuedAfter(nowNanos - wellNanos, lateNanos, sheds && wellNanos >= ROUND_NANOS);
+    }
+
+    /** A pool that sheds loses clients too, but that is the suspects' fault only if they have become slower. */
+    private Trial.Terms terms(List<History> group, Kinds kinds, boolean sheds, long nowNanos) {
+        Map<Integer, ClientWaits> byKind = History.since(group, nowNanos - History.KEPT_NANOS).stream()
+                .collect(groupingBy(
+                        sample -> kinds.group(sample.kind),
+                        collectingAndThen(toList(), samples -> ClientWaits.of(samples, nowNanos))));
+        Kinds shed = sheds ? slowed : null;
+        IntFunction<ClientWaits> waits = kind -> {
+            ClientWaits seen = byKind.getOrDefault(kinds.group(kind), ClientWaits.UNKNOWN);
+            return shed != null && shed.contains(kind) ? new ClientWaits(true, seen.timeoutNanos()) : seen;
+        };
+        return new Trial.Terms(kinds, waits, beganNanos, true);
     }
 
     private void offer(Trial.Terms round, int most, List<Trial> wanted) {
@@ -223,7 +266,7 @@ final class Comparison {
         if (trials.stream().anyMatch(trial -> trial.taken.get())) {
             pauseNanos = Math.min(LONGEST_PAUSE_NANOS, Math.max(ROUND_NANOS, 2 * pauseNanos));
         }
-        terms = null;
+        compared = null;
         others = List.of();
         trials.clear();
     }

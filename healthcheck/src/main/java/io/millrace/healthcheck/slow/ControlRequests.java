@@ -16,16 +16,22 @@ final class ControlRequests {
     private static final int TRIALS = 6;
 
     private final List<Trial> trials = new ArrayList<>();
+    private final List<History> suspects;
+    private final Kinds kinds;
 
-    ControlRequests(List<History> suspects, Kinds kinds, long nowNanos) {
-        Trial.Terms terms = new Trial.Terms(kinds, Trial.Cost.HIGH, nowNanos, 1, true);
-        for (int i = 0; i < TRIALS; i++) {
-            trials.add(new Trial(suspects.get(i % suspects.size()).sampler, terms));
-        }
+    ControlRequests(List<History> suspects, Kinds kinds) {
+        this.suspects = suspects;
+        this.kinds = kinds;
     }
 
-    void offer(List<Trial> wanted) {
-        trials.stream().filter(trial -> !trial.taken.get()).forEach(wanted::add);
+    void offer(List<Trial> wanted, long lateNanos, long nowNanos) {
+        trials.removeIf(trial -> !trial.taken.getAndSet(true));
+        Trial.Terms terms = Trial.Terms.harmless(kinds, lateNanos + lateNanos / 8, nowNanos, true);
+        while (trials.size() < TRIALS) {
+            Trial trial = new Trial(suspects.get(trials.size() % suspects.size()).sampler, terms);
+            trials.add(trial);
+            wanted.add(trial);
+        }
     }
 
     /** Whether they are late as well, or the pool has mostly sticky requests. */

@@ -22,6 +22,7 @@ public final class EndpointSampler {
     final AtomicLong servedInNanos = new AtomicLong();
 
     final AtomicBoolean asked = new AtomicBoolean();
+    final AtomicBoolean tried = new AtomicBoolean();
     final LongAdder inTime = new LongAdder();
     final LongAdder delayed = new LongAdder();
     final LongAdder later = new LongAdder();

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The samples of one endpoint, newest first, and whether it still serves.
  *
- * <p>Threading: the health loop. Limits: the samples of one minute.
+ * <p>Threading: the health loop. Limits: the samples of 90 seconds.
  */
 @NullMarked
 final class History {
 
-    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(60);
+    /** Long enough to see a request end by the default timeout of a minute. */
+    static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(90);
+
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /** A busy endpoint with random service times pauses for this many mean gaps once in 3,000 responses. */
@@ -80,7 +82,9 @@ final class History {
         if (queued || now != PoolSampler.Pressure.NONE) {
             limitedNanos = nowNanos;
         }
-        if (sampler.asked.getAndSet(false) && !owes) {
+        // An earlier trial may have left before its response, so each one starts the wait anew.
+        boolean tried = sampler.tried.getAndSet(false);
+        if ((sampler.asked.getAndSet(false) && !owes) || tried) {
             owes = true;
             askedNanos = nowNanos;
         }

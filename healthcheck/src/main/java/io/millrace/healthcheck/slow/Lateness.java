@@ -24,7 +24,7 @@ record Lateness(List<History> members, Kinds kinds, List<Sample> late, int inTim
     private static final int SINCE_ONSET = 0;
 
     /** The less traffic there is, the longer the window that holds enough samples. */
-    private static final int[] WINDOW_SECONDS = {2, SINCE_ONSET, 3, 5, 6, 8, 12, 24, 48};
+    private static final int[] WINDOW_SECONDS = {2, SINCE_ONSET, 3, 5, 6, 8, 12, 24, 48, 88};
 
     private static final int MIN_LATE = 4;
     private static final int MANY_KINDS = 6;
@@ -208,15 +208,15 @@ record Lateness(List<History> members, Kinds kinds, List<Sample> late, int inTim
                 > after.size();
     }
 
-    /** Whether the requests sent after an instant were mostly late too. A limit may have let very few through. */
-    boolean continuedAfter(long afterNanos, long lateNanos) {
+    /** Whether the requests sent after an instant were mostly late too. A limit may have let very few through, or none if it {@code starves} the endpoints. */
+    boolean continuedAfter(long afterNanos, long lateNanos, boolean starves) {
         long stillLate = late.stream()
                 .filter(sample -> sample.sentNanos - afterNanos > 0)
                 .count();
         long served = History.since(members, afterNanos).stream()
                 .filter(sample -> kinds.contains(sample.kind) && sample.servedWithin(lateNanos))
                 .count();
-        return stillLate >= Math.max(MIN_LATE / 2, 2 * served);
+        return stillLate >= Math.max(starves ? 0 : MIN_LATE / 2, 2 * served);
     }
 
     /** The time from the first late request to the last. */

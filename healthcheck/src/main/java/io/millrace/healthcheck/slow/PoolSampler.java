@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.slow;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +25,26 @@ public final class PoolSampler {
 
     final List<EndpointSampler> members;
     final Limits limits;
+    final AtomicBoolean shed = new AtomicBoolean();
     volatile List<Trial> trials = List.of();
+    volatile List<String> untestedSlowZones = List.of();
 
     /** {@code members} are in the order of the pool's plan. One that stays in the next plan keeps its state. */
     public PoolSampler(List<EndpointSampler> members, Limits limits) {
         this.members = List.copyOf(members);
         this.limits = limits;
+    }
+
+    /** A request has ended in the pool's queue, or found no room there. */
+    public void onShed() {
+        if (!shed.get()) {
+            shed.set(true);
+        }
+    }
+
+    /** The zones that have become slow while another is idle, and whose requests cannot be trials. */
+    public List<String> untestedSlowZones() {
+        return untestedSlowZones;
     }
 
     /** Whether {@link #takeTrial} may find one. */
@@ -43,7 +58,7 @@ public final class PoolSampler {
         for (int i = 0; i < open.size(); i++) {
             Trial trial = open.get(i);
             if (!trial.taken.get() && trial.terms.accept(kind, cost, nowNanos) && !trial.taken.getAndSet(true)) {
-                trial.target().asked.set(true);
+                trial.target().tried.set(true);
                 return trial;
             }
         }

@@ -14,10 +14,8 @@ final class Probation {
     private static final int LEAD = 6;
 
     private static final int MAX_TRIALS = 32;
-    private static final long FIRST_STEP_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long NEXT_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
+    static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     enum Outcome {
         PENDING,
@@ -52,21 +50,21 @@ final class Probation {
         return trial != null;
     }
 
-    void beginSeries(long nowNanos) {
+    void beginSeries(List<History> serving, long nowNanos) {
         lead = 0;
         trials = 0;
         turnNanos = nowNanos;
-        nextTrial(FIRST_STEP_NANOS, nowNanos);
+        nextTrial(allowedNanos(serving, nowNanos), nowNanos);
     }
 
     void endSeries() {
         trial = null;
     }
 
-    private Trial nextTrial(long stepNanos, long nowNanos) {
+    private Trial nextTrial(long timeoutNanos, long nowNanos) {
         trials++;
         untakenNanos = nowNanos;
-        trial = new Trial(target, new Trial.Terms(kinds, Trial.Cost.HIGH_AND_STICKY, nowNanos, stepNanos, false));
+        trial = new Trial(target, Trial.Terms.harmless(kinds, timeoutNanos, nowNanos, false));
         return trial;
     }
 
@@ -94,7 +92,7 @@ final class Probation {
         if (lead <= 0 || trials == MAX_TRIALS) {
             return Outcome.FAILED;
         }
-        wanted.add(nextTrial(NEXT_STEP_NANOS, nowNanos));
+        wanted.add(nextTrial(allowedNanos, nowNanos));
         return Outcome.PENDING;
     }
 

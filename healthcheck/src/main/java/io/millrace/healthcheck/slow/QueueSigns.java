@@ -32,6 +32,7 @@ final class QueueSigns {
     private long inTimeNanos;
     private double perNano;
     private long delayedSince;
+    private long lateSince;
     private boolean decided = true;
     private boolean queued;
 
@@ -56,8 +57,11 @@ final class QueueSigns {
         backlogAtFullRate = backlogged && (wasBacklogged ? backlogAtFullRate : recentPerNano >= usualPerNano / 2);
         wasBacklogged = backlogged;
         respondedNanos = all > 0 ? nowNanos : respondedNanos;
-        return (afterBurst(inTime, delayed, usualNanos, nowNanos) && nowNanos - respondedNanos < LONGEST_SILENCE_NANOS)
-                || backlogAtFullRate;
+        boolean burst = afterBurst(inTime, delayed, usualNanos, nowNanos);
+        lateSince = inTime > 0 ? 0 : lateSince + all;
+        // The averages above forget the full rate during a long slowdown.
+        boolean thinned = 4 * (lateSince + MIN_RESPONSES) < perNano * (nowNanos - inTimeNanos);
+        return (burst && nowNanos - respondedNanos < LONGEST_SILENCE_NANOS) || (backlogAtFullRate && !thinned);
     }
 
     /** The limit ignores a queue that no longer grows. */

@@ -30,6 +30,10 @@ public final class Sample {
     final @Nullable Sample next;
 
     volatile State state = State.UNSENT;
+
+    /** Whether its client got no response, or a server error. */
+    volatile boolean lost;
+
     int kind;
     boolean sticky;
     long sentNanos;
@@ -58,6 +62,7 @@ public final class Sample {
             sentNanos = nowNanos;
         }
         tookNanos = nowNanos - sentNanos;
+        lost = status == 0 || status >= 500;
         state = status == 0 ? State.UNANSWERED : status < 400 ? State.SERVED : State.REJECTED;
     }
 

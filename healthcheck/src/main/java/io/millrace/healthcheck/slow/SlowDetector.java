@@ -75,6 +75,9 @@ public final class SlowDetector {
     private long ticks;
     private long meanPauseNanos;
 
+    /** Whether the pool has shed a request since the previous tick. */
+    private boolean sheds;
+
     public SlowDetector(Pool pool, long nowNanos) {
         this.pool = pool;
         this.tickedNanos = nowNanos - TICK_NANOS;
@@ -91,6 +94,7 @@ public final class SlowDetector {
         members.forEach(member -> known.put(member.sampler, member));
         if (sampler != null) {
             sampler.trials = List.of();
+            sampler.untestedSlowZones = List.of();
         }
         sampler = next;
         ejects = ejecting;
@@ -139,6 +143,7 @@ public final class SlowDetector {
         }
         tickedNanos = nowNanos;
         ticks++;
+        sheds = shared.shed.getAndSet(false);
         int each = Math.max(1, Math.min(SAMPLES_PER_ENDPOINT, SAMPLES_PER_TICK / members.size()));
         int period = (members.size() + SAMPLES_PER_TICK - 1) / SAMPLES_PER_TICK;
         List<History> serving = new ArrayList<>();
@@ -168,6 +173,10 @@ public final class SlowDetector {
                 return member < 0 || !pool.usable(member);
             });
             shared.trials = wanted;
+            shared.untestedSlowZones = zones.entrySet().stream()
+                    .filter(zone -> zone.getValue().comparison.slowAndUntested(nowNanos))
+                    .map(Map.Entry::getKey)
+                    .toList();
         }
     }
 
@@ -206,8 +215,9 @@ public final class SlowDetector {
 
     private void advance(
             Comparison comparison, List<History> group, List<History> serving, List<Trial> wanted, long nowNanos) {
-        Comparison.Result result =
-                comparison.running() ? comparison.advance(group, new HashSet<>(serving), wanted, nowNanos) : null;
+        Comparison.Result result = comparison.running()
+                ? comparison.advance(group, new HashSet<>(serving), sheds, wanted, nowNanos)
+                : null;
         if (result == null) {
             return;
         }
@@ -250,7 +260,14 @@ public final class SlowDetector {
                 switch (probation.advance(serving, wanted, nowNanos)) {
                     case PENDING -> {}
                     case PASSED -> giveBack(member, "trial requests are served in time", nowNanos);
-                    case UNTESTED -> giveBack(member, "no request came that could test it", nowNanos);
+                    case UNTESTED -> {
+                        // The others would each wait as long for their turn.
+                        zone.members.stream()
+                                .filter(each -> each.probation != null
+                                        && nowNanos - each.probation.turnNanos >= Probation.LONGEST_WAIT_NANOS)
+                                .forEach(each -> giveBack(each, "no request came that could test it", nowNanos));
+                        return;
+                    }
                     case FAILED -> {
                         probation.endSeries();
                         zone.failedNanos = nowNanos;
@@ -265,7 +282,7 @@ public final class SlowDetector {
             starts = 1;
         }
         waiting.sort(Comparator.comparingLong(probation -> probation.turnNanos - nowNanos));
-        waiting.stream().limit(starts).forEach(probation -> probation.beginSeries(nowNanos));
+        waiting.stream().limit(starts).forEach(probation -> probation.beginSeries(serving, nowNanos));
     }
 
     private static boolean pauseIsOver(Zone zone, List<History> serving, long nowNanos) {

@@ -1,16 +1,19 @@
 package io.millrace.healthcheck.slow;
 
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** An order to send one client request to an endpoint that it would not go to. Threading: any thread. */
 @NullMarked
 public final class Trial {
 
-    /** What a trial may cost a request, least first. The longer a trial waits, the more it accepts. */
+    /** What a trial may cost a request, least first. Only a client that would be lost pays more than {@link #LOW}. */
     public enum Cost {
+        /** The request is safe and anonymous, and goes to its usual endpoint if the trial fails. */
         LOW,
-        /** The request is important or changes data. */
+        /** The request is important, changes data, or may have a cookie or a credential. */
         HIGH,
         /** The client belongs to another endpoint. */
         STICKY,
@@ -20,28 +23,32 @@ public final class Trial {
     /**
      * Which requests a trial accepts.
      *
-     * @param stepNanos the wait for each further {@link Cost}
-     * @param comparison whether it takes requests from a suspect, which must keep half of them to prove itself. Any other
-     *     trial accepts all kinds in the end, because its own may never come again
+     * @param waits for each kind; the workers call it
+     * @param comparison whether it takes only every other request, since a suspect needs the rest to prove itself
      */
-    record Terms(Kinds kinds, Cost most, long sinceNanos, long stepNanos, boolean comparison) {
+    record Terms(Kinds kinds, IntFunction<ClientWaits> waits, long sinceNanos, boolean comparison) {
 
-        private static final int STEPS_TO_ANY_KIND = 15;
+        /** The wait for each further {@link Cost}. */
+        private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+        /** For requests whose usual endpoints serve them. */
+        static Terms harmless(Kinds kinds, long timeoutNanos, long sinceNanos, boolean comparison) {
+            ClientWaits served = new ClientWaits(false, timeoutNanos);
+            return new Terms(kinds, kind -> served, sinceNanos, comparison);
+        }
 
         boolean accept(int kind, Cost cost, long nowNanos) {
-            long steps = (nowNanos - sinceNanos) / stepNanos;
+            long steps = (nowNanos - sinceNanos) / STEP_NANOS;
             int needed = switch (cost) {
                 case LOW -> 0;
                 case HIGH -> 1;
                 case STICKY -> 2;
                 case HIGH_AND_STICKY -> 3;
             };
-            if (cost.compareTo(most) > 0 || steps < needed) {
-                return false;
-            }
-            return comparison
-                    ? kinds.contains(kind) && Long.bitCount(nowNanos * 0x9E3779B97F4A7C15L) % 2 == 0
-                    : kinds.contains(kind) || steps >= STEPS_TO_ANY_KIND;
+            return kinds.contains(kind)
+                    && steps >= needed
+                    && (cost == Cost.LOW || waits.apply(kind).losing())
+                    && (!comparison || Long.bitCount(nowNanos * 0x9E3779B97F4A7C15L) % 2 == 0);
         }
     }
 
@@ -57,6 +64,11 @@ public final class Trial {
 
     public EndpointSampler target() {
         return target;
+    }
+
+    /** After this time a request of this kind is to leave the trial for its usual endpoint, if it can be sent again. */
+    public long timeoutNanos(int kind) {
+        return terms.waits().apply(kind).timeoutNanos();
     }
 
     /** The request that has taken the trial must end it. */

@@ -67,7 +67,7 @@ final class ErrorRequestIdIT {
                 .content()
                 .contains(ids)
                 .contains(
-                        "\"referer\":null,\"route\":\"shop\",\"reason\":\"connect_refused\",\"real_client\":\"127.0.0.1\"}");
+                        "\"referer\":null,\"route\":\"shop\",\"reason\":\"connect_refused\",\"real_client\":\"127.0.0.1\",\"trial\":null}");
     }
 
     @ParameterizedTest

@@ -93,7 +93,9 @@ public enum LogField {
     /** X-Request-ID as the endpoint was sent it. */
     REQUEST_ID,
     /** The field of this name as the endpoint was sent it: version, trace, span, flags. */
-    TRACEPARENT;
+    TRACEPARENT,
+    /** For a request that tested another endpoint than its usual one, {@code used} or {@code discarded}. */
+    TRIAL;
 
     private final String word = name().toLowerCase(Locale.ROOT);
 

@@ -109,7 +109,8 @@ public record LogFormat(boolean json, List<LogPart> parts) {
     private static final List<String> JSON_HEADERS = List.of("user-agent", "referer");
 
     /** These come last, so that the members of 0.3.0 keep their positions. */
-    private static final List<LogField> JSON_HTTP_END = List.of(LogField.ROUTE, LogField.REASON, LogField.REAL_CLIENT);
+    private static final List<LogField> JSON_HTTP_END =
+            List.of(LogField.ROUTE, LogField.REASON, LogField.REAL_CLIENT, LogField.TRIAL);
 
     public LogFormat {
         parts = List.copyOf(parts);

@@ -33,6 +33,7 @@ public record ValueTemplate(String text, List<LogPart> parts) {
             LogField.ENDPOINT,
             LogField.AFFINITY,
             LogField.RETRIES,
+            LogField.TRIAL,
             LogField.FAILURE,
             LogField.QUEUE_MS,
             LogField.CONNECT_MS,

@@ -80,6 +80,7 @@ final class TapLines {
                 "+" + millis(step.startMs()),
                 step.endpoint() == null ? step.pool() + " " + step.kind() : step.pool() + "/" + step.endpoint(),
                 named("for", step.by()),
+                step.trial() == null ? null : "as a trial",
                 "->",
                 step.status(),
                 step.failure(),

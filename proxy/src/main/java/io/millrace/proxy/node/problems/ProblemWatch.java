@@ -2,6 +2,7 @@ package io.millrace.proxy.node.problems;
 
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.backend.health.NodeHealth;
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.OutcomeReport;
 import io.millrace.proxy.control.report.ProblemReport;
@@ -34,6 +35,7 @@ public final class ProblemWatch {
     private final ProblemAlarms logAlarms;
     private final Rounds rounds = new Rounds("millrace-problems", SECOND_NANOS, SECOND_NANOS, this::sample);
     private Collection<LineSink> logs = List.of();
+    private List<Pool> pools = List.of();
     private volatile List<ProblemReport> problems = List.of();
 
     public ProblemWatch(NodeHealth health) {
@@ -50,6 +52,7 @@ public final class ProblemWatch {
     public synchronized void configure(InForce active, RouteTallies tallies, Collection<LineSink> sinks) {
         clients.configure(active, tallies);
         logs = sinks;
+        pools = active.pools();
     }
 
     public synchronized void onReload() {
@@ -85,9 +88,9 @@ public final class ProblemWatch {
         List<Finding> failing = new ArrayList<>();
         check("node log", ProcessLog.FAULTS, "raise log.level", nowNanos, failing);
         logs.forEach(log -> check("log " + log.name(), log.faults(), "raise the log's queue", nowNanos, failing));
-        problems = Stream.concat(unserved.stream(), failing.stream())
-                .map(Finding::report)
-                .toList();
+        Stream<ProblemReport> found =
+                Stream.concat(unserved.stream(), failing.stream()).map(Finding::report);
+        problems = Stream.concat(found, SlowZones.problems(pools)).toList();
         clientAlarms.follow(unserved, nowNanos);
         logAlarms.follow(failing, nowNanos);
         return true;

@@ -3,6 +3,7 @@ package io.millrace.proxy.stats.tally;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.Locale;
 
 /**
  * The course of one exchange or connection: when each phase began, what was answered, and how many bytes went where.
@@ -24,6 +25,15 @@ public final class Course {
 
     private static final long NOT_REACHED = Long.MIN_VALUE;
 
+    /** Whether the client of a trial got its result. */
+    public enum TrialResult {
+        USED,
+        DISCARDED;
+
+        private final String word = name().toLowerCase(Locale.ROOT);
+    }
+
+    private TrialResult trial;
     private Tally route;
     private Tally endpoint;
     private int status;
@@ -51,6 +61,7 @@ public final class Course {
         endpoint = null;
         status = 0;
         retries = 0;
+        trial = null;
         bytesIn = 0;
         bytesOut = 0;
         reportedIn = 0;
@@ -103,6 +114,7 @@ public final class Course {
     /** Takes the backend's phases from a request that was sent for this one. That request counts for the endpoint. */
     public void adopt(Course other) {
         retries = other.retries;
+        trial = other.trial;
         connectNanos = other.connectNanos;
         foundNanos = other.foundNanos;
     }
@@ -122,6 +134,11 @@ public final class Course {
         answeredNanos = NOT_REACHED;
         connectNanos = NOT_REACHED;
         foundNanos = NOT_REACHED;
+    }
+
+    /** Null if the request is no trial. */
+    public void trial(TrialResult result) {
+        trial = result;
     }
 
     public void end(long nowNanos) {
@@ -182,6 +199,10 @@ public final class Course {
 
     public int retries() {
         return retries;
+    }
+
+    public String trialWordOrNull() {
+        return trial == null ? null : trial.word;
     }
 
     public long bytesIn() {

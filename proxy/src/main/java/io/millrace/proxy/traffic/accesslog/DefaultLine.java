@@ -56,6 +56,7 @@ final class DefaultLine {
     private static final FixedText ROUTE = key("route");
     private static final FixedText REASON = key("reason");
     private static final FixedText REAL_CLIENT = key("real_client");
+    private static final FixedText TRIAL = key("trial");
 
     private boolean plain;
 
@@ -151,7 +152,8 @@ final class DefaultLine {
         at = text(out, REFERER.copyTo(out, at), record, REFERER_SLOT);
         at = word(out, ROUTE.copyTo(out, at), record.routeOrNull);
         at = word(out, REASON.copyTo(out, at), record.reasonOrNull);
-        return checked(out, REAL_CLIENT.copyTo(out, at), record.realClient.addressText());
+        at = checked(out, REAL_CLIENT.copyTo(out, at), record.realClient.addressText());
+        return word(out, TRIAL.copyTo(out, at), record.course.trialWordOrNull());
     }
 
     private static int requestId(byte[] out, int at, AccessRecord record) {

@@ -139,6 +139,7 @@ final class LineWriter {
             case RETRIES -> out.add(record.course.retries());
             case ENDED -> word(record.ended);
             case FAILURE -> word(record.failureOrNull);
+            case TRIAL -> word(record.course.trialWordOrNull());
             case REASON -> word(record.reasonOrNull);
             case REQUEST_MS -> millis(record.course.requestNanos());
             case QUEUE_MS -> millis(record.course.queueNanos());

@@ -81,7 +81,7 @@ public final class BackendCall {
         this.request = exchange.request;
         this.recorder = exchange.recorder;
         this.bond = new Bond(worker);
-        this.sampling = new RequestSampling(this, request);
+        this.sampling = new RequestSampling(this, exchange);
         this.search = new Search(this, exchange);
         this.sender = new RequestSender(this, exchange);
         this.receiver = new ResponseReceiver(this, exchange);
@@ -138,6 +138,7 @@ public final class BackendCall {
         passage.end();
         load.end();
         sampling.end();
+        exchange.course().trial(null);
         search.releaseSlot();
     }
 
@@ -349,6 +350,25 @@ public final class BackendCall {
         state = State.SEARCHING;
     }
 
+    /** Sends the request to its usual endpoint if it is a {@link TrialAttempt}. That needs no retry budget. */
+    boolean tryDiscardTrial(String why) {
+        if (sampling.discardableTrial() == null) {
+            return false;
+        }
+        passage.end();
+        load.end();
+        if (upstream != null) {
+            leaveUpstream(why);
+        } else {
+            exchange.tap.finishStep(why);
+            repeats.stopWaiting();
+            search.stop();
+        }
+        search.again();
+        sendRest();
+        return true;
+    }
+
     public void onUpstreamWritable() {
         exchange.moved();
         sender.sendBuffered();
@@ -421,7 +441,7 @@ public final class BackendCall {
     void onHeadTimeout() {
         sampling.onTimeout(worker.nowNanos());
         passage.failed(worker.nowNanos());
-        if (!repeats.tryRetry(Failure.HEAD_TOO_LATE.status())) {
+        if (!tryDiscardTrial(Failure.HEAD_TOO_LATE.word()) && !repeats.tryRetry(Failure.HEAD_TOO_LATE.status())) {
             exchange.fail(Failure.HEAD_TOO_LATE);
         }
     }
@@ -461,7 +481,9 @@ public final class BackendCall {
             sampling.onTimeout(worker.nowNanos());
         }
         EndpointBlame.requestFailed(failure, passage, awaitsResponse, exchange.requestNanos(), worker.nowNanos());
-        exchange.fail(failure);
+        if (!tryDiscardTrial(failure.word())) {
+            exchange.fail(failure);
+        }
     }
 
     /** Ends the request at its endpoint, and the client's use of its session. */
@@ -479,6 +501,7 @@ public final class BackendCall {
     /** The client has left or sent FIN, and the call may go on. A FIN right behind the request may be a half-close. */
     void onClientGone() {
         if (exchange.ageNanos() >= LearnedLimit.MIN_PATIENCE_NANOS && awaitsHead()) {
+            sampling.onClientGone();
             load.onUnanswered(passage.sentNanos(), worker.nowNanos());
         }
     }
@@ -492,6 +515,9 @@ public final class BackendCall {
 
     /** Gives up the search and the connection, which {@code reuse} keeps for the next request. Harmless when idle. */
     void stop(boolean reuse) {
+        if (queued()) {
+            sampling.onShed();
+        }
         state = State.IDLE;
         sender.closeBuffer();
         if (!searched) {
@@ -517,6 +543,8 @@ public final class BackendCall {
     void addTo(Footprint footprint) {
         RequestBuffer buffer = sender.buffer();
         footprint.add(sentBody.heldBytes() + (buffer == null ? 0 : buffer.heldBytes()));
+        TrialAttempt trial = sampling.discardableTrial();
+        footprint.add(trial == null ? 0 : trial.heldBytes());
         search.finder.measure(footprint);
         if (upstream != null) {
             upstream.measure(footprint);

@@ -62,9 +62,10 @@ final class ExchangeTap {
         }
     }
 
-    void attempt(Pool pool, Endpoint endpoint) {
+    void attempt(Pool pool, Endpoint endpoint, boolean trial) {
         if (timeline != null) {
             timeline.attempt(pool, endpoint);
+            timeline.markTrial(trial);
         }
     }
 

@@ -71,6 +71,9 @@ public final class Repeats implements Load.Waiter {
         Endpoint endpoint = call.upstream().endpoint();
         long uploadQuietNanos = downstream.requestComplete() ? 0 : exchange.quietNanos();
         EndpointBlame.connectionLost(call.upstream(), call.passage, answerBegun, uploadQuietNanos, worker.nowNanos());
+        if (call.tryDiscardTrial(Failure.ANSWER_CUT.word())) {
+            return;
+        }
         if (call.sent() && !answerBegun && (repeatable() || mayHaveCrossedClose()) && tryReplay()) {
             call.leaveUpstream(Failure.ANSWER_CUT.word());
             replay(endpoint);

@@ -8,7 +8,10 @@ import io.millrace.proxy.backend.pool.Affinity;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Priority;
+import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.wire.CredentialHeaders;
+import io.millrace.proxy.traffic.wire.CredentialParameters;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,21 +19,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shows the requests of a {@link BackendCall} to the search for slow endpoints, in pools with {@code overload}.
  *
- * <p>Threading: the worker of the client's connection. It takes no lock and allocates nothing.
+ * <p>Threading: the worker of the client's connection. It takes no lock, and allocates only for trials.
  */
 @NullMarked
 final class RequestSampling {
 
     private final BackendCall call;
+    private final Exchange exchange;
     private final Request request;
     private @Nullable Sample sample;
 
     /** Where the request has gone as a trial. */
     private @Nullable Endpoint trialTarget;
 
-    RequestSampling(BackendCall call, Request request) {
+    /** Null unless the request is a trial that can still be discarded. */
+    private @Nullable TrialAttempt attempt;
+
+    RequestSampling(BackendCall call, Exchange exchange) {
         this.call = call;
-        this.request = request;
+        this.exchange = exchange;
+        this.request = exchange.request;
     }
 
     /** The endpoint of a trial that takes this request; null to balance it as usual. Call it before each pick. */
@@ -43,16 +51,55 @@ final class RequestSampling {
         if (sampler == null || !sampler.hasTrials() || wasTrial || !firstAttempt || !mayBeTrial(pool)) {
             return null;
         }
-        boolean important = request.plan().forwarding().priority() == Priority.HIGH
-                || !call.head().method().safe();
-        Trial.Cost cost = sticky() ? Trial.Cost.STICKY : important ? Trial.Cost.HIGH : Trial.Cost.LOW;
-        Trial trial = sampler.takeTrial(
-                kind(call.head()), sticky() && important ? Trial.Cost.HIGH_AND_STICKY : cost, nowNanos);
+        int kind = kind(call.head());
+        Trial trial = sampler.takeTrial(kind, cost(), nowNanos);
         if (trial != null) {
             sample = trial.sample();
             trialTarget = pool.endpoints().get(sampler.memberOf(trial));
+            attempt = repeatable() ? new TrialAttempt(call, exchange, trial.timeoutNanos(kind)) : null;
         }
         return trialTarget;
+    }
+
+    private Trial.Cost cost() {
+        // The client of a fetch or a subrequest has the same timeout, and the trial cannot extend that one.
+        boolean important = !repeatable()
+                || request.plan().forwarding().priority() == Priority.HIGH
+                || (exchange.downstream instanceof InternalStream && exchange.requestNanos() > 0);
+        if (sticky()) {
+            return important ? Trial.Cost.HIGH_AND_STICKY : Trial.Cost.STICKY;
+        }
+        return important || !anonymous() ? Trial.Cost.HIGH : Trial.Cost.LOW;
+    }
+
+    private boolean repeatable() {
+        return call.head().method().safe() && !call.head().hasBody();
+    }
+
+    private boolean anonymous() {
+        TlsFacts tls = request.client().tlsOrNull();
+        return !request.authenticated()
+                && (tls == null || !tls.verified())
+                && !CredentialHeaders.anyReceived(call.head())
+                && !CredentialParameters.any(call.head());
+    }
+
+    /** Whether the current attempt is a trial. */
+    boolean isTrial() {
+        return trialTarget != null;
+    }
+
+    @Nullable
+    TrialAttempt discardableTrial() {
+        return attempt;
+    }
+
+    /** The trial can no longer be discarded. */
+    void closeTrial() {
+        if (attempt != null) {
+            attempt.close();
+            attempt = null;
+        }
     }
 
     /* A standby, or a zone that waits for the operator, must get no writes. */
@@ -70,9 +117,9 @@ final class RequestSampling {
         return call.bond.recognized() || call.pool().keyRuleOrNull() != null;
     }
 
-    /** Whether the response must leave the client's sticky session where it is. */
+    /** Whether the response must neither move nor start a sticky session. Only a write starts one where it was stored. */
     boolean keepsSession() {
-        return trialTarget != null && call.bond.recognized();
+        return trialTarget != null && (repeatable() || call.bond.recognized());
     }
 
     /** The endpoint has the whole request. */
@@ -115,8 +162,21 @@ final class RequestSampling {
         }
     }
 
+    /** The client has left, although the request may stay at its endpoint. */
+    void onClientGone() {
+        endSample(0);
+    }
+
+    void onShed() {
+        PoolSampler sampler = call.pool().samplerOrNull();
+        if (sampler != null) {
+            sampler.onShed();
+        }
+    }
+
     void end() {
         endSample(0);
+        closeTrial();
         trialTarget = null;
     }
 

@@ -82,9 +82,14 @@ public final class ResponseReceiver {
         }
         long nowNanos = call.worker.nowNanos();
         noteAnswer(response, nowNanos);
-        if (call.repeats.tryRetry(response.status())) {
-            return false;
+        TrialAttempt trial = call.sampling.discardableTrial();
+        if (trial != null) {
+            return trial.onHead(response, framing);
         }
+        return !call.repeats.tryRetry(response.status()) && passHead(response, framing, nowNanos);
+    }
+
+    private boolean passHead(ResponseHead response, BodyFraming framing, long nowNanos) {
         call.onAnswering();
         responder.buffer(response);
         if (!exchange.sendHead(response, framing, bind(response, nowNanos))) {
@@ -133,7 +138,7 @@ public final class ResponseReceiver {
             call.fail(Failure.BAD_ANSWER);
             return false;
         }
-        if (request.head().minorVersion() > 0) {
+        if (request.head().minorVersion() > 0 && call.sampling.discardableTrial() == null) {
             responder.sendInterim(response);
         }
         return true;
@@ -162,12 +167,19 @@ public final class ResponseReceiver {
     /** The next {@code bytes} of the response's body in {@code source}, which remains the caller's. */
     public void onResponseData(ByteBuf source, int bytes) {
         exchange.moved();
-        responder.data(source, bytes);
+        TrialAttempt trial = call.sampling.discardableTrial();
+        if (trial != null) {
+            trial.onData(source, bytes);
+        } else {
+            responder.data(source, bytes);
+        }
     }
 
     /** Lets the next {@code bytes} of the response's body come straight from {@code source}, where that is possible. */
     public void spliceResponse(TcpSocket source, long bytes) {
-        responder.splice(source, bytes);
+        if (call.sampling.discardableTrial() == null) {
+            responder.splice(source, bytes);
+        }
     }
 
     /** Counts body bytes that the kernel has spliced. */
@@ -178,7 +190,7 @@ public final class ResponseReceiver {
 
     /** Whether the client's side has no room for more of the response. */
     public boolean downstreamFull() {
-        return responder.full();
+        return call.sampling.discardableTrial() == null && responder.full();
     }
 
     public void onResponseReadComplete() {
@@ -187,6 +199,10 @@ public final class ResponseReceiver {
 
     /** The response is complete. {@code reusable} says whether the backend keeps its connection. */
     public void onResponseEnd(byte @Nullable [] trailers, int trailersLength, boolean reusable) {
+        TrialAttempt trial = call.sampling.discardableTrial();
+        if (trial != null && !passTrial(trial)) {
+            return;
+        }
         if (trailers != null
                 && EndpointErrors.isError(trailers, trailersLength, call.pool().keyRuleOrNull() == null)) {
             call.passage.countError();
@@ -201,6 +217,26 @@ public final class ResponseReceiver {
                 && call.sender.sentAll()
                 && (poolable || call.upstream().ownershipOrNull() != null);
         exchange.complete(reuse, trailers, trailersLength);
+    }
+
+    /** Sends the response that a trial has held back. Returns whether its end is to follow. */
+    private boolean passTrial(TrialAttempt trial) {
+        TrialAttempt.Held held = trial.onEnd();
+        if (held == null) {
+            return false;
+        }
+        call.sampling.closeTrial();
+        try {
+            if (!passHead(held.head(), held.framing(), call.worker.nowNanos())) {
+                return false;
+            }
+            if (call.answering() && held.body().isReadable()) {
+                responder.data(held.body(), held.body().readableBytes());
+            }
+            return call.answering();
+        } finally {
+            held.body().release();
+        }
     }
 
     /** The backend's response broke a rule of the grammar. */

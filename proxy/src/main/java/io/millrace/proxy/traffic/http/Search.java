@@ -12,6 +12,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.stats.tally.Course;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -303,9 +304,14 @@ final class Search implements EndpointSlot.Waiter {
     /** A trial needs no room under a learned limit, which it helps to correct. A configured limit holds. */
     private boolean tryTrial(long nowNanos) {
         boolean firstAttempt = tried == null && slot == null;
-        if (exchange.sampling.keepsSession()) {
-            // A trial has failed. The client's own endpoint is picked only while nothing has been tried.
+        if (exchange.sampling.isTrial()) {
+            // A trial has failed. The search starts over, as if there had been none.
+            owner.course().trial(Course.TrialResult.DISCARDED);
+            exchange.receiver.begin();
+            releaseSlot();
             tried = null;
+            lost = null;
+            begunNanos = nowNanos;
         }
         Endpoint trial = exchange.sampling.pickTrial(firstAttempt, nowNanos);
         if (trial == null) {
@@ -316,6 +322,7 @@ final class Search implements EndpointSlot.Waiter {
             exchange.sampling.end();
             return false;
         }
+        owner.course().trial(Course.TrialResult.USED);
         finder.goTo(trial, nowNanos);
         return true;
     }
@@ -368,7 +375,7 @@ final class Search implements EndpointSlot.Waiter {
 
     /** An attempt at {@code endpoint} begins. */
     void beginAttempt(Endpoint endpoint, long nowNanos) {
-        owner.tap.attempt(pool, endpoint);
+        owner.tap.attempt(pool, endpoint, exchange.sampling.isTrial());
         passage.begin(endpoint.traffic(), worker.index(), nowNanos);
         if (kind != 0) {
             exchange.load.begin(pool, endpoint, slot, kind, nowNanos);

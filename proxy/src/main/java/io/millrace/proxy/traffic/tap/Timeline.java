@@ -41,7 +41,12 @@ public final class Timeline {
             @JsonPropertyDescription("Missing if there was none") @Nullable
             String failure,
 
-            boolean finished) {}
+            boolean finished,
+
+            @JsonPropertyDescription(
+                    "True for an attempt that tests another endpoint than the usual one; otherwise missing")
+            @Nullable
+            Boolean trial) {}
 
     /** A step that may still change. */
     public final class Step {
@@ -52,6 +57,7 @@ public final class Timeline {
         private long connectNanos = -1;
         private long durationNanos = -1;
         private int status;
+        private boolean trial;
         private @Nullable String failure;
 
         private Step(String kind, String pool, @Nullable Endpoint endpoint) {
@@ -79,7 +85,8 @@ public final class Timeline {
                     connectNanos < 0 ? null : millis(connectNanos),
                     status == 0 ? null : status,
                     failure,
-                    durationNanos >= 0);
+                    durationNanos >= 0,
+                    trial ? true : null);
         }
     }
 
@@ -115,6 +122,12 @@ public final class Timeline {
 
     public void attempt(Pool pool, Endpoint endpoint) {
         begin(new Step("attempt", pool.name(), endpoint));
+    }
+
+    public void markTrial(boolean trial) {
+        if (current != null) {
+            current.trial = trial;
+        }
     }
 
     /** A wait that is renewed, as by polling, stays one step. */

@@ -133,6 +133,10 @@ final class SlowSite {
         backends.subList(0, primaries).forEach(backend -> backend.factor = factor);
     }
 
+    List<String> untestedSlowZones() {
+        return pool.samplerOrNull().untestedSlowZones();
+    }
+
     double primaryShare() {
         return monitor.status().get(0).selection().share(0);
     }
@@ -240,6 +244,7 @@ final class SlowSite {
         double patience = 2;
         boolean needsWorker = true;
         boolean high;
+        boolean writes;
 
         /** Whether no two requests have the same path. */
         boolean diverse;
@@ -288,6 +293,9 @@ final class SlowSite {
         private Trial trial;
         private boolean ended;
 
+        /** Identifies the visit to an endpoint; null while there is none. */
+        private Object attempt;
+
         Request(Clients clients) {
             this.clients = clients;
             this.kind = clients.diverse ? random.nextInt() : clients.kind;
@@ -298,8 +306,26 @@ final class SlowSite {
             Endpoint target = pickTrial();
             if (target != null) {
                 onSlot(target);
-                return;
+                if (!clients.writes) {
+                    after(trial.timeoutNanos(kind) / 1e9, this::discardTrial);
+                }
+            } else {
+                balance();
             }
+        }
+
+        private void discardTrial() {
+            if (!ended) {
+                endSample(0);
+                load.end();
+                passage.end();
+                trial = null;
+                attempt = null;
+                balance();
+            }
+        }
+
+        private void balance() {
             if (pool.controlsOverload() && pool.counters().limiter().engaged()) {
                 slot = new EndpointSlot(worker, pool, this, clients.high ? Priority.HIGH : Priority.NORMAL, 1L << kind);
             }
@@ -317,7 +343,9 @@ final class SlowSite {
         }
 
         private Endpoint pickTrial() {
-            Trial.Cost cost = clients.home >= 0 ? Trial.Cost.STICKY : clients.high ? Trial.Cost.HIGH : Trial.Cost.LOW;
+            Trial.Cost cost = clients.home >= 0
+                    ? Trial.Cost.STICKY
+                    : clients.high || clients.writes ? Trial.Cost.HIGH : Trial.Cost.LOW;
             trial = pool.samplerOrNull() == null ? null : pool.samplerOrNull().takeTrial(kind, cost, nowNanos);
             if (trial != null) {
                 trials++;
@@ -343,16 +371,18 @@ final class SlowSite {
             if (sample != null) {
                 sample.sent(kind, clients.home >= 0, nowNanos);
             }
+            Object current = new Object();
+            attempt = current;
             double seconds = clients.cost.applyAsDouble(random);
             if (clients.needsWorker) {
-                backends.get(endpoint.address().getPort() - 1).accept(seconds, () -> onResponse(endpoint));
+                backends.get(endpoint.address().getPort() - 1).accept(seconds, () -> onResponse(endpoint, current));
             } else {
-                after(seconds, () -> onResponse(endpoint));
+                after(seconds, () -> onResponse(endpoint, current));
             }
         }
 
-        private void onResponse(Endpoint endpoint) {
-            if (ended) {
+        private void onResponse(Endpoint endpoint, Object of) {
+            if (ended || !of.equals(attempt)) {
                 return;
             }
             passage.answered(Answer.OK, nowNanos);
@@ -390,6 +420,9 @@ final class SlowSite {
             endSample(status);
             load.onUnanswered(passage.sentNanos(), nowNanos);
             passage.end();
+            if (attempt == null && slot != null && pool.samplerOrNull() != null) {
+                pool.samplerOrNull().onShed();
+            }
             if (slot != null) {
                 slot.release();
             }

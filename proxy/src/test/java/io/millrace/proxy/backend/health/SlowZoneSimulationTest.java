@@ -139,8 +139,8 @@ class SlowZoneSimulationTest {
             site.backends.subList(0, slow).forEach(backend -> backend.factor = 80);
             site.run(within);
             assertThat(site.transitions(ENDPOINT_EJECTED).size()).as("ejected").isEqualTo(slow);
-            site.run(SECONDS);
-            all.forEach(clients -> assertThat(clients.servedShare()).isGreaterThan(0.95));
+            site.run(280);
+            all.forEach(clients -> assertThat(clients.servedShare()).isEqualTo(1));
             site.slowPrimary(1);
             site.run(60);
             assertThat(site.transitions(ENDPOINT_RETURNED).size())
@@ -172,13 +172,84 @@ class SlowZoneSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"writes, 1.5, 1", "writes, 0.1, 20", "sticky, 2, 1", "sticky, 0.4, 5"})
+    void writesAndSessionsStayWithAZoneThatServesThem(String type, double service, double slowdown) {
+        simulate(1, 1, 500, site -> {
+            Clients clients = site.clients(1, 4, cost("constant", service));
+            clients.patience = 30;
+            clients.writes = type.equals("writes");
+            clients.home = clients.writes ? -1 : 0;
+            site.run(10);
+            assertThat(site.trials).isZero();
+            site.slowPrimary(slowdown);
+            site.run(100);
+            assertThat(clients.lost).as("lost").isZero();
+            assertThat(site.trials).as("trials").isZero();
+            assertNothingMoved(site);
+            assertThat(site.untestedSlowZones()).isEqualTo(slowdown == 1 ? List.of() : List.of("a"));
+            site.slowPrimary(1);
+            site.run(15);
+            assertThat(site.untestedSlowZones()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 500, 4", "2, 10, 500, 4", "2, 0.001, 4, 8"})
+    void neitherImpatientClientsNorAPeakSendWritesToTheStandby(int kind, double leaving, int workers, double rate) {
+        simulate(1, 1, workers, site -> {
+            Clients writers = site.clients(1, rate, cost("constant", 1.5));
+            writers.writes = true;
+            writers.patience = 60;
+            site.clients(kind, leaving, cost("constant", 1.5)).patience = 1;
+            site.run(100);
+            assertThat(writers.trials).isZero();
+        });
+    }
+
+    @Tag("overload")
+    @ParameterizedTest
+    @CsvSource({"4, 40, 2, 10", "500, 40, 2, 10", "4, 40, 10, 25", "4, 40, 30, 50", "4, 4000, 60, 70"})
+    void writesLeaveAZoneThatLosesThemAndDoNotTestItsReturn(int workers, double slowdown, double patience, int within) {
+        simulate(1, 1, workers, site -> {
+            Clients writers = site.clients(1, 20, USUAL);
+            writers.writes = true;
+            writers.patience = patience;
+            site.run(10);
+            site.slowPrimary(slowdown);
+            site.run(within);
+            assertThat(site.primaryShare()).as("share when slow").isZero();
+            site.run(60);
+            assertThat(site.trials).isZero();
+            assertThat(writers.lost).isZero();
+            site.slowPrimary(1);
+            site.backends.get(0).workers = 500;
+            site.run(400);
+            assertThat(site.primaryShare()).isEqualTo(1);
+        });
+    }
+
+    @Tag("overload")
+    @Test
+    void anUntestedZoneThatIsStillSlowIsEjectedAgain() {
+        simulate(2, 2, 4, site -> {
+            Clients writers = site.clients(1, 20, USUAL);
+            writers.writes = true;
+            site.run(10);
+            site.slowPrimary(40);
+            site.run(3600);
+            assertThat(writers.servedShare()).isGreaterThan(0.98);
+        });
+    }
+
     @Test
     void trialsAreFewAndSpareImportantRequests() {
         simulate(1, 1, 4, site -> {
             Clients high = site.clients(1, 10, USUAL);
             high.high = true;
-            failOver(site);
+            Clients usual = failOver(site);
             site.run(100);
+            assertThat(usual.lost).isZero();
             assertThat(site.trials).isBetween(10, 20);
             assertThat(high.trials).isZero();
         });

@@ -106,10 +106,13 @@ class SlowEndpointsIT {
             assertThat(watched.member(0).ejectedBecause()).startsWith("slow: ");
 
             a.holds = "";
-            Await.until(
-                    BOUND,
-                    () -> "the return",
-                    () -> !watched.of(Kind.ENDPOINT_RETURNED).isEmpty());
+            try (User visitors = new User(watched, 10)) {
+                visitors.awaitResponses("a", 1);
+                Await.until(
+                        BOUND,
+                        () -> "the return",
+                        () -> !watched.of(Kind.ENDPOINT_RETURNED).isEmpty());
+            }
             assertThat(onA.cookie).isNotEqualTo(before);
             assertThat(onB.cookiesSet).hasValue(0);
             assertThat(watched.of(Kind.ENDPOINT_EJECTED)).hasSize(1);
@@ -178,7 +181,7 @@ class SlowEndpointsIT {
         }
     }
 
-    /** Sends requests at a fixed rate, keeps its cookie, and leaves after 2 s. */
+    /** Sends requests at a fixed rate, keeps its cookie if it has a home, and leaves after 2 s. */
     private static final class User implements AutoCloseable {
         final AtomicInteger cookiesSet = new AtomicInteger();
         volatile String cookie = "";
@@ -186,6 +189,7 @@ class SlowEndpointsIT {
         private final ExecutorService threads = Executors.newCachedThreadPool();
         private final InetSocketAddress address;
         private final Thread pacer;
+        private final boolean sticky;
         private volatile boolean closed;
 
         User(Watched watched, int perSecond) {
@@ -193,6 +197,7 @@ class SlowEndpointsIT {
         }
 
         User(Watched watched, int perSecond, String home) {
+            sticky = !home.isEmpty();
             address = watched.node().web();
             Await.until("a session at " + home, () -> {
                 cookie = "";
@@ -212,7 +217,8 @@ class SlowEndpointsIT {
             try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
                 socket.setSoTimeout(2_000);
                 socket.setSoLinger(true, 0);
-                String head = "GET /page HTTP/1.1\r\nHost: a\r\nConnection: close\r\nCookie: " + cookie + "\r\n\r\n";
+                String head = "GET /page HTTP/1.1\r\nHost: a\r\nConnection: close\r\n"
+                        + (sticky ? "Cookie: " + cookie + "\r\n" : "") + "\r\n";
                 socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
                 String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
                 Matcher set = COOKIE.matcher(response);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.lab.ChildProcess;
+import io.millrace.proxy.lab.NpmPackages;
 import io.millrace.proxy.lab.Programs;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.testing.TestNode;
@@ -113,11 +114,7 @@ final class HttpCacheSuiteIT {
     /** Installs the suite without running any of its scripts, and returns its directory. */
     private static Path install() throws Exception {
         Path prefix = Files.createDirectories(Path.of("target", "suites", "npm").toAbsolutePath());
-        Shell.HOST.run(
-                "\"$1\" install --prefix \"$2\" --ignore-scripts --no-audit --no-fund --prefer-offline \"$3\"",
-                Programs.npm(),
-                prefix,
-                PACKAGE);
+        NpmPackages.install(prefix, PACKAGE);
         return prefix.resolve("node_modules/http-cache-tests");
     }
 

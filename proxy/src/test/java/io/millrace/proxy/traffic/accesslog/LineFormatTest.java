@@ -35,7 +35,7 @@ class LineFormatTest {
                 "method":"GET","host":"Example.org","target":"/a/b?q=1","status":200,"bytes_in":10,"bytes_out":5000,"pool":"app",
                 "zone":"east","tier":1,"endpoint":"10.0.0.9:8080","affinity":null,"retries":0,"ended":"--","failure":null,"request_ms":1.500,"queue_ms":0.250,
                 "connect_ms":2.000,"response_ms":10.001,"data_ms":3.000,"total_ms":16.751,"tls_version":null,"request_id":"theirs",
-                "user_agent":"cat/1","referer":null,"traceparent":null,"route":null,"reason":null,"real_client":"192.0.2.7"}"""));
+                "user_agent":"cat/1","referer":null,"traceparent":null,"route":null,"reason":null,"real_client":"192.0.2.7","trial":null}"""));
     }
 
     @Test
