@@ -124,8 +124,22 @@ public final class RequestConditions {
                 start = 0;
                 end = bytes.length;
             }
-            return onlyPresence ? (start < end) == match.present() : test.passes(bytes, start, end);
+            return onlyPresence
+                    ? (start < end) == match.present()
+                    : test.passes(bytes, start, end) && (onlyQuery || passesWithOwnPath(test, request));
         };
+    }
+
+    /** A route that matches only the target as sent must not hide the guard of the file that it leads to. */
+    private static boolean passesWithOwnPath(ValueCondition test, RouteRequest request) {
+        String path = request.ownPath();
+        if (path == null) {
+            return true;
+        }
+        RequestHead head = request.head();
+        String query = new String(head.bytes(), head.pathEnd(), head.targetEnd() - head.pathEnd(), ISO_8859_1);
+        byte[] target = (path + query).getBytes(ISO_8859_1);
+        return test.passes(target, 0, target.length);
     }
 
     private static Predicate<RouteRequest> allOf(List<Predicate<RouteRequest>> conditions) {

@@ -170,20 +170,30 @@ final class Ambiguity<T> {
         if (file.kind() == OwnPath.Kind.TARGET) {
             List<String> readings = PathReadings.of(file.text());
             return readings.isEmpty()
-                    || conflicts(routes, readings, routed, chosen).stream()
+                    || readings.stream()
+                            .flatMap(reading -> owners(routes, reading, routed, chosen).stream())
                             .distinct()
                             .anyMatch(other -> guards(other, file, path.startsWith("/") ? path : "/", routed, chosen));
         }
         for (String reading : PathReadings.isPlain(request.bytes(), start, request.pathEnd())
                 ? List.of(path)
                 : PathReadings.of(path)) {
-            for (Route<T> other : conflicts(routes, List.of(file.resolve(reading)), routed, chosen)) {
+            for (Route<T> other : owners(routes, file.resolve(reading), routed, chosen)) {
                 if (guards(other, file, reading, routed, chosen)) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    /** The routes that a direct request for this path could take, if they conflict with the chosen one. */
+    private List<@Nullable Route<T>> owners(
+            HostRoutes<T> routes, String path, RouteRequest routed, @Nullable Route<T> chosen) {
+        routed.ownPath = path;
+        List<@Nullable Route<T>> found = conflicts(routes, List.of(path), routed, chosen);
+        routed.ownPath = null;
+        return found;
     }
 
     private boolean guards(

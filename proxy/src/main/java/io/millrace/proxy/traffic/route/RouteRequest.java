@@ -32,6 +32,10 @@ public class RouteRequest {
     private @Nullable String pathText;
     private @Nullable Map<BooleanSupplier, Boolean> decided;
 
+    /** See {@link #ownPath()}. */
+    @Nullable
+    String ownPath;
+
     /** Holds the host, and the path as it was sent. */
     byte[] bytes = ROOT;
 
@@ -52,6 +56,7 @@ public class RouteRequest {
     public final RouteRequest set(byte[] text, int hostFrom, int hostTo, int pathFrom, int pathTo) {
         head = null;
         decided = null;
+        ownPath = null;
         hostText = null;
         bytes = text;
         hostStart = hostFrom;
@@ -104,6 +109,11 @@ public class RouteRequest {
         pathStart = start;
         pathEnd = end;
         pathText = null;
+    }
+
+    /** The {@link OwnPath} whose route is being looked up, percent-encoded; null in any other lookup. */
+    public final @Nullable String ownPath() {
+        return ownPath;
     }
 
     /** Holds the path that is being looked up. */

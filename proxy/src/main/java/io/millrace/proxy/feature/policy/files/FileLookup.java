@@ -86,7 +86,7 @@ final class FileLookup {
         FilePath below = path == null || prefix == null ? path : path.below(prefix);
         Found found = below == null ? null : first(roots, below);
         if (found != null && !found.entry().attributes().isDirectory()) {
-            return open(found.entry(), ownPaths(found), largeBytes, worker);
+            return open(found.entry(), List.of(new OwnPath(OwnPath.Kind.SUFFIX, found.suffix())), largeBytes, worker);
         }
         Entry file = null;
         if (found != null) {
@@ -108,18 +108,18 @@ final class FileLookup {
         return file == null ? new LookupResult(Outcome.MISSING) : open(file, fallbackPaths, largeBytes, worker);
     }
 
-    /** A compressed copy counts without {@code precompressed} too, since only the guarded route may have that key. */
-    private static List<OwnPath> ownPaths(Found found) throws IOException {
-        List<OwnPath> paths = new ArrayList<>();
-        if (!found.suffix().isEmpty()) {
-            paths.add(new OwnPath(OwnPath.Kind.SUFFIX, found.suffix()));
-        }
-        Entry file = found.entry();
+    /**
+     * The paths whose guards apply to a file, apart from the requested one. A compressed copy has those of its original
+     * even without {@code precompressed}, since only the guarded route may have that key.
+     */
+    private static List<OwnPath> guardedPaths(Entry file, List<OwnPath> ownPaths) throws IOException {
+        List<OwnPath> paths = new ArrayList<>(ownPaths);
+        paths.removeIf(path -> path.text().isEmpty());
         String name = OwnPath.original(file.name());
         if (!name.equals(file.name())) {
             Entry original = file.root().find(FilePath.sibling(file.relative(), name), name);
             if (original != null && original.attributes().isRegularFile()) {
-                paths.add(new OwnPath(OwnPath.Kind.COPY, found.suffix()));
+                ownPaths.forEach(path -> paths.add(path.toOriginal()));
             }
         }
         return List.copyOf(paths);
@@ -171,12 +171,12 @@ final class FileLookup {
 
     private LookupResult open(Entry original, List<OwnPath> ownPaths, long largeBytes, Worker worker)
             throws IOException {
-        LookupResult result = new LookupResult(Outcome.FILE, ownPaths);
+        LookupResult result = new LookupResult(Outcome.FILE);
         boolean complete = false;
         try {
-            complete = tryAdd(result, original, null, largeBytes, worker);
+            complete = tryAdd(result, original, guardedPaths(original, ownPaths), null, largeBytes, worker);
             for (ContentCoding coding : config.precompressed() ? CODINGS : List.<ContentCoding>of()) {
-                complete = complete && tryAddCompressed(result, original, coding, largeBytes, worker);
+                complete = complete && tryAddCompressed(result, original, ownPaths, coding, largeBytes, worker);
             }
             return complete ? result : new LookupResult(Outcome.OVERLOADED);
         } finally {
@@ -187,7 +187,12 @@ final class FileLookup {
     }
 
     private boolean tryAddCompressed(
-            LookupResult result, Entry original, ContentCoding coding, long largeBytes, Worker worker)
+            LookupResult result,
+            Entry original,
+            List<OwnPath> ownPaths,
+            ContentCoding coding,
+            long largeBytes,
+            Worker worker)
             throws IOException {
         String suffix = switch (coding) {
             case ZSTD -> ".zst";
@@ -197,7 +202,11 @@ final class FileLookup {
         try {
             Path relative = FilePath.sibling(original.relative(), original.name() + suffix);
             Entry file = original.root().find(relative, original.name());
-            return file == null || file.attributes().isDirectory() || tryAdd(result, file, coding, largeBytes, worker);
+            List<OwnPath> paths =
+                    ownPaths.stream().map(path -> path.toCopy(suffix)).toList();
+            return file == null
+                    || file.attributes().isDirectory()
+                    || tryAdd(result, file, paths, coding, largeBytes, worker);
         } catch (AccessDeniedException denied) {
             // The original can still be served.
             return true;
@@ -206,7 +215,12 @@ final class FileLookup {
 
     /** Returns false if too many files are open. */
     private boolean tryAdd(
-            LookupResult result, Entry entry, @Nullable ContentCoding coding, long largeBytes, Worker worker)
+            LookupResult result,
+            Entry entry,
+            List<OwnPath> ownPaths,
+            @Nullable ContentCoding coding,
+            long largeBytes,
+            Worker worker)
             throws IOException {
         long size = entry.attributes().size();
         boolean small = size <= FileVariant.SMALL_BYTES;
@@ -229,7 +243,9 @@ final class FileLookup {
             FileSnapshot snapshot = content != null && size >= FileBody.MIN_SENDFILE_BYTES
                     ? threads.snapshots().acquire(entry.realPath(), content)
                     : null;
-            result.add(new FileVariant(entry, coding, config.precompressed(), content, snapshot, small ? null : file));
+            result.add(
+                    new FileVariant(entry, coding, config.precompressed(), content, snapshot, small ? null : file),
+                    ownPaths);
             kept = !small;
             return true;
         } finally {

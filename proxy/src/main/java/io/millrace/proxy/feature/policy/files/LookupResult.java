@@ -23,26 +23,28 @@ final class LookupResult {
     }
 
     private final Outcome outcome;
-    private final List<OwnPath> ownPaths;
 
     /** The original, then the forms in {@link #codings}. */
     private final List<FileVariant> variants = new ArrayList<>(1);
 
     private final List<ContentCoding> codings = new ArrayList<>();
 
-    LookupResult(Outcome outcome) {
-        this(outcome, List.of());
-    }
+    /** For each variant, the paths whose guards apply to it. */
+    private final List<List<OwnPath>> ownPaths = new ArrayList<>(1);
 
-    LookupResult(Outcome outcome, List<OwnPath> ownPaths) {
+    LookupResult(Outcome outcome) {
         this.outcome = outcome;
-        this.ownPaths = ownPaths;
     }
 
     /** Whether the file was found under another name than the requested one, and a route guards that name. */
     boolean isGuardedFrom(Request request) {
-        for (int i = 0; i < ownPaths.size(); i++) {
-            if (request.owner().isGuarded(ownPaths.get(i))) {
+        return outcome == Outcome.FILE && isGuarded(0, request);
+    }
+
+    private boolean isGuarded(int variant, Request request) {
+        List<OwnPath> paths = ownPaths.get(variant);
+        for (int i = 0; i < paths.size(); i++) {
+            if (request.owner().isGuarded(paths.get(i))) {
                 return true;
             }
         }
@@ -50,7 +52,8 @@ final class LookupResult {
     }
 
     /** Ownership: takes {@code variant}. The original comes first. */
-    void add(FileVariant variant) {
+    void add(FileVariant variant, List<OwnPath> paths) {
+        ownPaths.add(paths);
         variants.add(variant);
         if (variant.coding() != null) {
             codings.add(variant.coding());
@@ -61,9 +64,11 @@ final class LookupResult {
         return outcome;
     }
 
+    /** The compressed copy that the client prefers, unless a route guards it; otherwise the original. */
     FileVariant variantFor(Request request) {
         ContentCoding best = codings.isEmpty() ? null : AcceptedEncodings.best(request.head(), codings);
-        return variants.get(best == null ? 0 : 1 + codings.indexOf(best));
+        int preferred = best == null ? 0 : 1 + codings.indexOf(best);
+        return variants.get(preferred > 0 && isGuarded(preferred, request) ? 0 : preferred);
     }
 
     /** Whether it can answer later requests. */

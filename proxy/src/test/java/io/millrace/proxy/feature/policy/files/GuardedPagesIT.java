@@ -108,6 +108,46 @@ final class GuardedPagesIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"403, index.html", "404, compressed"})
+    void aGuardedCopyIsNotSentInPlaceOfItsOriginal(int status, String body) throws Exception {
+        Files.writeString(root.resolve("index.html.gz"), "compressed");
+        try (TestNode site = start("", """
+                { match: { path: =/index.html.gz }, respond: { status: %d } },
+                { static: { root: ROOT, precompressed: true, fallback: /index.html } }
+                """.formatted(status), "")) {
+            for (String path : List.of("/index.html", "/", "/none")) {
+                String request = "GET " + path + " HTTP/1.1\r\nHost: a\r\nAccept-Encoding: gzip\r\n\r\n";
+                assertThat(site.exchange(request).text()).as(path).isEqualTo(body);
+            }
+        }
+    }
+
+    @Test
+    void aPageThatIsACompressedCopyHasTheGuardsOfItsOriginal() throws Exception {
+        Files.writeString(root.resolve("index.html.gz"), "compressed");
+        Files.writeString(root.resolve("open/index.html.gz"), "compressed");
+        try (TestNode site = start("", """
+                { match: { path: =/index.html }, respond: { status: 403 } },
+                { static: { root: ROOT, index: [ index.html.gz ], fallback: /index.html.gz } }
+                """, "")) {
+            assertStatus(site, 404, "/", "/none");
+            assertStatus(site, 200, "/open/");
+        }
+    }
+
+    @Test
+    void aMatchOnTheRawTargetNeitherLiftsNorAddsAGuard() throws Exception {
+        try (TestNode site = start("route-order: file,", """
+                { match: { raw: { target: { suffix: .html } } }, respond: { status: 403 } },
+                { match: { raw: { target: { prefix: /open } } }, static: { root: ROOT, fallback: /staff/index.html } },
+                { match: { path: [ /staff, =/open/index.html ] }, respond: { status: 403 } }
+                """, "")) {
+            assertStatus(site, 404, "/open/none");
+            assertStatus(site, 200, "/open/");
+        }
+    }
+
     @Test
     void aFallbackRootThatLeadsIntoTheRootKeepsTheGuards() throws Exception {
         try (TestNode site = start("", """
