@@ -15,7 +15,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -52,6 +51,7 @@ final class ForwardedService {
     private final Installation installation;
     private final Targets targets;
     private final Steering steering;
+    private final AccessGuard guard;
     private final FlowTracker flows;
     private final FlowTracker sessions;
     private final ServiceFigures figures;
@@ -63,12 +63,6 @@ final class ForwardedService {
 
     /** {@link #closedOnDown} as of the last exchange with the peers. */
     private volatile Set<InetSocketAddress> closedAtExchange = Set.of();
-
-    /** The settings of the rules that this process has installed. */
-    private volatile @Nullable Binding enforced;
-
-    /** The latest settings whose pool had all the endpoints in the table. Guarded by the lock of {@link #steering}. */
-    private @Nullable Binding steered;
 
     private @Nullable AccessConfig formerAccess;
     /** Null if only an earlier process had the service in its configuration. */
@@ -96,6 +90,7 @@ final class ForwardedService {
         installation = new Installation(service, table, host.owner());
         targets = new Targets(decisions, service);
         steering = new Steering(decisions, service, targets);
+        guard = new AccessGuard(steering, wanted);
         boolean direct = service.mode() == Mode.DIRECT;
         FlowStore store = direct
                 ? new MapStore(
@@ -134,39 +129,7 @@ final class ForwardedService {
 
     /** Applies the latest health decision. Threading: both forwarding threads. */
     void steer() {
-        attempt("cannot update the endpoints", () -> {
-            // Read under the lock, so that an older version never overwrites a newer one.
-            synchronized (steering) {
-                Forwarder.Wanted next = wanted.get();
-                if (next != null && !needsRulesFirst(next.binding())) {
-                    steering.follow(next.pool());
-                    if (!next.binding().equals(steered) && steering.decided() && !steering.leadsOutside(next.pool())) {
-                        steered = next.binding();
-                    }
-                }
-            }
-        });
-    }
-
-    /** The list that protects the endpoints in the table; null if it adds nothing to the configured one. */
-    private @Nullable AccessConfig accessOfSteered() {
-        synchronized (steering) {
-            if (steered == null) {
-                return steersToFormerEndpoints() ? Policy.UNKNOWN_ACCESS : null;
-            }
-            AccessConfig access = steered.listener().access();
-            return policy.retired() || Objects.equals(access, policy.access()) ? null : access;
-        }
-    }
-
-    /** Whether new endpoints could get clients that only the rules in the kernel allow. */
-    private boolean needsRulesFirst(Binding next) {
-        Binding old = enforced;
-        return steering.decided()
-                && (old == null
-                        || (!Objects.equals(
-                                        old.listener().access(), next.listener().access())
-                                && (!old.pool().equals(next.pool()) || steersToFormerEndpoints())));
+        attempt("cannot update the endpoints", guard::steer);
     }
 
     private @Nullable Pool pool() {
@@ -193,18 +156,18 @@ final class ForwardedService {
             }
             if (!attached) {
                 installation.createSets(policy);
-                steering.attach();
+                guard.attach();
                 attached = true;
                 attempt("cannot restore the flows", () -> {
                     flows.restore(Forwarder.now());
                     sessions.restore(Forwarder.now());
                 });
             }
-            if (enforced == null && awaitsFirstChecks()) {
+            if (!guard.knowsRules() && awaitsFirstChecks()) {
                 // An earlier process's endpoints stay until then, so its access list must stay too.
                 return;
             }
-            if (binding != null && needsRulesFirst(binding)) {
+            if (binding != null && guard.needsRulesFirst(binding)) {
                 installRules();
             }
             steer();
@@ -219,9 +182,13 @@ final class ForwardedService {
         while (!installation.hasRules() && fill()) {
             steer();
         }
-        formerAccess = accessOfSteered();
-        installation.installRules(policy.withFormerAccess(formerAccess));
-        enforced = binding;
+        formerAccess = guard.beginLoad(binding, policy);
+        Policy next = policy.withFormerAccess(formerAccess);
+        try {
+            installation.installRules(next);
+        } finally {
+            guard.endLoad(installation.has(next));
+        }
         steer();
     }
 
@@ -232,11 +199,6 @@ final class ForwardedService {
 
     private String poolName() {
         return binding == null ? "-" : binding.pool().name();
-    }
-
-    private boolean steersToFormerEndpoints() {
-        Pool current = pool();
-        return current != null && steering.leadsOutside(current);
     }
 
     /** Whether only a first health decision is missing for {@link #install} to finish. */

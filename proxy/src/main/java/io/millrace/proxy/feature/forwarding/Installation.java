@@ -38,6 +38,10 @@ final class Installation {
         return installed != null;
     }
 
+    boolean has(Policy policy) {
+        return policy.equals(installed);
+    }
+
     /** Keeps the table of an earlier process, but not one that another program has changed. */
     void createSets(Policy policy) throws IOException {
         Nft.apply((damaged ? Ruleset.removal(service) : "") + new Ruleset(service, policy, owner).sets());
@@ -46,7 +50,7 @@ final class Installation {
     }
 
     void installRules(Policy policy) throws IOException {
-        if (policy.equals(installed)) {
+        if (has(policy)) {
             return;
         }
         boolean takesOver = service.tcp() && (installed == null || installed.retired());
@@ -54,10 +58,10 @@ final class Installation {
             keepLocal(LocalSockets.clients(service.address()), policy);
         }
         Nft.apply(new Ruleset(service, policy, owner).rules());
+        installed = policy;
         NftTable.Fingerprint now = table.fingerprint();
         // If the table was removed a moment ago, the script has made an empty one. The next check must notice that.
         fingerprint = fingerprint != null && fingerprint.handle() != now.handle() ? fingerprint : now;
-        installed = policy;
         if (takesOver) {
             keepLocal(LocalSockets.clients(service.address()), policy);
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread but a worker. The socket opens on first use.
  */
 @NullMarked
-final class Netlink implements AutoCloseable {
+class Netlink implements AutoCloseable {
     static final int ENOENT = 2;
     static final int ENOMEM = 12;
     static final int EBUSY = 16;

@@ -41,7 +41,7 @@ record Policy(
     /** For a retired service of an earlier process, whose settings are unknown. It has the default idle timeout. */
     static final Policy ADOPTED = new Policy(null, null, TimeUnit.HOURS.toMillis(1), false, null, false, true);
 
-    /** The list of an earlier process. New flows are dropped for the moment in which it applies, and their clients retry. */
+    /** The list of an earlier process, or of a partly written decision. While it applies, new flows are dropped. */
     static final AccessConfig UNKNOWN_ACCESS =
             new AccessConfig(List.of(Cidr.parse("0.0.0.0/0")), List.of(Cidr.parse("0.0.0.0/0")));
 

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,10 @@ final class Steering {
     private final Targets targets;
     private final Set<InetSocketAddress> toClose = new HashSet<>();
     private Placement placement = Placement.NONE;
-    private Set<InetSocketAddress> reachable = Set.of();
+
+    /** Every endpoint that the table may send new flows to, also after a decision that was written only in part. */
+    private final Set<InetSocketAddress> reachable = new HashSet<>();
+
     private boolean attached;
     private boolean decided;
     private @Nullable Routing applied;
@@ -64,11 +68,13 @@ final class Steering {
     synchronized void attach() throws IOException {
         targets.attach();
         buckets = read();
-        decided = buckets[Buckets.COUNT] != 0;
-        reachable = table.list("keepers").stream()
+        // A decision without a healthy endpoint leaves rules, but no buckets.
+        decided = buckets[Buckets.COUNT] != 0 || table.fingerprint().rules() > 0;
+        reachable.clear();
+        Stream.concat(table.list("serving").stream(), table.list("keepers").stream())
                 .map(element -> targets.address(NftTable.number(element.key())))
                 .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
+                .forEach(reachable::add);
         wanted = null;
         applied = null;
         attached = true;
@@ -78,7 +84,7 @@ final class Steering {
         attached = false;
     }
 
-    /** Whether the buckets hold a decision, of this process or an earlier one. */
+    /** Whether the table holds a decision, of this process or an earlier one. */
     synchronized boolean decided() {
         return decided;
     }
@@ -103,6 +109,8 @@ final class Steering {
         }
         Placement next = place(pool, routing);
         if (next != null) {
+            applied = null;
+            reachable.addAll(next.keepers());
             wanted = next.shares().isEmpty() ? null : layOut(next.shares());
             Set<Integer> serving = marks(next.shares().keySet());
             List<Element> leaving = addMissing("serving", serving);
@@ -116,7 +124,7 @@ final class Steering {
                         .forEach(toClose::add);
             }
             placement = next;
-            reachable = next.keepers();
+            reachable.retainAll(next.keepers());
             decided = true;
         }
         applied = routing;

@@ -185,6 +185,23 @@ final class ForwardingLab implements AutoCloseable {
         Shell.HOST.run(script, 11 + host);
     }
 
+    /** Lets the test's thread send from every {@link #source}. */
+    void addSources() throws Exception {
+        Shell.HOST.run("""
+                sysctl -qw net.ipv6.ip_nonlocal_bind=1
+                ip route replace local 10.7.0.0/16 dev lo; ip route replace local fd00:7::/64 dev lo
+                """);
+        Stream.concat(hosts.stream(), backends.stream().map(backend -> backend.machine))
+                .forEach(each ->
+                        each.run("ip route add 10.7.0.0/16 via 10.9.0.1; ip route add fd00:7::/64 via fd00:9::1"));
+    }
+
+    /** The address of a numbered client, in the family of the service. */
+    static InetSocketAddress source(Service service, int client, int port) {
+        return new InetSocketAddress(
+                service.ipv4() ? "10.7." + client / 250 + "." + (client % 250 + 1) : "fd00:7::1:" + client, port);
+    }
+
     /** A TCP connection or UDP flow. */
     record Client(Service service, Closeable socket) {
         /** The name of the backend that responds, '!' for a reset, or '?' for silence. */
@@ -207,6 +224,10 @@ final class ForwardingLab implements AutoCloseable {
             }
         }
 
+        DatagramSocket udp() {
+            return (DatagramSocket) socket;
+        }
+
         Socket tcp() {
             return (Socket) socket;
         }
@@ -227,14 +248,21 @@ final class ForwardingLab implements AutoCloseable {
 
     /** It connects with its first request. */
     Client client(Service service) {
+        return client(service, null);
+    }
+
+    Client client(Service service, @Nullable InetSocketAddress source) {
         try {
-            Closeable socket = service.tcp() ? new Socket() : new DatagramSocket();
+            Closeable socket = service.tcp() ? new Socket() : new DatagramSocket(source);
             clients.add(socket);
             if (socket instanceof DatagramSocket udp) {
                 udp.connect(service.address());
                 udp.setSoTimeout(5_000);
             } else {
                 ((Socket) socket).setSoTimeout(10_000);
+                if (source != null) {
+                    ((Socket) socket).bind(source);
+                }
             }
             return new Client(service, socket);
         } catch (IOException e) {
