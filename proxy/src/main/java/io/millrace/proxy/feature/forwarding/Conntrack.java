@@ -19,6 +19,7 @@ final class Conntrack {
     private static final int NEW = 0x100;
     private static final int GET = 0x101;
     private static final int DELETE = 0x102;
+    private static final int GET_CPU_STATISTICS = 0x104;
 
     // Attribute types from linux/netfilter/nfnetlink_conntrack.h.
     private static final int ORIGINAL = 1;
@@ -42,6 +43,7 @@ final class Conntrack {
     private static final int TCP_STATE = 1;
     private static final int TCP_FLAGS_ORIGINAL = 4;
     private static final int TCP_FLAGS_REPLY = 5;
+    private static final int INSERT_FAILED = 9;
 
     private static final int TCP_ESTABLISHED = 3;
     private static final int TCP_TIME_WAIT = 7;
@@ -49,6 +51,9 @@ final class Conntrack {
 
     /** IP_CT_TCP_FLAG_BE_LIBERAL, as a byte of flags and a byte of mask. */
     private static final int LIBERAL = 0x0808;
+
+    /** IP_CT_TCP_FLAG_CLOSE_INIT, likewise. With it, a SYN replaces an entry in TIME_WAIT. */
+    private static final int CLOSE_INIT = 0x0404;
 
     /** {@code strict} is whether conntrack checks the TCP window. */
     record Entry(Flow flow, long millis, int mark, boolean strict) {}
@@ -94,17 +99,34 @@ final class Conntrack {
         return found;
     }
 
+    /** How many new flows this host has dropped because another entry had their addresses and ports. */
+    static long failedInserts(Netlink netlink) throws IOException {
+        long[] sum = {0};
+        netlink.call(out -> out.message(GET_CPU_STATISTICS, NetlinkRequest.DUMP, 0, 0), cpu -> {
+            sum[0] += cpu.get(INSERT_FAILED).number();
+            return true;
+        });
+        return sum[0];
+    }
+
     List<Entry> list(Predicate<Entry> wanted, int limit) throws IOException {
         List<Entry> found = new ArrayList<>();
+        scan(entry -> {
+            if (wanted.test(entry)) {
+                found.add(entry);
+            }
+            return found.size() < limit;
+        });
+        return found;
+    }
+
+    /** Reads entries for as long as {@code reader} returns true. */
+    void scan(Predicate<Entry> reader) throws IOException {
         netlink.call(
                 out -> out.message(GET, NetlinkRequest.DUMP, service)
                         .number(MARK, 4, Marks.SIGNATURE)
                         .number(MARK_MASK, 4, Marks.SIGNATURE_MASK),
-                reply -> {
-                    read(reply).filter(wanted).ifPresent(found::add);
-                    return found.size() < limit;
-                });
-        return found;
+                reply -> read(reply).map(reader::test).orElse(true));
     }
 
     List<Entry> find(List<FlowKey> keys) throws IOException {
@@ -179,6 +201,17 @@ final class Conntrack {
                 flows,
                 (out, stored) -> timeout(
                         original(out.message(NEW, 0, service), stored.flow().key()), stored.millis()));
+    }
+
+    /** Changes TCP entries as if both FINs had passed this host. */
+    void enterTimeWait(List<FlowKey> keys, long millis) throws IOException {
+        int closed = Flow.CLOSED << Marks.ENDED_SHIFT;
+        change(keys, (out, key) -> {
+            timeout(original(out.message(NEW, 0, service), key), millis);
+            out.number(MARK, 4, closed).number(MARK_MASK, 4, closed);
+            out.nest(PROTOCOL_INFO).nest(TCP).number(TCP_STATE, 1, TCP_TIME_WAIT);
+            out.number(TCP_FLAGS_ORIGINAL, 2, CLOSE_INIT).end().end();
+        });
     }
 
     void delete(List<FlowKey> keys) throws IOException {

@@ -25,4 +25,9 @@ interface FlowStore {
 
     /** Removes entries that were found. */
     void remove(List<Stored> flows) throws IOException;
+
+    /** Ends entries that were found, and whose connections a peer has seen close. */
+    default void finish(List<Stored> flows) throws IOException {
+        remove(flows);
+    }
 }

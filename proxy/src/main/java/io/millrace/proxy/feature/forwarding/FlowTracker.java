@@ -239,7 +239,10 @@ final class FlowTracker {
                 wrong.stream().map(stored -> stored.flow().key()).toList());
         wrong.removeIf(stored -> pending.contains(stored.flow().key()));
         missing.removeIf(stored -> pending.contains(stored.flow().key()));
-        store.remove(wrong);
+        Predicate<Stored> closed = stored ->
+                Objects.requireNonNull(log.get(stored.flow().key())).flow().isClosed();
+        store.finish(wrong.stream().filter(closed).toList());
+        store.remove(wrong.stream().filter(closed.negate()).toList());
         store.renew(expiring);
         store.add(missing);
     }

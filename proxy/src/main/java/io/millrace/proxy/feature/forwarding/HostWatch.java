@@ -4,6 +4,7 @@ import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.report.ProblemReport;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks for {@link HostProblems} on its own thread, and logs each when it begins. */
+/** Looks for {@link HostProblems} and port shortages on its own thread, and logs each when it begins. */
 @NullMarked
 final class HostWatch {
     private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
@@ -22,6 +23,7 @@ final class HostWatch {
 
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-forwarding-host");
     private final Netlink netlink = new Netlink();
+    private final SourcePorts ports = new SourcePorts();
     private volatile List<ProblemReport> problems = List.of();
 
     HostWatch(Supplier<Collection<Forwarder.Wanted>> wanted) {
@@ -35,14 +37,16 @@ final class HostWatch {
     private void poll(Collection<Forwarder.Wanted> wanted) {
         List<ProblemReport> next;
         try (netlink) {
-            next = HostProblems.find(
+            next = new ArrayList<>(HostProblems.find(
                     wanted.stream()
                             .collect(Collectors.toMap(
                                     Forwarder.Wanted::binding,
                                     each -> each.pool().endpoints().stream()
                                             .map(Endpoint::address)
                                             .toList())),
-                    netlink);
+                    netlink));
+            next.addAll(ports.shortages(
+                    wanted.stream().map(each -> each.binding().service()).toList(), netlink, Forwarder.now()));
         } catch (IOException | RuntimeException e) {
             next = List.of(
                     HostProblems.problem("unchecked", ProblemReport.Severity.WARNING, "cannot check this host: " + e));

@@ -7,14 +7,29 @@ import org.jspecify.annotations.NullMarked;
 /** The {@link Ruleset} templates of {@code nat}. Flows are conntrack entries with one of our {@link Marks}. */
 @NullMarked
 final class NatRules {
-    /** With the short SYN timeout, a client that repeats its SYN leaves a dead endpoint. The others free ports early. */
+    /**
+     * With the short SYN timeout, a client that repeats its SYN leaves a dead endpoint. The kernel never updates a
+     * timeout policy that an earlier process has left, so other values need another name.
+     */
     static final String SETS = """
             map targets { type mark : <addressType> . inet_service; }
             set endpoints { type <addressType> . inet_service; }
+            [tcp] set challenged { <keyType>; <dynamic> }
+            [tcp] set rates { type mark; <dynamic> }
+            [tcp] set busy { type mark; <dynamic> }
             [tcp] ct timeout brief { protocol tcp; policy = { syn_sent: 2, syn_recv: 20, time_wait: 10 }; }
+            [tcp] ct timeout hold_<hold> { protocol tcp; policy = { syn_sent: 2, syn_recv: 20, time_wait: <hold> }; }
             """;
 
-    /** Without {@code guard}, this host would reset a connection whose copy has not arrived yet. */
+    /**
+     * Without {@code guard}, this host would reset a connection whose copy has not arrived yet.
+     *
+     * <p>TCP keeps the client's port if that is free, so a peer can continue a connection without a copy. UDP has no
+     * sequence numbers to reject a late reply to the port's previous client, so its ports are random.
+     *
+     * <p>Within the limit in {@code timeouts}, closed connections hold at most three quarters of an endpoint's ports.
+     * Above it, they free their ports early, so that the endpoint does not run out.
+     */
     static final String HOOKS = """
             chain arrive {
                 type nat hook prerouting priority -110;
@@ -27,9 +42,15 @@ final class NatRules {
             }
             chain picked {
                 <first> ct mark @started
-                [tcp] ct timeout set "brief"
+                [tcp] jump timeouts
                 meta l4proto <protocol> dnat to ct mark map @targets
                 drop
+            }
+            chain timeouts {
+                [tcp] update @rates { ct mark timeout 2m limit rate over 600/second burst 5000 packets } \
+                    update @busy { ct mark timeout 10s }
+                [tcp] ct mark @busy ct timeout set "brief" return
+                [tcp] ct timeout set "hold_<hold>"
             }
             chain pass {
                 type filter hook forward priority -10;
@@ -41,7 +62,12 @@ final class NatRules {
             }
             chain leave {
                 type nat hook postrouting priority 90;
-                <ours> snat to <vip>
+                <ours> goto translate
+            }
+            chain translate {
+                [udp] meta l4proto udp snat to <sources> fully-random
+                [tcp] <key> @challenged delete @challenged { <key> } meta l4proto tcp snat to <sources> fully-random
+                [tcp] meta l4proto tcp snat to <sources>
             }
             chain guard {
                 type filter hook input priority -10;
@@ -61,6 +87,9 @@ final class NatRules {
     /**
      * Written once for the packets of clients, and once for those of endpoints. Conntrack can reuse the entry of a closing
      * connection for a new one, so a SYN must pass {@code access}, and a SYN-ACK clears the state in the mark.
+     *
+     * <p>An endpoint that still has a socket for the source port responds to a SYN with an ACK (RFC 9293, 3.5.1).
+     * If the client then repeats its SYN without a reset, its entry is deleted, and the next one gets another port.
      */
     static final String SIDE = """
             chain packet_<side> {
@@ -68,21 +97,28 @@ final class NatRules {
                 [tcp] tcp flags & (syn | fin | rst) == 0 ct mark & <established> != 0 <key> @reported accept
                 [tcp] tcp flags syn goto syn_<side>
                 [tcp] ct mark & <closed> == <closed> accept
+                [tcp] ct mark & <established> == 0 ct direction reply tcp flags & (fin | rst) == 0 \
+                    update @challenged { <key> timeout 20s } accept
                 ct mark & <established> == 0 ct mark set ct mark | <established> jump begin_<side>
                 [tcp] tcp flags fin,rst goto close_<side>
                 goto track_<side>
             }
             chain begin_<side> {
+                [tcp] delete @challenged { <key> }
                 update @fresh { <key> timeout <eventTime> }
             }
             chain syn_<side> {
                 [tcp] tcp flags ack <endpoint> @connected
+                [tcp] <first> ct status seen-reply <key> @challenged goto discard_<side>
                 [tcp] ct mark & <established> == 0 accept
                 [tcp] <first> jump access
-                [retiredTcp] <first> ct mark set ct mark | <stale> jump end_<side>
-                [retiredTcp] <first> drop
+                [retiredTcp] <first> goto discard_<side>
                 [tcp] tcp flags ack ct mark & <closed> != 0 ct mark set <endpoint>
                 [tcp] <first> <endpoint> != @keepers ct mark set ct mark | <stale> goto end_<side>
+            }
+            chain discard_<side> {
+                [tcp] ct mark set ct mark | <stale> jump end_<side>
+                drop
             }
             chain close_<side> {
                 [tcp] tcp flags rst ct mark set ct mark | <closed>

@@ -11,11 +11,9 @@ import org.jspecify.annotations.NullMarked;
 /** Flows of {@code nat} in conntrack. */
 @NullMarked
 final class NatStore implements FlowStore {
-    /** Copies cannot have the timeout policy of the rules, so this shortens their TIME_WAIT. */
-    private static final long CLOSED_MILLIS = 10_000;
-
     private final Conntrack conntrack;
     private final Targets targets;
+    private final HoldBudget holds = new HoldBudget();
 
     NatStore(Conntrack conntrack, Targets targets) {
         this.conntrack = conntrack;
@@ -37,9 +35,10 @@ final class NatStore implements FlowStore {
     /* An entry must not check the TCP window: that has moved on when the connection returns from another node. */
     private Map<FlowKey, Stored> adopt(List<Conntrack.Entry> entries) throws IOException {
         conntrack.relax(keys(entries, entry -> established(entry) && entry.strict()));
+        // Copies cannot have the timeout policy of the rules, so this shortens their TIME_WAIT.
         conntrack.setTimeouts(entries.stream()
-                .filter(entry -> entry.flow().isClosed() && entry.millis() > CLOSED_MILLIS)
-                .map(entry -> new Stored(entry.flow(), CLOSED_MILLIS))
+                .filter(entry -> entry.flow().isClosed() && entry.millis() > SourcePorts.HOLD_MILLIS)
+                .map(entry -> new Stored(entry.flow(), SourcePorts.HOLD_MILLIS))
                 .toList());
         conntrack.delete(keys(entries, entry -> (entry.mark() & Marks.STALE) != 0));
         Map<FlowKey, Stored> found = new HashMap<>();
@@ -79,6 +78,19 @@ final class NatStore implements FlowStore {
     @Override
     public void remove(List<Stored> flows) throws IOException {
         conntrack.delete(flows.stream().map(stored -> stored.flow().key()).toList());
+    }
+
+    /** The entry stays, so that its port is still held after a takeover. */
+    @Override
+    public void finish(List<Stored> flows) throws IOException {
+        List<FlowKey> held = new ArrayList<>();
+        List<FlowKey> freed = new ArrayList<>();
+        for (Stored stored : flows) {
+            (holds.take(stored.flow().endpoint(), Forwarder.now()) ? held : freed)
+                    .add(stored.flow().key());
+        }
+        conntrack.enterTimeWait(held, SourcePorts.HOLD_MILLIS);
+        conntrack.delete(freed);
     }
 
     private static boolean established(Conntrack.Entry entry) {

@@ -162,6 +162,8 @@ final class Ruleset {
         values.put("sessionTime", time(policy.sessionMillis() + Policy.SLACK_MILLIS));
         values.put("closingTime", time(Policy.CLOSING_MILLIS));
         values.put("localTime", time(policy.localMillis()));
+        values.put("sources", SourcePorts.range(service));
+        values.put("hold", SourcePorts.HOLD_MILLIS / 1000);
         values.putAll(nat() ? NatRules.values(service) : DirectRules.values(service));
     }
 
