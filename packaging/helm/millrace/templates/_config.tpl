@@ -55,7 +55,8 @@ remove: [ X-Forwarded-Port, Proxy ]
       {{- fail (printf "the %s of listeners.web and listeners.secure cannot be set: add a listener to config.listeners" $key) }}
     {{- end }}
   {{- end }}
-  {{- $_ := mergeOverwrite . $more }}
+  {{- /* As in nginx. A pod may read /public/..%2fadmin as /admin, so it must not match /public. */}}
+  {{- $_ := mergeOverwrite . (dict "path-form" "decoded") $more }}
   {{- $edits := get $more "request-headers" | default list }}
   {{- $edits = ternary $edits (list $edits) (kindIs "slice" $edits) }}
   {{- $_ := set . "request-headers" (prepend $edits (include "millrace.headers" $ | fromYaml)) }}

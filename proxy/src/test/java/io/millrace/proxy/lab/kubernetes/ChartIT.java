@@ -140,6 +140,13 @@ class ChartIT {
         check(objects, "10.0.0.1");
     }
 
+    @Test
+    void pathsAreDecodedUnlessAListenerSetsAnotherForm() throws Exception {
+        assertThat(config(render("listeners: { secure: { path-form: normalized } }"))
+                        .findValuesAsText("path-form"))
+                .containsExactly("decoded", "normalized");
+    }
+
     private Map<String, JsonNode> render(String values) throws Exception {
         return Manifests.parse(new Helm(directory).run("template", values)).stream()
                 .collect(Collectors.toMap(
