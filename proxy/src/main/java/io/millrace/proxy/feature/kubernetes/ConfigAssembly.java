@@ -8,7 +8,9 @@ import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.ingress.DroppedIngresses;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
+import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.References;
@@ -28,12 +30,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ConfigAssembly {
 
-    private static final Comparator<Contribution.RankedRoute> BY_RANK =
-            (one, other) -> Long.compare(other.rank(), one.rank());
+    private static final Comparator<Contribution.RankedRoute> BY_RANK = (one, other) -> one.rank() == other.rank()
+            ? other.tieBreak().compareTo(one.tieBreak())
+            : Long.compare(other.rank(), one.rank());
 
     private final Inputs inputs;
     private final DroppedIngresses dropped;
     private final Budget budget;
+    private final ClosedHosts closed;
     private final Map<String, List<Contribution.RankedRoute>> routes = new HashMap<>();
     private final ListenerCertificates certificates;
     private final Map<String, PoolConfig> pools = new LinkedHashMap<>();
@@ -41,9 +45,10 @@ final class ConfigAssembly {
     private final List<Contribution> reports = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    ConfigAssembly(Inputs inputs, Budget budget) {
+    ConfigAssembly(Inputs inputs, Budget budget, HostOwners owners, ClosedHosts closed) {
+        this.closed = closed;
         this.budget = budget;
-        certificates = new ListenerCertificates(inputs.settings().ingress());
+        certificates = new ListenerCertificates(inputs.settings().ingress(), owners);
         this.inputs = inputs;
         dropped = new DroppedIngresses(inputs);
         inputs.file().pools().forEach(pool -> pools.put(pool.name(), pool));
@@ -65,7 +70,7 @@ final class ConfigAssembly {
         ApiObject object = contribution.object();
         try {
             if (!addPools(contribution)) {
-                dropped.add(contribution);
+                drop(contribution);
                 reports.add(Contribution.report(
                         object,
                         null,
@@ -73,13 +78,17 @@ final class ConfigAssembly {
                 return;
             }
         } catch (RuntimeException bug) {
-            dropped.add(contribution);
+            drop(contribution);
             reports.add(Contribution.failed(object, bug));
             return;
         }
 
-        certificates.add(contribution);
-        reports.add(contribution);
+        reports.add(contribution.withWarnings(certificates.add(contribution)));
+    }
+
+    private void drop(Contribution contribution) {
+        dropped.add(contribution);
+        contribution.routes().forEach(route -> closed.add(route.listener(), route.tier()));
     }
 
     /** Returns false, and adds nothing, if the contribution does not fit. */
@@ -118,6 +127,7 @@ final class ConfigAssembly {
         }
         reports.replaceAll(dropped::closeGaps);
         reports.forEach(each -> each.routes().forEach(this::addRoute));
+        closed.routes().forEach(this::addRoute);
         serviceWarnings.forEach((service, texts) ->
                 reports.add(Contribution.report(Objects.requireNonNull(inputs.object(service)), null, texts)));
         List<ListenerConfig> listeners = Stream.concat(inputs.file().listeners().stream(), ofGateways.stream())
@@ -137,7 +147,7 @@ final class ConfigAssembly {
                         .sorted(BY_RANK)
                         .map(Contribution.RankedRoute::route)
                         .toList());
-        List<HostCertificate> own = certificates.of(listener.name());
+        List<HostCertificate> own = certificates.of(listener);
         return listener.with(
                 all,
                 own.isEmpty() || listener.tls() == null

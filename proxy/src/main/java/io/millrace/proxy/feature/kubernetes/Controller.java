@@ -54,6 +54,9 @@ final class Controller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final Duration FIRST_LISTS = Duration.ofSeconds(20);
 
+    /** How long a change waits for objects that were left out. All other changes wait with it. */
+    private static final Duration FURTHER_LISTS = Duration.ofSeconds(5);
+
     /** Objects that are applied together arrive within this time. */
     private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -70,7 +73,7 @@ final class Controller implements AutoCloseable {
     private final KubernetesConfig settings;
     private final Budget.Limits limits =
             Budget.Limits.ofHeap(Runtime.getRuntime().maxMemory());
-    private final ObjectStore store = new ObjectStore(limits.objectBytes());
+    private final ObjectStore store;
     private final Budget budget = new Budget(limits);
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-kubernetes");
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -84,6 +87,7 @@ final class Controller implements AutoCloseable {
     private volatile @Nullable StatusWriter writer;
     private volatile List<String> warnings = List.of();
     private volatile boolean applied;
+    private volatile boolean complete;
 
     private volatile @Nullable String failure;
     private volatile long lastUpdateNanos = NanoClock.now();
@@ -96,6 +100,7 @@ final class Controller implements AutoCloseable {
         this.node = node;
         this.departed = new DepartedOverrides(node);
         this.settings = settings;
+        this.store = new ObjectStore(limits.objectBytes(), settings.className());
         this.api = (method, path, body) -> clients.callKubernetes(server, method, path, body);
         this.watches = new Watches(
                 clients, server, store, HostRecord.key(settings), NanoClock::now, this::onChange, this::onEvent);
@@ -132,20 +137,46 @@ final class Controller implements AutoCloseable {
         List<ListenerConfig> failing = probe(unbound, problems);
         Machine machine = new Machine(localAddresses, Map.copyOf(problems));
         Translation first =
-                listed ? Translation.of(current, machine, budget) : current.run(machine, Translation::waiting);
+                listed ? translateWithAllUsed(current, machine) : current.run(machine, Translation::waiting);
         List<ListenerConfig> listeners = first.config().listeners();
         Translation result =
                 failing.addAll(probe(listeners.subList(file.listeners().size(), listeners.size()), problems))
                         ? Translation.of(current, new Machine(localAddresses, problems), budget)
                         : first;
         unbound = failing;
+
         return new NodePart.Prepared<>(
                 result.config(),
                 () -> {
                     filePools = file.pools();
-                    commit(result, listed);
+                    commit(result);
                 },
                 () -> {});
+    }
+
+    /** A translation can need objects that were left out as unused, and those can name further ones. */
+    private Translation translateWithAllUsed(Inputs current, Machine machine) {
+        long deadlineNanos = NanoClock.now() + (applied ? FURTHER_LISTS : FIRST_LISTS).toNanos();
+        while (true) {
+            Translation result;
+            synchronized (store) {
+                result = Translation.of(current, machine, budget);
+                complete = store.isComplete();
+            }
+            try {
+                if (complete || !watches.complete(deadlineNanos)) {
+                    return result;
+                }
+            } catch (InterruptedException stopping) {
+                Thread.currentThread().interrupt();
+                return result;
+            }
+        }
+    }
+
+    /** Whether the last translation had all the objects that it asked for, as far as they fit. */
+    boolean isComplete() {
+        return complete;
     }
 
     /** Returns the listeners that cannot be opened, and adds the reasons to {@code problems}. */
@@ -161,11 +192,11 @@ final class Controller implements AutoCloseable {
         return failing;
     }
 
-    private void commit(Translation result, boolean listed) {
+    private void commit(Translation result) {
         List<String> next = result.allWarnings().limit(MAX_WARNINGS).toList();
         next.stream().filter(text -> !warnings.contains(text)).forEach(text -> LOG.warn("kubernetes: {}", text));
         warnings = next;
-        applied = listed;
+        applied = applied || complete;
         failure = null;
         updates.increment();
         StatusWriter running = writer;
@@ -174,8 +205,11 @@ final class Controller implements AutoCloseable {
                     api, store, settings, result.config().node().name(), () -> problem() == null && !node.stopping());
             writer = running;
         }
-        // The listeners commit after this part. The thread is free once they have, so status never precedes its change.
-        thread.execute(() -> Objects.requireNonNull(writer).report(result.reports(), result.hosts()));
+        if (complete) {
+            // The listeners commit after this part. The thread is free once they have, so status never precedes its
+            // change.
+            thread.execute(() -> Objects.requireNonNull(writer).report(result.reports(), result.hosts()));
+        }
     }
 
     private void onChange() {
@@ -214,7 +248,7 @@ final class Controller implements AutoCloseable {
 
     /** Nothing announces that a port has become free, or that the machine has another address. */
     private void recheck() {
-        if (readLocalAddresses() || failure != null || !unbound.isEmpty()) {
+        if (readLocalAddresses() || failure != null || !complete || !unbound.isEmpty()) {
             unbound = List.of();
             onChange();
         }

@@ -1,84 +1,124 @@
 package io.millrace.proxy.feature.kubernetes;
 
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.tls.HostCertificate;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.HostClaim;
+import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.net.tls.KeyedChain;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the certificates of the listeners, and keeps those of other namespaces off reserved hosts. */
+/** Collects the certificates of the listeners, and gives each host only those that {@link HostOwners} allows. */
 @NullMarked
 final class ListenerCertificates {
-
-    private record Place(String listener, String pattern) {}
+    /** The supplier is null for the operator's default certificate. */
+    private record Offer(@Nullable HostClaim supplier, KeyedChain chain) {}
 
     private final KubernetesConfig.IngressConfig settings;
-    private final Map<String, List<HostCertificate>> byListener = new HashMap<>();
+    private final HostOwners owners;
 
-    /** The namespaces that have a certificate there. */
-    private final Map<Place, Set<String>> suppliers = new HashMap<>();
+    /** By listener and host. */
+    private final Map<String, Map<String, List<Offer>>> offers = new HashMap<>();
 
-    private @Nullable KeyedChain byDefault;
-
-    ListenerCertificates(KubernetesConfig.IngressConfig settings) {
+    ListenerCertificates(KubernetesConfig.IngressConfig settings, HostOwners owners) {
         this.settings = settings;
+        this.owners = owners;
     }
 
     void setDefault(KeyedChain chain) {
-        byDefault = chain;
-        settings.listeners().keySet().forEach(listener -> append(listener, certificate(null, chain)));
+        settings.listeners().keySet().forEach(listener -> append(listener, "", new Offer(null, chain)));
     }
 
-    void add(Contribution contribution) {
+    /** Returns a warning for each certificate that is left out. */
+    List<String> add(Contribution contribution) {
+        List<String> warnings = new ArrayList<>();
         for (Contribution.ListenerCertificate each : contribution.certificates()) {
-            HostCertificate certificate = certificate(each.host(), each.chain());
-            append(each.listener(), certificate);
-            if (each.chain() != null && !settings.hosts().isEmpty()) {
-                suppliers
-                        .computeIfAbsent(new Place(each.listener(), certificate.pattern()), unused -> new HashSet<>())
-                        .add(contribution.object().key().namespace());
+            ObjectKey key = contribution.object().key();
+            var supplier = new HostClaim(
+                    key.kind() == ObjectKind.INGRESS ? HostClaim.Kind.INGRESS : HostClaim.Kind.CERTIFICATE,
+                    each.host(),
+                    key.namespace());
+            if (each.host().isEmpty()
+                    || !settings.listeners().containsKey(each.listener())
+                    || owners.mayCertify(supplier, each.host(), each.listener())) {
+                append(each.listener(), each.host(), new Offer(supplier, each.chain()));
+            } else {
+                warnings.add("its certificate for " + each.host()
+                        + " is ignored, because another namespace had this host first");
             }
         }
+        return warnings;
     }
 
-    private void append(String listener, HostCertificate certificate) {
-        byListener.computeIfAbsent(listener, unused -> new ArrayList<>()).add(certificate);
+    private void append(String listener, String host, Offer offer) {
+        offers.computeIfAbsent(listener, unused -> new LinkedHashMap<>())
+                .computeIfAbsent(host, unused -> new ArrayList<>(1))
+                .add(offer);
     }
 
-    List<HostCertificate> of(String listener) {
-        List<HostCertificate> all = new ArrayList<>(byListener.getOrDefault(listener, List.of()));
-        if (settings.listeners().containsKey(listener)) {
-            for (String host : settings.hosts().keySet()) {
-                String next = Stream.concat(Stream.of(host), KubernetesConfig.wildcardsOver(host).stream())
-                        .filter(pattern -> suppliers.containsKey(new Place(listener, pattern)))
-                        .findFirst()
-                        .orElse("*");
-                if (isForeign(new Place(listener, next), host)) {
-                    // A Gateway's certificate without a host would compete with the default one.
-                    all.add(certificate(host, isForeign(new Place(listener, "*"), host) ? byDefault : null));
-                }
-            }
+    List<HostCertificate> of(ListenerConfig listener) {
+        Map<String, List<Offer>> byHost = offers.getOrDefault(listener.name(), Map.of());
+        Map<String, List<Offer>> pinned = new LinkedHashMap<>();
+        if (listener.tls() != null
+                && settings.listeners().containsKey(listener.name())
+                && byHost.entrySet().stream()
+                        .anyMatch(each -> HostClaim.isWide(each.getKey())
+                                && each.getValue().stream().anyMatch(offer -> offer.supplier() != null))) {
+            // Wider hosts go first, because what is pinned for them hides other certificates from narrower ones.
+            Stream.concat(settings.hosts().keySet().stream(), owners.hosts().stream())
+                    .filter(host -> !host.isEmpty() && !host.equals("*") && !byHost.containsKey(host))
+                    .distinct()
+                    .sorted(Comparator.comparingInt(host -> HostClaim.isWide(host) ? host.length() : Integer.MAX_VALUE))
+                    .forEachOrdered(host -> pin(host, listener, byHost, pinned));
         }
+        List<HostCertificate> all = new ArrayList<>();
+        Stream.of(byHost, pinned)
+                .forEach(each -> each.forEach((host, own) -> {
+                    if (own.isEmpty()) {
+                        all.add(HostCertificate.noWildcard(host));
+                    }
+                    own.forEach(offer -> all.add(new HostCertificate(
+                            host.isEmpty() ? null : host,
+                            offer.chain().chain(),
+                            offer.chain().key())));
+                }));
         return all;
     }
 
-    private boolean isForeign(Place place, String host) {
-        return suppliers.getOrDefault(place, Set.of()).stream()
-                .anyMatch(namespace -> !settings.allows(host, namespace));
-    }
-
-    private static HostCertificate certificate(@Nullable String host, @Nullable KeyedChain chain) {
-        return chain == null
-                ? HostCertificate.noWildcard(Objects.requireNonNull(host))
-                : new HostCertificate(host, chain.chain(), chain.key());
+    /** Gives a host the nearest allowed certificates as its own, if a handshake could otherwise choose another. */
+    private void pin(
+            String host, ListenerConfig listener, Map<String, List<Offer>> byHost, Map<String, List<Offer>> pinned) {
+        boolean isHidden = false;
+        for (String pattern : HostClaim.patternsOf(host)) {
+            List<Offer> found = byHost.getOrDefault(pattern, List.of());
+            List<Offer> allowed = found.stream()
+                    .filter(offer ->
+                            offer.supplier() == null || owners.mayCertify(offer.supplier(), host, listener.name()))
+                    .toList();
+            boolean hasForeign = allowed.size() < found.size();
+            isHidden |= hasForeign || pinned.containsKey(pattern);
+            if (!allowed.isEmpty() || pattern.isEmpty()) {
+                // A pinned certificate would go before the listener's own, which one without a host must not.
+                boolean fallsBack = pattern.isEmpty()
+                        && (!hasForeign
+                                || !listener.tls().certificates().isEmpty()
+                                || !listener.tls().managed().names().isEmpty());
+                if (isHidden) {
+                    pinned.put(host, fallsBack ? List.of() : allowed);
+                }
+                return;
+            }
+        }
     }
 }

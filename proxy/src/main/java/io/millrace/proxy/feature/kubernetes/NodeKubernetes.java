@@ -47,10 +47,14 @@ final class NodeKubernetes implements FeaturePart, ConfigExtension, UpgradePart 
         try {
             String missing = started.start();
             // A reload or an upgrade would replace a node that serves with one that cannot.
-            if (missing != null && (node.serving() || node.inheritance().waiting())) {
+            boolean replaces = node.serving() || node.inheritance().waiting();
+            if (missing != null && replaces) {
                 throw new ConfigChangeException("kubernetes: " + missing);
             }
             Prepared<Config> first = started.translate(file);
+            if (replaces && !started.isComplete()) {
+                throw new ConfigChangeException("kubernetes: cannot list all objects in use in time");
+            }
             return new Prepared<>(
                     first.value(),
                     () -> {

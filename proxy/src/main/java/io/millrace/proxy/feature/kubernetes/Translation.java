@@ -7,10 +7,13 @@ import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.gateway.GatewayTranslation;
 import io.millrace.proxy.feature.kubernetes.ingress.IngressTranslator;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
+import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.Machine;
+import io.millrace.proxy.feature.kubernetes.model.Tier;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -35,22 +38,28 @@ record Translation(Config config, List<Contribution> reports, List<String> warni
     }
 
     private static Translation round(Inputs inputs, Budget budget) {
-        GatewayTranslation gateways = GatewayTranslation.of(inputs, budget);
-        ConfigAssembly assembly = new ConfigAssembly(inputs, budget);
+        HostOwners owners = IngressTranslator.decideOwners(inputs);
+        ClosedHosts closed = new ClosedHosts(inputs);
+        GatewayTranslation gateways = GatewayTranslation.of(inputs, budget, owners, closed);
+        ConfigAssembly assembly = new ConfigAssembly(inputs, budget, owners, closed);
         assembly.addDefaultCertificate();
         gateways.contributions().forEach(assembly::add);
-        IngressTranslator.translateAll(inputs, budget).forEach(assembly::add);
-        return assembly.finish(gateways.listeners(), IngressTranslator.hostRecord(inputs));
+        IngressTranslator.translateAll(inputs, budget, closed).forEach(assembly::add);
+        return assembly.finish(gateways.listeners(), owners.record());
     }
 
     /** Before the first lists, nobody knows whether a route exists, so the response is 503 and not 404. */
     static Translation waiting(Inputs inputs) {
-        ConfigAssembly assembly = new ConfigAssembly(inputs, new Budget(Budget.Limits.ofHeap(0)));
+        ConfigAssembly assembly = new ConfigAssembly(
+                inputs,
+                new Budget(Budget.Limits.ofHeap(0)),
+                IngressTranslator.decideOwners(inputs),
+                new ClosedHosts(inputs));
         inputs.settings().ingress().listeners().forEach((listener, form) -> {
             try {
                 RouteConfig route =
                         Fragments.route(Map.of("name", "kubernetes.waiting", "respond", Map.of("status", 503)), form);
-                assembly.addRoute(new Contribution.RankedRoute(listener, route, 0));
+                assembly.addRoute(Contribution.RankedRoute.last(listener, route, Tier.ofIngress("", 0)));
             } catch (Fragments.InvalidException bug) {
                 throw new IllegalStateException(bug);
             }

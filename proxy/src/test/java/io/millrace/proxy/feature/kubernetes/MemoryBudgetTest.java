@@ -74,7 +74,7 @@ class MemoryBudgetTest {
 
     @Test
     void aStoredObjectCanGrowAfterOthersHaveFilledTheStore() {
-        ObjectStore store = new ObjectStore(40_000);
+        ObjectStore store = TestCluster.storeInUse(40_000);
         IntStream.range(0, 100)
                 .forEach(n -> store.put(ObjectKind.SERVICE, Manifests.parse(service("n" + n / 20 + "/s" + n))));
         store.put(ObjectKind.SERVICE, Manifests.parse(service("n0/s0", "millrace.io/health-check: /")));
@@ -83,7 +83,7 @@ class MemoryBudgetTest {
 
     @Test
     void theHostsOfAnIngressCountAlthoughTheirTextIsShort() {
-        ObjectStore store = new ObjectStore(BYTES);
+        ObjectStore store = TestCluster.storeInUse(BYTES);
         String rules =
                 IntStream.range(0, 900).mapToObj(n -> "{ host: h" + n + " }").collect(Collectors.joining(", "));
         store.put(ObjectKind.INGRESS, Manifests.parse(object("Ingress", "wide", "spec: { rules: [ " + rules + " ] }")));

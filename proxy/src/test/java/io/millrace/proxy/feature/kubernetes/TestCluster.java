@@ -6,6 +6,7 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
@@ -14,9 +15,13 @@ import io.millrace.proxy.feature.kubernetes.model.Machine;
 import io.millrace.proxy.feature.kubernetes.status.ApiCalls;
 import io.millrace.proxy.testing.TestNode;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 
 /** Translates objects without a node or a server. */
@@ -29,6 +34,9 @@ public final class TestCluster {
     private final ObjectStore store;
     private final Map<ObjectKey, Integer> ages = new HashMap<>();
     private final Inputs inputs;
+    private final Map<ObjectKey, ObjectNode> objects = new LinkedHashMap<>();
+    private final long maxBytes;
+    private int created;
     private final Map<Long, Budget> budgets = new HashMap<>();
 
     /** The file has the Ingress listeners web and secure on ports 80 and 443, and these further keys in {@code kubernetes}. */
@@ -41,8 +49,7 @@ public final class TestCluster {
     }
 
     public TestCluster(String keys, String ingressKeys, long maxBytes) {
-        store = new ObjectStore(maxBytes);
-        inputs = new Inputs(store, TestNode.config(1, """
+        this(maxBytes, TestNode.config(1, """
                 admin: { bind: "127.0.0.1:9900" }
                 listeners: [ { name: web, bind: ":80", protocol: http }, { name: secure, bind: ":443", protocol: https } ]
                 pools: [ { name: shop.internal.80, endpoints: 10.0.0.1:80 } ]
@@ -50,22 +57,54 @@ public final class TestCluster {
                 """.formatted(ingressKeys, keys)));
     }
 
+    private TestCluster(long maxBytes, Config file) {
+        this.maxBytes = maxBytes;
+        store = new ObjectStore(maxBytes, "millrace");
+        inputs = new Inputs(store, file);
+    }
+
+    /** A new node, which gets the same objects in a random order. */
+    TestCluster restarted(Random random) {
+        TestCluster next = new TestCluster(maxBytes, inputs.file());
+        next.ages.putAll(ages);
+        next.created = created;
+        List<ObjectKey> keys = new ArrayList<>(objects.keySet());
+        Collections.shuffle(keys, random);
+        keys.forEach(key -> next.put(key, objects.get(key)));
+        return next;
+    }
+
+    private void put(ObjectKey key, ObjectNode object) {
+        objects.put(key, object);
+        store.put(key.kind(), object);
+    }
+
     public TestCluster apply(String... manifests) {
         for (String manifest : manifests) {
             ObjectNode object = Manifests.parse(manifest);
             ObjectKey key = Manifests.keyOf(object);
-            ages.putIfAbsent(key, ages.size());
+            ages.putIfAbsent(key, created++);
+            JsonNode before = objects.get(key);
             object.withObject("/metadata")
                     .put(
                             "creationTimestamp",
-                            Instant.ofEpochSecond(ages.get(key)).toString());
-            store.put(key.kind(), object);
+                            Instant.ofEpochSecond(ages.get(key)).toString())
+                    .put(
+                            "generation",
+                            before == null
+                                    ? 1
+                                    : before.at("/metadata/generation").asInt()
+                                            + (before.path("spec").equals(object.path("spec")) ? 0 : 1));
+            put(key, object);
         }
         return this;
     }
 
     public void delete(String manifest) {
-        store.remove(Manifests.keyOf(Manifests.parse(manifest)));
+        ObjectKey key = Manifests.keyOf(Manifests.parse(manifest));
+        objects.remove(key);
+        ages.remove(key);
+        store.remove(key);
     }
 
     Translation translate() {
@@ -77,7 +116,20 @@ public final class TestCluster {
     }
 
     Translation translateWithin(Budget budget) {
-        return Translation.of(inputs, MACHINE, budget);
+        Translation result = Translation.of(inputs, MACHINE, budget);
+        while (!store.isComplete()) {
+            for (ObjectKind kind : ObjectKind.values()) {
+                if (store.wantsList(kind)) {
+                    store.beginList(kind);
+                    objects.keySet().stream()
+                            .filter(key -> key.kind() == kind)
+                            .forEach(key -> store.put(kind, objects.get(key)));
+                    store.endList(kind);
+                }
+            }
+            result = Translation.of(inputs, MACHINE, budget);
+        }
+        return result;
     }
 
     private static Budget budget(long bytes) {
@@ -101,7 +153,7 @@ public final class TestCluster {
         ObjectKey key = HostRecord.key(inputs.settings());
         ObjectNode object = Manifests.parse(Manifests.object("ConfigMap", key.namespace() + "/" + key.name(), ""));
         object.putObject("data").put(HostRecord.DATA_KEY, text);
-        store.put(key.kind(), object);
+        put(key, object);
         return this;
     }
 
@@ -129,5 +181,12 @@ public final class TestCluster {
                 .orElseThrow()
                 .status()
                 .over(object.path("status"), "now"));
+    }
+
+    /** A store in which every Service is in use. */
+    static ObjectStore storeInUse(long maxBytes) {
+        ObjectStore store = new ObjectStore(maxBytes, "millrace");
+        store.readBy(object -> true);
+        return store;
     }
 }

@@ -358,7 +358,7 @@ class TranslationTest {
 
     @Test
     void aNamespaceCannotFillTheStore() {
-        ObjectStore store = new ObjectStore(20_000);
+        ObjectStore store = TestCluster.storeInUse(20_000);
         IntStream.range(0, 50).forEach(i -> store.put(ObjectKind.SERVICE, Manifests.parse(service("s" + i))));
         store.put(ObjectKind.SERVICE, Manifests.parse(service("other/a")));
         assertThat(store.ignored())
@@ -378,7 +378,7 @@ class TranslationTest {
         cluster.apply(large, APP);
         assertThat(cluster.warnings()).singleElement().asString().contains("shop/large", "16 MiB");
         assertThat(reasons(large)).contains("UnsupportedValue");
-        assertThat(routes()).hasSize(1);
+        assertThat(routes()).map(RouteConfig::name).containsExactly("kubernetes.closed_0", "httproute.shop.app_0");
     }
 
     @Test

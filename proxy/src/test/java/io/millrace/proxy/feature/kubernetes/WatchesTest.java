@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.feature.discovery.RegistryClients;
+import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
@@ -21,23 +22,13 @@ class WatchesTest {
 
     @Test
     void anIgnoredObjectReturnsOnceThereIsRoom() throws Exception {
-        ObjectStore store = new ObjectStore(2000);
+        ObjectStore store = TestCluster.storeInUse(2000);
         ObjectKey second = new ObjectKey(ObjectKind.SERVICE, "shop", "b");
         AtomicLong clock = new AtomicLong();
-        OutgoingHttp http = new OutgoingHttp();
-        http.stopLingering();
+
         try (FakeApi api = new FakeApi()) {
             api.apply(service("a"), service("b"));
-            var settings = TestNode.config(1, "kubernetes: { server: '" + api.url() + "' }\n")
-                    .find(KubernetesConfig.class);
-            try (Watches watches = new Watches(
-                    new RegistryClients(http),
-                    settings.server(),
-                    store,
-                    HostRecord.key(settings),
-                    clock::get,
-                    () -> {},
-                    () -> {})) {
+            try (Watches watches = watches(api, store, clock)) {
                 watches.start(Duration.ofSeconds(20));
                 assertThat(store.ignored()).containsExactly(second);
                 api.delete(service("a"));
@@ -47,5 +38,40 @@ class WatchesTest {
                 Await.until("the second Service", () -> store.get(second) != null);
             }
         }
+    }
+
+    @Test
+    void anUnusedObjectReturnsAsSoonAsItIsNeeded() throws Exception {
+        ObjectStore store = new ObjectStore(2000, "millrace");
+        ObjectKey second = new ObjectKey(ObjectKind.SERVICE, "shop", "b");
+        try (FakeApi api = new FakeApi();
+                Watches watches = watches(api, store, new AtomicLong())) {
+            watches.start(Duration.ofSeconds(20));
+            api.apply(service("a"), service("b"), service("a", "millrace.io/health-check: /"));
+            Await.until("the last change", () -> store.revision(ObjectKind.SERVICE) == 2);
+            assertThat(store.get(second)).isNull();
+
+            store.readBy(object -> object.key().equals(second));
+            store.need(second);
+
+            assertThat(watches.complete(1)).isTrue();
+            assertThat(store.list(ObjectKind.SERVICE, null)).map(ApiObject::key).containsExactly(second);
+            assertThat(watches.problem()).isNull();
+        }
+    }
+
+    private static Watches watches(FakeApi api, ObjectStore store, AtomicLong clock) {
+        OutgoingHttp http = new OutgoingHttp();
+        http.stopLingering();
+        var settings = TestNode.config(1, "kubernetes: { server: '" + api.url() + "' }\n")
+                .find(KubernetesConfig.class);
+        return new Watches(
+                new RegistryClients(http),
+                settings.server(),
+                store,
+                HostRecord.key(settings),
+                clock::get,
+                () -> {},
+                () -> {});
     }
 }

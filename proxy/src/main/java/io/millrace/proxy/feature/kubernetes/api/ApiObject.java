@@ -5,6 +5,7 @@ import io.millrace.proxy.feature.discovery.RegistryJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class ApiObject {
     private final long generation;
     private final String seniority;
     private final String group;
+    private final String className;
     private final String json;
     private final long derivedBytes;
 
@@ -44,8 +46,16 @@ public final class ApiObject {
                                 .path("kubernetes.io/service-name")
                                 .asText()
                 : key.namespace();
+        this.className = key.kind() == ObjectKind.GATEWAY
+                ? whole.at("/spec/gatewayClassName").asText()
+                : whole.at("/spec/ingressClassName")
+                        .asText(metadata.at("/annotations/kubernetes.io~1ingress.class")
+                                .asText());
         this.json = RelevantFields.of(key.kind(), whole, before).toString();
-        this.derivedBytes = derivedBytes(key.kind(), whole.path("spec"));
+        String aliases = metadata.at("/annotations/nginx.ingress.kubernetes.io~1server-alias")
+                .asText();
+        this.derivedBytes = derivedBytes(key.kind(), whole.path("spec"))
+                + REFERENCE_BYTES * aliases.chars().filter(each -> each == ',').count();
     }
 
     public ObjectKey key() {
@@ -74,7 +84,23 @@ public final class ApiObject {
         }
     }
 
-    String group() {
+    /** That of an Ingress or a Gateway; empty if it names none. */
+    String className() {
+        return className;
+    }
+
+    /** The Gateways that a route names. */
+    Stream<ObjectKey> parents() {
+        return key.kind().isRoute()
+                ? json().at("/spec/parentRefs")
+                        .valueStream()
+                        .filter(ObjectKind.GATEWAY::isNamedBy)
+                        .map(reference -> key.resolve(ObjectKind.GATEWAY, reference))
+                : Stream.empty();
+    }
+
+    /** As in {@link ObjectStore#list}. */
+    public String group() {
         return group;
     }
 
@@ -92,7 +118,9 @@ public final class ApiObject {
                         .sum();
             case GATEWAY -> HOST_BYTES * spec.path("listeners").size();
             case HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE ->
-                ENTRY_BYTES * spec.path("parentRefs").size()
+                ENTRY_BYTES
+                                * (spec.path("parentRefs").size()
+                                        + spec.path("hostnames").size())
                         + REFERENCE_BYTES
                                 * spec.findValues("backendRefs").stream()
                                         .mapToInt(JsonNode::size)

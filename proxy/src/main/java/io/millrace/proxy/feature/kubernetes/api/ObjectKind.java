@@ -51,6 +51,10 @@ public enum ObjectKind {
                 && reference.path("kind").asText(title).equals(title);
     }
 
+    boolean isRoute() {
+        return this == HTTP_ROUTE || this == GRPC_ROUTE || this == TLS_ROUTE;
+    }
+
     /** Whether a cluster may lack its CRD. */
     boolean isOptional() {
         return group.equals(GATEWAY_GROUP);

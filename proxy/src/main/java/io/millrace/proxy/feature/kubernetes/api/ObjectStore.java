@@ -9,12 +9,19 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The watched objects, within a limit on their size. Threading: any thread; holding its lock gives one consistent view. */
+/**
+ * The watched objects, within a limit on their size. Unused ones get only the room that used ones leave.
+ *
+ * <p>Threading: any thread; holding its lock gives one consistent view.
+ */
 @NullMarked
 public final class ObjectStore {
 
@@ -31,6 +38,14 @@ public final class ObjectStore {
 
     /** A change of one object. It is not relevant if it cannot affect traffic, as that of a status cannot. */
     public record Change(ObjectKey key, String group, boolean relevant) {}
+
+    /**
+     * The used objects that did not fit.
+     *
+     * @param ignored the first of them
+     * @param incompleteNamespaces those with an Ingress of which not even the outline did fit
+     */
+    public record Shortage(Set<ObjectKey> ignored, Set<String> incompleteNamespaces) {}
 
     /** One reader's position in the recent changes. */
     public final class Cursor {
@@ -70,42 +85,87 @@ public final class ObjectStore {
     private final Change[] recent = new Change[1024];
     private long changeCount;
 
-    public ObjectStore(long maxBytes) {
+    private final Usage usage;
+
+    /** The objects that may be unused; null until room is needed. It spares a search for each object of a list. */
+    private @Nullable Set<ObjectKey> candidates;
+
+    public ObjectStore(long maxBytes, String className) {
+        usage = new Usage(className, byKey::get);
         quota = new Allowance(maxBytes - maxBytes / 8);
         outlineQuota = new Allowance(maxBytes / 8);
     }
 
     /**
      * Adds or replaces an object. One that does not fit counts as deleted, because its old version may allow too much. An
-     * Ingress leaves its outline, because other Ingresses would get its requests without its guards.
+     * Ingress or a route in use leaves its outline, because others would get its requests without its guards.
      */
     public synchronized void put(ObjectKind kind, JsonNode whole) {
         ObjectKey key = ObjectKey.of(kind, whole);
         if (outlines.contains(key)) {
             remove(key);
         }
-        if (put(key, whole, quota)) {
-            ignored.remove(key);
+        Stored before = byKey.get(key);
+        ApiObject object = new ApiObject(key, whole, before == null ? null : before.object());
+        boolean fits = put(object, whole, quota);
+        if (!fits && !usage.isUsed(object)) {
+            leaveOut(object);
             return;
         }
+        while (!fits && evictOne(key)) {
+            fits = put(object, whole, quota);
+        }
+        if (!fits) {
+            ignore(key, whole);
+            return;
+        }
+        ignored.remove(key);
+        if (kind == ObjectKind.GATEWAY && usage.isUsed(object) && (before == null || !usage.isUsed(before.object()))) {
+            Stream.of(ObjectKind.values()).filter(ObjectKind::isRoute).forEach(routes -> usage.need(routes, key));
+        }
+    }
+
+    private void ignore(ObjectKey key, JsonNode whole) {
         remove(key);
         if (ignored.size() < MAX_IGNORED) {
             ignored.add(key);
         }
-        if (kind == ObjectKind.INGRESS) {
-            if (put(key, RelevantFields.outline(whole), outlineQuota)) {
+        if (key.kind() == ObjectKind.INGRESS || key.kind().isRoute()) {
+            JsonNode outline = RelevantFields.outline(whole);
+            if (put(new ApiObject(key, outline, null), outline, outlineQuota)) {
                 outlines.add(key);
-            } else if (!ignored.contains(key)) {
+            } else if (key.kind() == ObjectKind.INGRESS && !ignored.contains(key)) {
                 untracked.add(key.namespace());
             }
-            revisions.merge(kind, 1L, Long::sum);
         }
+        revisions.merge(key.kind(), 1L, Long::sum);
     }
 
-    private boolean put(ObjectKey key, JsonNode whole, Allowance limit) {
+    /** Returns false if all other objects are in use. */
+    private boolean evictOne(ObjectKey except) {
+        Set<ObjectKey> left = candidates == null ? new LinkedHashSet<>(byKey.keySet()) : candidates;
+        candidates = left;
+        while (!left.isEmpty()) {
+            ObjectKey key = left.iterator().next();
+            left.remove(key);
+            ApiObject object = Objects.requireNonNull(byKey.get(key)).object();
+            if (!key.equals(except) && !usage.isUsed(object)) {
+                leaveOut(object);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void leaveOut(ApiObject object) {
+        remove(object.key());
+        usage.leaveOut(object);
+    }
+
+    private boolean put(ApiObject object, JsonNode whole, Allowance limit) {
+        ObjectKey key = object.key();
         ObjectKind kind = key.kind();
         Stored before = byKey.get(key);
-        ApiObject object = new ApiObject(key, whole, before == null ? null : before.object());
         boolean same = before != null && before.object().isSameAs(object);
         String status = kind.isOptional() || kind == ObjectKind.INGRESS
                 ? whole.path("status").toString()
@@ -120,6 +180,9 @@ public final class ObjectStore {
             return false;
         }
         byKey.put(key, next);
+        if (candidates != null) {
+            candidates.add(key);
+        }
         log(object, !same);
         if (!same) {
             if (before != null) {
@@ -135,8 +198,11 @@ public final class ObjectStore {
     }
 
     public synchronized void remove(ObjectKey key) {
-        if (ignored.remove(key) && key.kind() == ObjectKind.INGRESS) {
+        if (ignored.remove(key)) {
             revisions.merge(key.kind(), 1L, Long::sum);
+        }
+        if (candidates != null) {
+            candidates.remove(key);
         }
         Stored before = byKey.remove(key);
         if (before != null) {
@@ -144,6 +210,43 @@ public final class ObjectStore {
             unlist(before.object());
             revisions.merge(key.kind(), 1L, Long::sum);
         }
+    }
+
+    /** Sets which objects the latest translation has asked for, by key or by group. It is called under this store's lock. */
+    public synchronized void readBy(Predicate<ApiObject> isRead) {
+        usage.readBy(isRead);
+        candidates = null;
+    }
+
+    /** Reports a new use of an object. If it was left out, the store is incomplete until its kind is listed again. */
+    public synchronized void need(ObjectKey key) {
+        if (!byKey.containsKey(key)) {
+            usage.need(key.kind(), key);
+        }
+    }
+
+    /** The same for a group. */
+    public synchronized void need(ObjectKind kind, String group) {
+        usage.need(kind, group);
+    }
+
+    public synchronized boolean wantsList(ObjectKind kind) {
+        return usage.wantsList(kind);
+    }
+
+    public synchronized void beginList(ObjectKind kind) {
+        usage.beginList(kind);
+    }
+
+    public synchronized void endList(ObjectKind kind) {
+        if (usage.endList(kind)) {
+            revisions.merge(kind, 1L, Long::sum);
+            notifyAll();
+        }
+    }
+
+    public synchronized boolean isComplete() {
+        return usage.isComplete();
     }
 
     public synchronized Cursor newCursor() {
@@ -189,17 +292,16 @@ public final class ObjectStore {
         return revisions.getOrDefault(kind, 0L);
     }
 
-    /** The first of the objects that did not fit. */
+    /** The first of the used objects that did not fit. */
     public synchronized List<ObjectKey> ignored() {
         return List.copyOf(ignored);
     }
 
-    /** Those with an Ingress of which not even the outline did fit. */
-    public synchronized Set<String> incompleteNamespaces() {
+    public synchronized Shortage shortage() {
         Set<String> namespaces = new HashSet<>(untracked);
         ignored.stream()
                 .filter(key -> key.kind() == ObjectKind.INGRESS && !outlines.contains(key))
                 .forEach(key -> namespaces.add(key.namespace()));
-        return namespaces;
+        return new Shortage(Set.copyOf(ignored), namespaces);
     }
 }

@@ -45,20 +45,23 @@ final class RelevantFields {
         return withAnnotations(whole, "millrace.io/", kept);
     }
 
-    /** An Ingress with only its class and hosts, and the mark {@code spec.outline}. */
-    static JsonNode outline(JsonNode ingress) {
+    /** An Ingress or a route with only its class, parents and hosts, and the mark {@code spec.outline}. */
+    static JsonNode outline(JsonNode whole) {
         ObjectNode kept = copy(
-                ingress,
+                whole,
                 "/metadata/uid",
+                "/metadata/generation",
                 "/metadata/creationTimestamp",
                 "/metadata/resourceVersion",
                 "/metadata/annotations/kubernetes.io~1ingress.class",
                 "/metadata/annotations/nginx.ingress.kubernetes.io~1canary",
                 "/spec/ingressClassName",
                 "/spec/defaultBackend",
+                "/spec/parentRefs",
+                "/spec/hostnames",
                 "/status");
         ArrayNode rules = kept.withObject("/spec").put("outline", true).putArray("rules");
-        ingress.at("/spec/rules").forEach(rule -> rules.add(copy(rule, "/host")));
+        whole.at("/spec/rules").forEach(rule -> rules.add(copy(rule, "/host")));
         return kept;
     }
 

@@ -46,6 +46,9 @@ public final class Watches implements AutoCloseable {
     /** An object that did not fit is not kept, so only a new list can bring it back. */
     private static final long RETRY_IGNORED_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+    /** A watch that was still connecting when it was to end is ended after this time. */
+    private static final long END_WATCH_MILLIS = 100;
+
     private static final String WITHOUT_UNUSED_SECRETS =
             "?fieldSelector=type!%3Dhelm.sh/release.v1,type!%3Dkubernetes.io/service-account-token";
 
@@ -92,6 +95,20 @@ public final class Watches implements AutoCloseable {
     public void start(Duration patience) throws InterruptedException {
         all.forEach(each -> each.thread.execute(each::poll));
         var unused = firstAttempts.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Lists the kinds that the store wants again. Returns false if that fails, or does not end by the deadline. */
+    public boolean complete(long deadlineNanos) throws InterruptedException {
+        synchronized (store) {
+            while (!store.isComplete()) {
+                all.stream().filter(each -> store.wantsList(each.kind)).forEach(each -> each.watch.close());
+                if (problem() != null || clock.getAsLong() - deadlineNanos > 0) {
+                    return false;
+                }
+                store.wait(END_WATCH_MILLIS);
+            }
+            return true;
+        }
     }
 
     /** Whether each kind has been listed once. */
@@ -156,7 +173,7 @@ public final class Watches implements AutoCloseable {
             try {
                 listing = false;
                 retryIgnored();
-                watch.next();
+                next();
                 // A server that lists but refuses to watch must get the back-off too.
                 failures = listing ? failures : 0;
                 misses = 0;
@@ -179,6 +196,20 @@ public final class Watches implements AutoCloseable {
             }
             (revision != store.revision(kind) || wasListed != listed ? onChange : onEvent).run();
             var unused = thread.schedule(this::poll, pauseNanos, TimeUnit.NANOSECONDS);
+        }
+
+        private void next() throws IOException, InterruptedException {
+            if (store.wantsList(kind)) {
+                watch.reset();
+            }
+            try {
+                watch.next();
+            } catch (IOException e) {
+                // A watch that was closed for a new list has not failed.
+                if (listing || !store.wantsList(kind)) {
+                    throw e;
+                }
+            }
         }
 
         private void retryIgnored() {
@@ -213,6 +244,7 @@ public final class Watches implements AutoCloseable {
         @Override
         public void beginList() {
             listing = true;
+            store.beginList(kind);
             store.list(kind, null).forEach(object -> unseen.add(object.key()));
             store.ignored().stream().filter(key -> key.kind() == kind).forEach(unseen::add);
         }
@@ -232,6 +264,7 @@ public final class Watches implements AutoCloseable {
         public void endList() {
             synchronized (store) {
                 unseen.forEach(store::remove);
+                store.endList(kind);
             }
             unseen = new HashSet<>();
             listed = true;

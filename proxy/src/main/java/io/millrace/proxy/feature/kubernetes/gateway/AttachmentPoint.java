@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param narrower the more specific host names of other listeners on its port, whose requests it never gets
  * @param namespaces its {@code allowedRoutes.namespaces}
  * @param served the node's listener that serves it; null if none does
+ * @param shared the Ingress listener whose port it has, even while it lacks a certificate; null if there is none
  */
 @NullMarked
 record AttachmentPoint(
@@ -26,7 +27,8 @@ record AttachmentPoint(
         List<String> narrower,
         List<ObjectKind> kinds,
         JsonNode namespaces,
-        @Nullable String served) {
+        @Nullable String served,
+        @Nullable String shared) {
 
     static final String ANY_HOST = "*";
 

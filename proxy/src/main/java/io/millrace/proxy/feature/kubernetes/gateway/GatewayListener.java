@@ -31,6 +31,7 @@ final class GatewayListener {
     private StatusCondition accepted = StatusCondition.met(StatusCondition.ACCEPTED);
     private boolean conflicted;
     private @Nullable String served;
+    private @Nullable String shared;
 
     GatewayListener(Inputs inputs, ObjectKey gateway, JsonNode gatewaySpec, JsonNode spec) {
         this.gateway = gateway;
@@ -126,12 +127,14 @@ final class GatewayListener {
         refuse("ProtocolConflict", "another listener has another protocol on port " + port());
     }
 
-    /** On an Ingress listener, its certificates would go before those of the namespaces that own its host. */
-    void refuseIfReserved(KubernetesConfig.IngressConfig ingress) {
+    /** Joins an Ingress listener, unless its certificates would be for a host that is reserved for other namespaces. */
+    void share(String listener, KubernetesConfig.IngressConfig ingress) {
         if (protocol == Protocol.HTTPS && !ingress.allows(hostname(), gateway.namespace())) {
             conflicted = true;
             refuse("HostnameConflict", "kubernetes.ingress.hosts reserves " + hostname() + " for other namespaces");
         }
+        shared = isAccepted() ? listener : null;
+        serveOn(listener);
     }
 
     void serveOn(String listener) {
@@ -139,7 +142,7 @@ final class GatewayListener {
     }
 
     Stream<Contribution.ListenerCertificate> certificates() {
-        String host = spec.has("hostname") ? hostname() : null;
+        String host = GatewayHosts.claimed(hostname());
         return Stream.ofNullable(served)
                 .flatMap(listener -> certificates.stream()
                         .map(chain -> new Contribution.ListenerCertificate(listener, host, chain)));
@@ -159,7 +162,8 @@ final class GatewayListener {
                 narrower,
                 kinds,
                 spec.at("/allowedRoutes/namespaces"),
-                served);
+                served,
+                shared);
     }
 
     List<StatusCondition> conditions() {

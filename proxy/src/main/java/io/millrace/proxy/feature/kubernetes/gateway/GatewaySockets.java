@@ -136,8 +136,7 @@ final class GatewaySockets {
         }
         if (shared != null) {
             listeners.forEach(
-                    listener -> listener.refuseIfReserved(inputs.settings().ingress()));
-            listeners.forEach(listener -> listener.serveOn(shared.name()));
+                    listener -> listener.share(shared.name(), inputs.settings().ingress()));
             return null;
         }
         List<InetSocketAddress> binds = (own == null ? nodeAddresses() : List.of(own))

@@ -4,7 +4,9 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
+import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record GatewayTranslation(List<ListenerConfig> listeners, List<Contribution> contributions) {
 
-    public static GatewayTranslation of(Inputs inputs, Budget budget) {
+    public static GatewayTranslation of(Inputs inputs, Budget budget, HostOwners owners, ClosedHosts closed) {
         List<ApiObject> routes = new ArrayList<>(inputs.all(ObjectKind.HTTP_ROUTE));
         // Sorting would read every route, although each kind is in order already.
         Stream.of(ObjectKind.GRPC_ROUTE, ObjectKind.TLS_ROUTE)
@@ -33,12 +35,13 @@ public record GatewayTranslation(List<ListenerConfig> listeners, List<Contributi
         List<Contribution> ofRoutes = new ArrayList<>();
         Map<AttachmentPoint, Integer> attached = new HashMap<>();
         for (ApiObject route : routes) {
-            RouteTranslator.Translated translated =
-                    budget.admitRoutes(inputs, route.key(), new RouteTranslator.Translate(route, true));
+            RouteTranslator.Translated translated = budget.admitRoutes(
+                    inputs, route.key(), new RouteTranslator.Translate(route, owners.standing(route), true));
             if (translated == null) {
-                translated = inputs.get(new RouteTranslator.Translate(route, false));
+                translated = inputs.get(new RouteTranslator.Translate(route, owners.standing(route), false));
             }
             ofRoutes.add(translated.contribution());
+            translated.unserved().forEach(each -> closed.add(each.getKey(), each.getValue()));
             translated.attached().forEach(point -> attached.merge(point, 1, Integer::sum));
         }
         Gateways gateways = inputs.get(new Gateways.FindAll());

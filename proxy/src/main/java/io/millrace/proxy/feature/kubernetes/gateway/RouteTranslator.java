@@ -9,10 +9,14 @@ import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
+import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.HostClaim;
+import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import io.millrace.proxy.feature.kubernetes.model.RouteMemory;
+import io.millrace.proxy.feature.kubernetes.model.Tier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,8 +24,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -30,43 +36,65 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RouteTranslator {
 
-    /** What a route adds, the listeners that count it as attached, and its memory. */
-    record Translated(Contribution contribution, List<AttachmentPoint> attached, long bytes) implements Budget.Sized {}
+    /** What a route adds, the listeners that count it as attached, the tiers that it cannot serve by listener, and its memory. */
+    record Translated(
+            Contribution contribution,
+            List<AttachmentPoint> attached,
+            List<Map.Entry<String, Tier>> unserved,
+            long bytes)
+            implements Budget.Sized {}
 
-    record Translate(ApiObject route, boolean hasRoom) implements Inputs.Query<Translated> {
+    record Translate(ApiObject route, HostOwners.Standing standing, boolean hasRoom)
+            implements Inputs.Query<Translated> {
         @Override
         public Translated compute(Inputs inputs) {
             try {
-                return new RouteTranslator(inputs, route, new RouteMemory(hasRoom)).translate();
+                return new RouteTranslator(inputs, route, standing, new RouteMemory(hasRoom)).translate();
             } catch (RuntimeException bug) {
-                return new Translated(Contribution.failed(route, bug), List.of(), 0);
+                return new Translated(Contribution.failed(route, bug), List.of(), List.of(), 0);
             }
         }
     }
 
     /** The hosts with which a route is attached to Ingress listeners. */
-    record SharedHosts(ApiObject route) implements Inputs.Query<List<String>> {
+    record SharedHosts(ApiObject route) implements Inputs.Query<List<HostClaim.Use>> {
         @Override
-        public List<String> compute(Inputs inputs) {
-            var translator = new RouteTranslator(inputs, route, new RouteMemory(false));
+        public List<HostClaim.Use> compute(Inputs inputs) {
+            var translator =
+                    new RouteTranslator(inputs, route, HostOwners.Standing.UNCONTESTED, new RouteMemory(false));
             translator.attachToParents();
             return translator.targets.stream()
-                    .filter(translator::isOnIngressListener)
-                    .map(Target::host)
+                    .filter(Target::isShared)
+                    .map(target -> GatewayHosts.use(
+                            HostClaim.Kind.ROUTE,
+                            target.host(),
+                            route,
+                            Objects.requireNonNull(target.point().shared())))
                     .distinct()
                     .toList();
         }
     }
 
     /** One host on one listener. */
-    private record Target(AttachmentPoint point, String host) {}
+    private record Target(AttachmentPoint point, String host) {
+        /** Whether a more specific listener gets all its requests. */
+        boolean isHidden() {
+            return point.narrower().stream().anyMatch(other -> AttachmentPoint.covers(other, host));
+        }
+
+        boolean isShared() {
+            return point.shared() != null && !isHidden();
+        }
+    }
 
     private static final int MAX_ROUTES = 4096;
+    private static final String HOW_TO_SHARE = " (to share a host, list both namespaces in kubernetes.ingress.hosts)";
 
     private final Inputs inputs;
     private final ApiObject route;
     private final ObjectKey key;
     private final JsonNode spec;
+    private final HostOwners.Standing standing;
     private final RuleBackends backends;
     private final RouteMemory memory;
     private final Map<JsonNode, StatusCondition> attachments = new LinkedHashMap<>();
@@ -76,7 +104,8 @@ final class RouteTranslator {
     private final Map<String, Integer> routesByListener = new HashMap<>();
     private final Map<Integer, String> invalidRules = new TreeMap<>();
 
-    private RouteTranslator(Inputs inputs, ApiObject route, RouteMemory memory) {
+    private RouteTranslator(Inputs inputs, ApiObject route, HostOwners.Standing standing, RouteMemory memory) {
+        this.standing = standing;
         this.inputs = inputs;
         this.route = route;
         this.memory = memory;
@@ -115,6 +144,13 @@ final class RouteTranslator {
                 new Contribution(
                         route, routes, List.of(), routes.isEmpty() ? List.of() : backends.pools, status, warnings),
                 ofRules.holds() ? targets.stream().map(Target::point).distinct().toList() : List.of(),
+                targets.stream()
+                        .filter(target -> target.isShared()
+                                && (routes.isEmpty() || target.point().served() == null))
+                        .map(target ->
+                                Map.entry(Objects.requireNonNull(target.point().shared()), tier(target)))
+                        .distinct()
+                        .toList(),
                 routes.isEmpty() ? 0 : memory.bytes());
     }
 
@@ -140,7 +176,25 @@ final class RouteTranslator {
                     "NotAllowedByListeners",
                     "kubernetes.ingress.hosts reserves " + reserved.get(0).host() + " for other namespaces");
         }
-        targets.addAll(found);
+        List<Target> granted = new ArrayList<>();
+        String problem = "";
+        for (Target target : found) {
+            if (target.isShared() && standing.refused().contains(target.host())) {
+                problem = target.host() + " is ignored, because an Ingress of another namespace has a wildcard for it"
+                        + HOW_TO_SHARE;
+                backends.warnings.add(problem);
+            } else {
+                granted.add(target);
+                if (tier(target).number() > 0) {
+                    backends.warnings.add("on " + target.host()
+                            + " it gets no request that an earlier namespace with an Ingress matches" + HOW_TO_SHARE);
+                }
+            }
+        }
+        if (granted.isEmpty() && !found.isEmpty()) {
+            return refused("NotAllowedByListeners", problem);
+        }
+        targets.addAll(granted);
         return found.isEmpty()
                 ? refused("NoMatchingListenerHostname", none + " has one of these host names")
                 : StatusCondition.met(StatusCondition.ACCEPTED);
@@ -148,12 +202,27 @@ final class RouteTranslator {
 
     /** On an Ingress listener, the route would go before the Ingresses of its host. */
     private boolean isReservedForOthers(Target target) {
-        return isOnIngressListener(target) && !inputs.settings().ingress().allows(target.host(), key.namespace());
+        return target.point().shared() != null && !inputs.settings().ingress().allows(target.host(), key.namespace());
     }
 
-    private boolean isOnIngressListener(Target target) {
-        String listener = target.point().served();
-        return listener != null && inputs.settings().ingress().listeners().containsKey(listener);
+    private Tier tier(Target target) {
+        String host = GatewayHosts.claimed(target.host());
+        Tier first = new Tier(host, 0, Tier.Holder.ROUTE);
+        return target.isShared() ? standing.tiers().getOrDefault(host, first) : first;
+    }
+
+    /** The hosts within the target's that belong to a more specific listener, or to ignored rules of this namespace. */
+    private List<Map<String, Object>> exclusions(Target target) {
+        Predicate<String> isWithin = other ->
+                !other.isEmpty() && !other.equals(target.host()) && AttachmentPoint.covers(target.host(), other);
+        List<Map<String, Object>> matches = new ArrayList<>(ClosedHosts.exclusions(
+                target.isShared() ? standing.ignored().stream().filter(isWithin).toList() : List.of()));
+        List<String> narrower =
+                target.point().narrower().stream().filter(isWithin).toList();
+        if (!narrower.isEmpty()) {
+            matches.add(Map.of("host", narrower));
+        }
+        return matches;
     }
 
     private static StatusCondition refused(String reason, String message) {
@@ -182,6 +251,9 @@ final class RouteTranslator {
 
     /** Returns the condition Accepted, as far as the rules decide it. */
     private StatusCondition translateRules() {
+        if (spec.has("outline")) {
+            return refused("UnsupportedValue", "the objects of its namespace take too much memory");
+        }
         JsonNode rules = spec.path("rules");
         if (rules.valueStream().mapToLong(rule -> matches(rule).size()).sum() * targets.size() > MAX_ROUTES) {
             return refused(
@@ -229,26 +301,24 @@ final class RouteTranslator {
     /** Returns false if the match or the policies are not valid. */
     private boolean addRoute(int rule, Target target, JsonNode entry, Map<String, Object> policies) {
         String listener = target.point().served();
-        List<String> narrower = target.point().narrower();
-        if (listener == null || narrower.stream().anyMatch(other -> AttachmentPoint.covers(other, target.host()))) {
+        if (listener == null || target.isHidden()) {
             return true;
         }
         try {
             RuleMatch match = RuleMatch.of(key.kind(), entry);
             Map<String, Object> conditions = new HashMap<>(match.keys());
             conditions.put("host", target.host());
-            List<String> excluded = narrower.stream()
-                    .filter(other -> AttachmentPoint.covers(target.host(), other))
-                    .toList();
+            List<Map<String, Object>> excluded = exclusions(target);
             if (!excluded.isEmpty()) {
-                conditions.put("not", Map.of("host", excluded));
+                conditions.put("not", excluded);
             }
             Map<String, Object> keys = new HashMap<>(policies);
             keys.put("match", conditions);
             keys.put("name", ObjectNames.of(key, routesByListener.getOrDefault(listener, 0)));
             RouteConfig built = memory.route(
                     keys, inputs.settings().ingress().listeners().getOrDefault(listener, PathForm.NORMALIZED));
-            routes.add(Contribution.RankedRoute.of(listener, built, key.kind(), match.rank()));
+            Tier tier = tier(target);
+            routes.add(new Contribution.RankedRoute(listener, built, tier, tier.rank(match.rank()), ""));
             routesByListener.merge(listener, 1, Integer::sum);
             return true;
         } catch (Fragments.InvalidException e) {

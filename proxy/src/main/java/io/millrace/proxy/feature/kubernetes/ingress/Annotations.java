@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ingress-nginx annotations of one Ingress.
@@ -29,6 +30,12 @@ record Annotations(Map<String, String> values) {
     /** Those that decide who is admitted. */
     static final List<String> GUARDS =
             words("allowlist-source-range whitelist-source-range denylist-source-range auth-type auth-secret auth-url");
+
+    /** ingress-nginx applies these guards to every path of their host, even from a canary. */
+    private static final List<String> HOST_CERTIFICATE_GUARDS = words("auth-tls-secret proxy-ssl-secret");
+
+    /** It applies these to every path too, except from a canary. */
+    private static final List<String> HOST_GUARDS = words("server-snippet ssl-passthrough ssl-ciphers");
 
     static final List<String> SUPPORTED = words("""
             ssl-redirect force-ssl-redirect use-regex rewrite-target app-root upstream-vhost
@@ -101,6 +108,22 @@ record Annotations(Map<String, String> values) {
                 throw new InvalidException("the annotation " + PREFIX + name + " is not supported");
             }
         }
+    }
+
+    /** The name of one that guards the whole host; null if there is none. Millrace supports none of them. */
+    @Nullable
+    String hostGuard() {
+        return Stream.concat(HOST_CERTIFICATE_GUARDS.stream(), isTrue("canary") ? Stream.empty() : HOST_GUARDS.stream())
+                .filter(name -> name.equals("ssl-passthrough")
+                        ? mayBeOn(name)
+                        : !text(name, text(OLD_PREFIX + name)).isEmpty())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether one of them decides who is admitted, or is unknown and might. */
+    boolean mayGuard() {
+        return values.keySet().stream().anyMatch(name -> GUARDS.contains(name) || !SUPPORTED.contains(name));
     }
 
     boolean has(String name) {

@@ -143,7 +143,7 @@ record AuthAnnotations(Inputs inputs, Annotations annotations, ObjectKey ingress
      * admit everybody. One of another namespace casts doubt only on a catch-all.
      */
     private HostShare.@Nullable Entry serving(String host, String path) {
-        List<HostShare.Entry> candidates = inputs.get(new ServedIngresses.OnHost(host)).stream()
+        List<HostShare.Entry> candidates = inputs.get(new ServedIngresses.OnHost(host)).ingresses().stream()
                 .filter(each -> !each.isCanary)
                 .flatMap(each -> each.paths(host).stream().map(own -> new HostShare.Entry(each, own)))
                 .filter(entry -> entry.path().mayCover(path))

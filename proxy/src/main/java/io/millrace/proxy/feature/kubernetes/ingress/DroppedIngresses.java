@@ -5,6 +5,7 @@ import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import java.util.Collection;
@@ -27,7 +28,7 @@ public final class DroppedIngresses {
     private final Map<String, Long> ranks = new HashMap<>();
 
     public DroppedIngresses(Inputs inputs) {
-        incompleteNamespaces = inputs.incompleteNamespaces();
+        incompleteNamespaces = inputs.shortage().incompleteNamespaces();
         if (!inputs.settings().ingress().listeners().isEmpty()) {
             for (Ingress ingress : inputs.get(new ServedIngresses.Find()).all()) {
                 if (!ingress.uncoveredHosts.isEmpty()) {
@@ -53,7 +54,7 @@ public final class DroppedIngresses {
     private boolean isClosed(String namespace, Contribution.RankedRoute route) {
         return incompleteNamespaces.contains(namespace)
                 || hostsByNamespace.getOrDefault(namespace, Set.of()).contains(hostOf(route))
-                || route.rank() < ranks.getOrDefault(hostOf(route), 0L);
+                || route.rank() <= ranks.getOrDefault(hostOf(route), -1L);
     }
 
     /** The hosts of the rules that can get requests for this one. */
@@ -75,7 +76,7 @@ public final class DroppedIngresses {
         }
         RouteConfig refusal;
         try {
-            refusal = Fragments.route(IngressTranslator.REFUSAL, PathForm.NORMALIZED);
+            refusal = Fragments.route(ClosedHosts.REFUSAL, PathForm.NORMALIZED);
         } catch (InvalidException bug) {
             throw new IllegalStateException(bug);
         }
@@ -85,7 +86,9 @@ public final class DroppedIngresses {
                                 each.listener(),
                                 new RouteConfig(
                                         each.route().match(), each.route().name(), refusal.pool(), refusal.policies()),
-                                each.rank())
+                                each.tier(),
+                                each.rank(),
+                                each.tieBreak())
                         : each)
                 .toList();
         return new Contribution(

@@ -1,9 +1,9 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.ingress.HostShare.Claim;
 import io.millrace.proxy.feature.kubernetes.ingress.HostShare.Entry;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.Tier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,8 +24,11 @@ final class HostConflicts {
     record Resolve(String host) implements Inputs.Query<Map<Ingress, HostShare>> {
         @Override
         public Map<Ingress, HostShare> compute(Inputs inputs) {
-            return new HostConflicts(host, inputs.settings().ingress().namespacesOf(host) != null)
-                    .resolve(inputs.get(new ServedIngresses.OnHost(host)));
+            ServedIngresses.Rivals rivals = inputs.get(new ServedIngresses.OnHost(host));
+            HostConflicts conflicts =
+                    new HostConflicts(host, inputs.settings().ingress().namespacesOf(host) != null);
+            rivals.tenants().forEach(conflicts::tenant);
+            return conflicts.resolve(rivals.ingresses());
         }
     }
 
@@ -35,10 +38,7 @@ final class HostConflicts {
         boolean usesRegex;
 
         @Nullable
-        ObjectKey tooLarge;
-
-        /** The length of the longest expression with each literal start. */
-        final Map<String, Integer> longest = new HashMap<>();
+        String problem;
 
         final Map<String, List<Entry>> byPlace = new HashMap<>();
 
@@ -46,8 +46,6 @@ final class HostConflicts {
             this.position = position;
         }
     }
-
-    private static final int LAST_POSITION = 0xfffff;
 
     private final String host;
     private final boolean isShared;
@@ -66,11 +64,10 @@ final class HostConflicts {
     private Map<Ingress, HostShare> resolve(List<Ingress> all) {
         List<Ingress> mains = all.stream().filter(each -> !each.isCanary).toList();
         for (Ingress ingress : mains) {
-            Tenant tenant = tenant(ingress);
-            tenant.usesRegex |= ingress.usesRegex;
-            tenant.tooLarge = ingress.isTooLarge ? ingress.key() : tenant.tooLarge;
+            tenant(ingress).usesRegex |= ingress.usesRegex;
             addCertificate(ingress);
         }
+        all.stream().filter(each -> each.hostProblem != null).forEach(each -> tenant(each).problem = each.hostProblem);
         mains.forEach(ingress -> entries(ingress).forEach(this::addPath));
         all.stream().filter(each -> each.isCanary).flatMap(this::entries).forEach(this::addCanary);
 
@@ -79,7 +76,7 @@ final class HostConflicts {
         }
         Map<Ingress, List<Claim>> claims = new HashMap<>();
         for (Entry entry : served) {
-            Claim claim = new Claim(entry, canaries.get(entry), rank(entry, position(entry)));
+            Claim claim = new Claim(entry, canaries.get(entry), Tier.ofIngress(host, position(entry)), rank(entry));
             Stream.concat(Stream.of(entry), Stream.ofNullable(claim.canary()))
                     .forEach(each -> claims.computeIfAbsent(each.ingress(), unused -> new ArrayList<>())
                             .add(claim));
@@ -94,12 +91,16 @@ final class HostConflicts {
                                 tenant(ingress).position == 0,
                                 ownerHasTls || ingress.secret(host) != null,
                                 ingress.equals(withCertificate) ? Objects.requireNonNull(ingress.secret(host)) : "",
-                                ingress.isTooLarge ? ingress.key() : tenant(ingress).tooLarge,
+                                tenant(ingress).problem,
                                 warnings.getOrDefault(ingress, List.of()))));
     }
 
     private Tenant tenant(Ingress ingress) {
-        return tenants.computeIfAbsent(isShared ? "" : ingress.namespace(), unused -> new Tenant(tenants.size()));
+        return tenant(isShared ? "" : ingress.namespace());
+    }
+
+    private Tenant tenant(String name) {
+        return tenants.computeIfAbsent(name, unused -> new Tenant(tenants.size()));
     }
 
     private Stream<Entry> entries(Ingress ingress) {
@@ -135,11 +136,18 @@ final class HostConflicts {
                 return;
             }
         }
+        for (Entry rival : rivals) {
+            if (rival.path().type() != path.type() && !rival.ingress().equals(entry.ingress())) {
+                Entry winner = rank(entry) > rank(rival) ? entry : rival;
+                Entry loser = winner.equals(entry) ? rival : entry;
+                warn(
+                        loser.ingress(),
+                        loser.path().describe() + " gets no request that "
+                                + winner.ingress().key() + " matches with another pathType");
+            }
+        }
         rivals.add(entry);
         served.add(entry);
-        if (path.type() == IngressPath.Type.REGEX) {
-            tenant(entry.ingress()).longest.merge(path.start(), path.text().length(), Math::max);
-        }
     }
 
     private void addCanary(Entry canary) {
@@ -170,15 +178,15 @@ final class HostConflicts {
     private int position(Entry entry) {
         // The backend for unknown hosts claims no path.
         boolean isLast = host.isEmpty() && entry.path().type() == IngressPath.Type.DEFAULT;
-        return tenant(entry.ingress()).position + (isLast && tenants.size() > 1 ? LAST_POSITION / 2 : 0);
+        return tenant(entry.ingress()).position + (isLast ? Tier.LAST / 2 : 0);
     }
 
     private void warnOfHiddenPaths() {
         Map<Entry, Integer> enclosing = Seniority.inherited(served.stream()
-                .map(entry -> new Seniority(entry, entry.path().scope(startLength(entry)), position(entry)))
+                .map(entry -> new Seniority(entry, entry.path().scope(), position(entry)))
                 .toList());
         for (Entry entry : served) {
-            if (enclosing.getOrDefault(entry, LAST_POSITION) < tenant(entry.ingress()).position) {
+            if (enclosing.getOrDefault(entry, Tier.LAST) < tenant(entry.ingress()).position) {
                 warn(
                         entry.ingress(),
                         entry.path().describe() + " gets no request that an earlier namespace on this host matches"
@@ -187,24 +195,12 @@ final class HostConflicts {
         }
     }
 
-    private long rank(Entry entry, int position) {
-        long seniority = Math.max(0, LAST_POSITION - position);
-        long specificity = 2L * startLength(entry) + (entry.path().type() == IngressPath.Type.EXACT ? 1 : 0);
-        return (seniority << 24) | (specificity << 12) | entry.path().text().length();
-    }
-
-    /** How much of the literal start counts. The longer expression wins, so none may rank above a longer one that overlaps it. */
-    private int startLength(Entry entry) {
+    /** Prefix /a and ImplementationSpecific /a/ are one location in nginx. A guard wins that tie, and then the narrower path. */
+    private static long rank(Entry entry) {
         IngressPath path = entry.path();
-        Tenant tenant = tenant(entry.ingress());
-        String start = path.start();
-        int length = path.type() == IngressPath.Type.REGEX ? 1 : start.length();
-        while (length < start.length()
-                && tenant.longest.getOrDefault(start.substring(0, length), 0)
-                        < path.text().length()) {
-            length++;
-        }
-        return length;
+        boolean guardCounts = path.type() != IngressPath.Type.REGEX
+                && entry.ingress().annotations.mayGuard();
+        return 4L * path.precedence() + (guardCounts ? 2 : 0) + (path.type() == IngressPath.Type.PREFIX ? 0 : 1);
     }
 
     private void warn(Ingress ingress, String text) {

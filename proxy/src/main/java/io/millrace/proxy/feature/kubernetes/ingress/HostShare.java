@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.Tier;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param isOldest if so, it responds to the requests that match no path
  * @param isOwner whether it has the tenant of the oldest
  * @param secret with the host's certificate; empty unless this Ingress supplies it
- * @param tooLarge an Ingress of its tenant whose paths on this host are not known, and may be guarded
+ * @param problem why its tenant must not serve this host; null if it may
  */
 @NullMarked
 record HostShare(
@@ -23,14 +23,14 @@ record HostShare(
         boolean isOwner,
         boolean hasTls,
         String secret,
-        @Nullable ObjectKey tooLarge,
+        @Nullable String problem,
         List<String> warnings) {
 
     /** A path with its Ingress. */
     record Entry(Ingress ingress, IngressPath path) {}
 
-    /** A path that is served, with its rank within the host. */
-    record Claim(Entry main, @Nullable Entry canary, long rank) {}
+    /** A path that is served, with its rank within its tier. */
+    record Claim(Entry main, @Nullable Entry canary, Tier tier, long rank) {}
 
     /** A change of another Ingress on the host stops at this step, unless it affects this one. */
     record Find(Ingress ingress, String host) implements Inputs.Query<HostShare> {

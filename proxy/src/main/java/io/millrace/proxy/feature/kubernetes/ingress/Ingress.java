@@ -3,14 +3,17 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.model.HostClaim;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +32,9 @@ final class Ingress {
 
     /** Also the limit for its hosts. */
     static final int MAX_PATHS = 1000;
+
+    private static final Pattern HOST =
+            Pattern.compile("(?=.{1,253}$)(?:\\*\\.)?[a-z0-9-]{1,63}(?:\\.[a-z0-9-]{1,63})*");
 
     final ApiObject object;
     final Annotations annotations;
@@ -51,6 +57,15 @@ final class Ingress {
     /** Those that the operator has given to other namespaces. They are not in {@link #pathsByHost}. */
     final List<String> forbiddenHosts;
 
+    /** Its other hosts, also those beyond the limit. A canary claims none. */
+    final List<String> claimedHosts;
+
+    /** The forbidden hosts and its aliases, on which its guards are missing. */
+    final List<String> ignoredHosts;
+
+    /** Why no Ingress of its tier may serve its hosts; null if they may. */
+    final @Nullable String hostProblem;
+
     /** The names of Secrets, by the hosts in {@code tls}. Either is empty where the entry has none. */
     private final Map<String, String> secrets = new HashMap<>();
 
@@ -72,6 +87,22 @@ final class Ingress {
         usesRegex = annotations.mayBeOn("use-regex")
                 || (annotations.mayBeOn("rewrite-target") && paths().anyMatch(this::differsFromTarget));
         isTooLarge = spec.has("outline") || pathsByHost.size() > MAX_PATHS || paths().count() > MAX_PATHS;
+        String guard = annotations.hostGuard();
+        hostProblem = isTooLarge && !isCanary
+                ? tooLarge()
+                : guard == null
+                        ? null
+                        : object + " has the annotation " + guard
+                                + ", which guards the whole host and is not supported";
+        claimedHosts = isCanary ? List.of() : List.copyOf(pathsByHost.keySet());
+        ignoredHosts = isCanary
+                ? List.of()
+                : Stream.concat(
+                                forbiddenHosts.stream(),
+                                annotations.list("server-alias", "").stream()
+                                        .map(alias -> alias.toLowerCase(Locale.ROOT))
+                                        .filter(HOST.asMatchPredicate()))
+                        .toList();
         List<String> excess = pathsByHost.keySet().stream().skip(MAX_PATHS).toList();
         excess.forEach(pathsByHost::remove);
         uncoveredHosts = excess.isEmpty() || isCanary
@@ -102,6 +133,27 @@ final class Ingress {
             pathsByHost.forEach((host, paths) ->
                     paths.add(IngressPath.of(host, IngressPath.Type.DEFAULT, "/", spec.path("defaultBackend"))));
         }
+    }
+
+    String tooLarge() {
+        return object + " is too large (expected: at most " + MAX_PATHS
+                + " paths and hosts, within its namespace's share of memory)";
+    }
+
+    HostClaim claim(String host) {
+        return HostClaim.ofIngress(host, namespace());
+    }
+
+    HostClaim.Use use(String host) {
+        List<IngressPath> paths = paths(host);
+        // Only a change of the spec raises the generation, so the class must be there too.
+        boolean isOriginal = object.generation() == 1 && !hasLegacyClass && !className.isEmpty();
+        return new HostClaim.Use(
+                claim(host),
+                object,
+                "",
+                !paths.isEmpty() && paths.stream().allMatch(IngressPath::isSolver),
+                isOriginal);
     }
 
     ObjectKey key() {

@@ -84,6 +84,25 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
         return isChallenge() && service.startsWith("cm-acme-http-solver-");
     }
 
+    /**
+     * Higher for the path that ingress-nginx tries first. It serves a Prefix as the exact path and the path with a final slash.
+     * The only plain paths beside expressions are exact ones and ACME challenges.
+     */
+    int precedence() {
+        return switch (type) {
+            case DEFAULT -> 0;
+            case REGEX -> text.length();
+            case TEXT -> MAX_LENGTH + text.length();
+            case PREFIX -> MAX_LENGTH + text.length() + (text.endsWith("/") ? 0 : 1);
+            case EXACT -> 3 * MAX_LENGTH;
+        };
+    }
+
+    /** Of expressions with one length, ingress-nginx tries the one that sorts last first. */
+    String tieBreak() {
+        return type == Type.REGEX ? text : "";
+    }
+
     /** Equal for paths of one host that compete. */
     String place() {
         return switch (type) {
@@ -107,10 +126,10 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
         };
     }
 
-    /** This much of its start, in a spelling that begins with the scope of each path that may enclose it. */
-    String scope(int length) {
+    /** Its start, in a spelling that begins with the scope of each path that may enclose it. */
+    String scope() {
         String end = type == Type.EXACT ? "/ " : type == Type.PREFIX ? "/" : "";
-        String escaped = encoded(start().substring(0, length) + end).replace("+", "%2B");
+        String escaped = encoded(start() + end).replace("+", "%2B");
         return URLDecoder.decode(escaped, StandardCharsets.ISO_8859_1)
                 .replaceAll("/+", "/")
                 .toLowerCase(Locale.ROOT);

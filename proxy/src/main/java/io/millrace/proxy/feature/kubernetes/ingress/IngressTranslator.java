@@ -11,15 +11,16 @@ import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
+import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.DesiredStatus;
-import io.millrace.proxy.feature.kubernetes.model.HostRecord;
+import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
-import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.RouteMemory;
+import io.millrace.proxy.feature.kubernetes.model.Tier;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import io.millrace.proxy.net.tls.KeyedChain;
 import java.util.ArrayList;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Builds the routes, certificates and status of one Ingress. If any part is not valid, all its paths refuse requests. */
 @NullMarked
@@ -47,6 +47,13 @@ public final class IngressTranslator {
             } catch (RuntimeException bug) {
                 return new Translated(Contribution.failed(ingress.object, bug), 0);
             }
+        }
+    }
+
+    /** Where a route goes among the others. */
+    private record Place(Tier tier, long ofMatch, String tieBreak) {
+        static Place of(HostShare.Claim claim) {
+            return new Place(claim.tier(), claim.rank(), claim.main().path().tieBreak());
         }
     }
 
@@ -69,10 +76,7 @@ public final class IngressTranslator {
 
     private static final int MAX_ROUTES = 8192;
     private static final int MAX_WARNINGS = 16;
-    private static final long FIRST_RANK = 1L << 47;
-
-    /** This action protects its route, so that no other spelling of the path reaches a sibling. */
-    static final Map<String, Object> REFUSAL = Map.of("respond", Map.of("status", 503));
+    private static final long FIRST_RANK = 1L << 32;
 
     private final Inputs inputs;
     private final Ingress ingress;
@@ -101,24 +105,24 @@ public final class IngressTranslator {
     }
 
     /** One contribution for each Ingress of our class, oldest first. */
-    public static List<Contribution> translateAll(Inputs inputs, Budget budget) {
+    public static List<Contribution> translateAll(Inputs inputs, Budget budget, ClosedHosts closed) {
+        ServedIngresses served = inputs.get(new ServedIngresses.Find());
+        inputs.ingressListeners()
+                .forEach(listener -> served.closed().forEach(tier -> closed.add(listener.name(), tier)));
         List<Contribution> all = new ArrayList<>();
-        if (!inputs.settings().ingress().listeners().isEmpty()) {
-            for (Ingress each : inputs.get(new ServedIngresses.Find()).all()) {
-                Translated translated = budget.admitRoutes(inputs, each.key(), new Translate(each, true));
-                if (translated == null) {
-                    translated = inputs.get(new Translate(each, false));
-                }
-                all.add(translated.contribution());
+        for (Ingress each : served.all()) {
+            Translated translated = budget.admitRoutes(inputs, each.key(), new Translate(each, true));
+            if (translated == null) {
+                translated = inputs.get(new Translate(each, false));
             }
+            all.add(translated.contribution());
         }
         return all;
     }
 
-    public static HostRecord hostRecord(Inputs inputs) {
-        return inputs.settings().ingress().listeners().isEmpty()
-                ? HostRecord.UNCHANGED
-                : inputs.get(new ServedIngresses.Find()).claims().record();
+    /** Must come first in a translation. */
+    public static HostOwners decideOwners(Inputs inputs) {
+        return ServedIngresses.decideOwners(inputs);
     }
 
     private Contribution translate() {
@@ -140,7 +144,10 @@ public final class IngressTranslator {
             warnings.addAll(share.warnings());
             addCertificate(share);
             if (share.isOldest() && !share.host().isEmpty()) {
-                addEverywhere(IngressPath.rest(share.host()).match(), PathRoutes.error(404), 0);
+                addEverywhere(
+                        IngressPath.rest(share.host()).match(),
+                        PathRoutes.error(404),
+                        new Place(Tier.ofIngress(share.host(), Tier.LAST), 0, ""));
             }
         }
         return new Contribution(
@@ -153,9 +160,8 @@ public final class IngressTranslator {
     }
 
     private void serve(HostShare share) throws InvalidException, UnresolvedException {
-        if (share.tooLarge() != null) {
-            throw new InvalidException(share.tooLarge() + " is too large (expected: at most " + Ingress.MAX_PATHS
-                    + " paths and hosts, within its namespace's share of memory)");
+        if (ingress.isTooLarge) {
+            throw new InvalidException(ingress.tooLarge());
         }
         if (ingress.isCanary) {
             for (HostShare.Claim claim : share.claims()) {
@@ -164,14 +170,19 @@ public final class IngressTranslator {
             }
             return;
         }
-        if (ingress.annotations.has("app-root")) {
+        if (ingress.annotations.has("app-root") && share.problem() == null) {
             addAppRoot(share);
         }
         for (HostShare.Claim claim : share.claims()) {
+            if (share.problem() != null && !claim.main().path().isSolver()) {
+                warnings.add(claim.main().path().describe() + " responds 503: " + share.problem());
+                close(claim);
+                continue;
+            }
             var path = new PathRoutes(inputs, backends, claim, warnings);
             for (ListenerConfig listener : inputs.ingressListeners()) {
                 for (Map<String, Object> keys : path.on(listener, share.hasTls())) {
-                    add(listener, keys, claim.rank(), true);
+                    add(listener, keys, Place.of(claim), true);
                 }
             }
             if (routes.size() > MAX_ROUTES) {
@@ -190,7 +201,7 @@ public final class IngressTranslator {
             add(
                     listener,
                     PathRoutes.route(root.match(), new UrlAnnotations(ingress.annotations).appRoot()),
-                    FIRST_RANK,
+                    new Place(Tier.ofIngress(share.host(), 0), FIRST_RANK, ""),
                     true);
         }
     }
@@ -205,19 +216,21 @@ public final class IngressTranslator {
         built.clear();
         placed.clear();
         backends.pools.clear();
-        shares.stream().flatMap(share -> share.claims().stream()).forEach(claim -> {
-            if (!addEverywhere(claim.main().path().match(), REFUSAL, claim.rank())) {
-                addEverywhere(claim.main().path().widerMatch(), REFUSAL, claim.rank());
-            }
-        });
+        shares.stream().flatMap(share -> share.claims().stream()).forEach(this::close);
+    }
+
+    private void close(HostShare.Claim claim) {
+        if (!addEverywhere(claim.main().path().match(), ClosedHosts.REFUSAL, Place.of(claim))) {
+            addEverywhere(claim.main().path().widerMatch(), ClosedHosts.REFUSAL, Place.of(claim));
+        }
     }
 
     /** Returns false if the match is not valid. */
-    private boolean addEverywhere(Map<String, Object> match, Map<String, Object> action, long rank) {
+    private boolean addEverywhere(Map<String, Object> match, Map<String, Object> action, Place place) {
         try {
             for (ListenerConfig listener : inputs.ingressListeners()) {
                 // A path must be closed even above the limit, and then without a regular expression.
-                add(listener, PathRoutes.route(match, action), rank, match.containsKey("path-regex"));
+                add(listener, PathRoutes.route(match, action), place, match.containsKey("path-regex"));
             }
             return true;
         } catch (InvalidException e) {
@@ -225,11 +238,11 @@ public final class IngressTranslator {
         }
     }
 
-    private void add(ListenerConfig listener, Map<String, Object> keys, long rank, boolean counted)
+    private void add(ListenerConfig listener, Map<String, Object> keys, Place place, boolean counted)
             throws InvalidException {
         PathForm form =
                 Objects.requireNonNull(inputs.settings().ingress().listeners().get(listener.name()));
-        List<Object> identity = List.of(keys, form, rank);
+        List<Object> identity = List.of(keys, form, place);
         RouteConfig route = built.get(identity);
         if (route == null) {
             var named = PathRoutes.merged(keys, Map.of("name", ObjectNames.of(ingress.key(), built.size())));
@@ -237,7 +250,8 @@ public final class IngressTranslator {
             built.put(identity, route);
         }
         if (placed.add(List.of(listener.name(), route.name()))) {
-            routes.add(Contribution.RankedRoute.of(listener.name(), route, ObjectKind.INGRESS, rank));
+            routes.add(new Contribution.RankedRoute(
+                    listener.name(), route, place.tier(), place.tier().rank(place.ofMatch()), place.tieBreak()));
         }
     }
 
@@ -246,35 +260,13 @@ public final class IngressTranslator {
             try {
                 var secret = new ObjectKey(ObjectKind.SECRET, ingress.namespace(), share.secret());
                 addCertificate(share.host(), References.certificate(inputs, ingress.key(), secret));
-                return;
             } catch (UnresolvedException e) {
                 warnings.add(share.host() + " has no certificate of its own: " + e.getMessage());
             }
         }
-        if (share.isOldest() && isUnderForeignWildcard(share.host())) {
-            addCertificate(share.host(), null);
-        }
     }
 
-    /** Whether the next wildcard is a younger one of another namespace, or one that the operator does not list for the host. */
-    private boolean isUnderForeignWildcard(String host) {
-        var settings = inputs.settings().ingress();
-        for (String wildcard : KubernetesConfig.wildcardsOver(host)) {
-            for (Ingress owner : inputs.get(new ServedIngresses.OnHost(wildcard))) {
-                if (!owner.isCanary) {
-                    return settings.namespacesOf(host) != null
-                            ? !settings.allows(host, owner.namespace())
-                            : !owner.namespace().equals(ingress.namespace())
-                                    && inputs.get(new HostClaims.IsOlder(
-                                            new HostClaims.Claim(host, ingress.namespace()),
-                                            new HostClaims.Claim(wildcard, owner.namespace())));
-                }
-            }
-        }
-        return false;
-    }
-
-    private void addCertificate(String host, @Nullable KeyedChain chain) {
+    private void addCertificate(String host, KeyedChain chain) {
         inputs.ingressListeners().stream()
                 .filter(listener -> listener.tls() != null)
                 .forEach(listener ->

@@ -2,10 +2,10 @@ package io.millrace.proxy.feature.kubernetes.model;
 
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
-import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.net.tls.KeyedChain;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,36 +25,37 @@ public record Contribution(
         @Nullable DesiredStatus status,
         List<String> warnings) {
 
-    /** A route for a listener. A higher rank goes first; of equal ones, that of the older object, then the earlier one. */
-    public record RankedRoute(String listener, RouteConfig route, long rank) {
-
-        private static final int EXACT_HOST = 255;
-        private static final int RANK_BITS = 48;
-
-        /**
-         * Ranks a route with at most one host: by that host, then Gateways before Ingresses, then by {@code withinHost}.
-         *
-         * @param withinHost from 0 to 2^48 - 1
-         */
-        public static RankedRoute of(String listener, RouteConfig route, ObjectKind kind, long withinHost) {
-            String host = route.host();
-            long ofHost = host == null ? 0 : host.startsWith("*") ? host.length() : EXACT_HOST;
-            return new RankedRoute(
-                    listener, route, ((2 * ofHost + (kind == ObjectKind.INGRESS ? 0 : 1)) << RANK_BITS) | withinHost);
+    /**
+     * A route for a listener. A higher rank goes first; of equal ones, the last {@code tieBreak}, then that of the older object,
+     * then the earlier one.
+     */
+    public record RankedRoute(String listener, RouteConfig route, Tier tier, long rank, String tieBreak) {
+        /** One that gets what the other routes of its tier leave. */
+        public static RankedRoute last(String listener, RouteConfig route, Tier tier) {
+            return new RankedRoute(listener, route, tier, tier.floor(), "");
         }
     }
 
-    /** A certificate for a listener; without a host, for every other name. Without a chain, the host refuses wildcards. */
-    public record ListenerCertificate(
-            String listener,
-            @Nullable String host,
-            @Nullable KeyedChain chain) {}
+    /** A certificate for a listener; with an empty host, for every other name. */
+    public record ListenerCertificate(String listener, String host, KeyedChain chain) {}
 
     public Contribution {
         routes = List.copyOf(routes);
         certificates = List.copyOf(certificates);
         pools = List.copyOf(new LinkedHashSet<>(pools));
         warnings = List.copyOf(new LinkedHashSet<>(warnings));
+    }
+
+    public Contribution withWarnings(List<String> more) {
+        return more.isEmpty()
+                ? this
+                : new Contribution(
+                        object,
+                        routes,
+                        certificates,
+                        pools,
+                        status,
+                        Stream.concat(warnings.stream(), more.stream()).toList());
     }
 
     /** Of an object that adds nothing. */

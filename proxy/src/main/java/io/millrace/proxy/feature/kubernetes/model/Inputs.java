@@ -35,9 +35,17 @@ public final class Inputs {
     }
 
     /** A read of the store or the machine. */
-    private interface Lookup<V> extends Query<V> {}
+    private interface Lookup<V> extends Query<V> {
+        /** Called before the first read. */
+        default void announce(ObjectStore store) {}
+    }
 
     private record One(ObjectKey key) implements Lookup<Optional<ApiObject>> {
+        @Override
+        public void announce(ObjectStore store) {
+            store.need(key);
+        }
+
         @Override
         public Optional<ApiObject> compute(Inputs inputs) {
             return Optional.ofNullable(inputs.store.get(key)).map(ObjectStore.Stored::object);
@@ -45,6 +53,13 @@ public final class Inputs {
     }
 
     private record Many(ObjectKind kind, @Nullable String group) implements Lookup<List<ApiObject>> {
+        @Override
+        public void announce(ObjectStore store) {
+            if (group != null) {
+                store.need(kind, group);
+            }
+        }
+
         @Override
         public List<ApiObject> compute(Inputs inputs) {
             return inputs.store.list(kind, group);
@@ -55,6 +70,20 @@ public final class Inputs {
         @Override
         public Machine compute(Inputs inputs) {
             return inputs.machine;
+        }
+    }
+
+    private record StoreShortage() implements Lookup<ObjectStore.Shortage> {
+        @Override
+        public ObjectStore.Shortage compute(Inputs inputs) {
+            return inputs.store.shortage();
+        }
+    }
+
+    private record GatewayClaims() implements Lookup<List<HostClaim.Use>> {
+        @Override
+        public List<HostClaim.Use> compute(Inputs inputs) {
+            return inputs.gatewayClaims;
         }
     }
 
@@ -104,6 +133,7 @@ public final class Inputs {
     private @Nullable List<Result> reads;
 
     private long round;
+    private List<HostClaim.Use> gatewayClaims = List.of();
 
     public Inputs(ObjectStore store, Config file) {
         this.store = store;
@@ -120,6 +150,12 @@ public final class Inputs {
                 machine = current;
                 suspect(results.get(new ThisMachine()));
             }
+            Result shortage = results.get(new StoreShortage());
+            if (shortage != null && !store.shortage().equals(shortage.value)) {
+                suspect(shortage);
+            }
+            store.readBy(object -> results.containsKey(new One(object.key()))
+                    || results.containsKey(new Many(object.key().kind(), object.group())));
             suspectChanged();
             lastRoots = roots;
             roots = new ArrayList<>(lastRoots.size() + 16);
@@ -179,9 +215,23 @@ public final class Inputs {
         }
     }
 
-    /** See {@link ObjectStore#incompleteNamespaces}. A query must not read it, because its changes are not tracked. */
-    public Set<String> incompleteNamespaces() {
-        return store.incompleteNamespaces();
+    public ObjectStore.Shortage shortage() {
+        return get(new StoreShortage());
+    }
+
+    /**
+     * Sets the Gateway API's claims that overlap an Ingress, before any query of this round reads them. As a query's result, they
+     * would have every Ingress checked again after each change of any route.
+     */
+    public void setGatewayClaims(List<HostClaim.Use> claims) {
+        if (!claims.equals(gatewayClaims)) {
+            gatewayClaims = claims;
+            suspect(results.get(new GatewayClaims()));
+        }
+    }
+
+    public List<HostClaim.Use> gatewayClaims() {
+        return get(new GatewayClaims());
     }
 
     public Config file() {
@@ -277,6 +327,9 @@ public final class Inputs {
         List<Result> outer = reads;
         List<Result> own = new ArrayList<>();
         Object before = result.value;
+        if (before == null && result.query instanceof Lookup<?> lookup) {
+            lookup.announce(store);
+        }
         reads = own;
         result.value = null;
         result.checkedInRound = round;

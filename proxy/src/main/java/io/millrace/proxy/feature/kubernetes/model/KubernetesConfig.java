@@ -8,7 +8,6 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +30,6 @@ public record KubernetesConfig(
         Fragments.Defaults listenerDefaults) {
 
     public static final String CONTROLLER = "millrace.io/controller";
-
-    /** The wider patterns {@code *.suffix} that cover a name or a wildcard, longest first. */
-    public static List<String> wildcardsOver(String host) {
-        return IntStream.range(host.startsWith("*") ? 2 : 0, host.length())
-                .filter(at -> host.charAt(at) == '.')
-                .mapToObj(at -> "*" + host.substring(at))
-                .toList();
-    }
 
     /**
      * The section {@code kubernetes.ingress}.

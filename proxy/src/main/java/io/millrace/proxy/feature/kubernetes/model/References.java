@@ -57,7 +57,10 @@ public final class References {
         if (target == null) {
             throw new UnresolvedException(
                     to.kind() == ObjectKind.SECRET ? "InvalidCertificateRef" : "BackendNotFound",
-                    to + " does not exist");
+                    to
+                            + (inputs.shortage().ignored().contains(to)
+                                    ? " is ignored, because the objects of its namespace take too much memory"
+                                    : " does not exist"));
         }
         return target;
     }

@@ -139,9 +139,9 @@ class HostClaimsTest {
     }
 
     @Test
-    void aNewRouteDoesNotRecomputeRecordedClaims() {
+    void aRouteForAnotherHostDoesNotRecomputeRecordedClaims() {
         TestCluster cluster = cluster("").apply(EXACT, GATEWAY).recordHosts();
         var before = cluster.hostRecord();
-        assertThat(cluster.apply(WILDCARD_ROUTE).hostRecord()).isSameAs(before);
+        assertThat(cluster.apply(httpRoute("new", "b.test", "{}")).hostRecord()).isSameAs(before);
     }
 }

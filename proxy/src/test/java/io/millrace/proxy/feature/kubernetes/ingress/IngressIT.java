@@ -257,7 +257,7 @@ class IngressIT {
     void aRefusedPathNeverReachesASibling() throws Exception {
         start(
                 ingress("open", "a.test", "", "Prefix / a"),
-                ingress("snippet", "a.test", "server-snippet=deny all", "Prefix /s a"),
+                ingress("snippet", "a.test", "configuration-snippet=deny all", "Prefix /s a"),
                 ingress("canary", "a.test", "canary=true; canary-weight=100", "Prefix /s b"),
                 ingress("regex", "a.test", "use-regex=true", "ImplementationSpecific /r/(?!public) a"));
         expect("""
@@ -266,7 +266,7 @@ class IngressIT {
                 a.test//s -> 400
                 a.test/R/x -> 503
                 """);
-        Await.until("an Event", () -> api.events().toString().contains("server-snippet is not supported"));
+        Await.until("an Event", () -> api.events().toString().contains("configuration-snippet is not supported"));
     }
 
     @Test

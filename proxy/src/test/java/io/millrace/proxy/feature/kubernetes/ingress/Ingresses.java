@@ -5,15 +5,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Manifests of Ingresses. */
-final class Ingresses {
+public final class Ingresses {
 
-    static final String CLASS =
+    public static final String CLASS =
             "{ kind: IngressClass, metadata: { name: millrace }, spec: { controller: millrace.io/controller } }";
 
     private Ingresses() {}
 
     /** Annotations are {@code NAME=VALUE; ...} without their prefix, and each path is {@code TYPE PATH SERVICE}. */
-    static String ingress(String name, String host, String annotations, String... paths) {
+    public static String ingress(String name, String host, String annotations, String... paths) {
         String entries = Stream.of(paths)
                 .map(path -> path.split(" ", -1))
                 .map(parts ->
@@ -32,15 +32,15 @@ final class Ingresses {
         return object.toString();
     }
 
-    static String secret(String name, String key, String value) {
+    public static String secret(String name, String key, String value) {
         return Manifests.object("Secret", name, "data: { " + key + ": '" + Manifests.base64(value) + "' }");
     }
 
-    static String backend(String service) {
+    public static String backend(String service) {
         return "{ service: { name: " + service + ", port: { name: http } } }";
     }
 
-    static String withSpec(String members, String ingress) {
+    public static String withSpec(String members, String ingress) {
         return ingress.replace("\"spec\":{", "\"spec\":{ " + members + ", ");
     }
 }

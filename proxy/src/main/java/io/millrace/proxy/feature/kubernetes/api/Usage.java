@@ -1,0 +1,87 @@
+package io.millrace.proxy.feature.kubernetes.api;
+
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which objects are in use, and which kinds must be listed again because an object that was left out is needed now.
+ *
+ * <p>Threading: under the store's lock.
+ */
+@NullMarked
+final class Usage {
+    private static final int HASHES = 1 << 20;
+
+    private final String className;
+    private final Function<ObjectKey, ObjectStore.@Nullable Stored> stored;
+
+    /** The hashes of what would bring back an object that was left out. A collision only costs a list. */
+    private final BitSet leftOut = new BitSet();
+
+    private final Set<ObjectKind> wanted = EnumSet.noneOf(ObjectKind.class);
+    private final Set<ObjectKind> listing = EnumSet.noneOf(ObjectKind.class);
+    private Predicate<ApiObject> isRead = object -> false;
+
+    Usage(String className, Function<ObjectKey, ObjectStore.@Nullable Stored> stored) {
+        this.className = className;
+        this.stored = stored;
+    }
+
+    void readBy(Predicate<ApiObject> reader) {
+        isRead = reader;
+    }
+
+    /** An Ingress without a class counts, because its guards must be there as soon as ours becomes the default. */
+    boolean isUsed(ApiObject object) {
+        return switch (object.key().kind()) {
+            case CONFIG_MAP -> true;
+            case INGRESS_CLASS, GATEWAY_CLASS -> object.key().name().equals(className);
+            case INGRESS, GATEWAY ->
+                object.className().isEmpty() || object.className().equals(className);
+            case HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE ->
+                object.parents().map(stored).anyMatch(parent -> parent != null && isUsed(parent.object()));
+            case NAMESPACE, SERVICE, SECRET, ENDPOINT_SLICE, REFERENCE_GRANT -> isRead.test(object);
+        };
+    }
+
+    void leaveOut(ApiObject object) {
+        Stream.concat(Stream.of(object.key(), object.group()), object.parents())
+                .forEach(each -> leftOut.set(hash(object.key().kind(), each)));
+    }
+
+    /** Asks for a list if an object of the kind with this key, group or Gateway was left out. */
+    void need(ObjectKind kind, Object selector) {
+        if (!leftOut.isEmpty() && leftOut.get(hash(kind, selector))) {
+            wanted.add(kind);
+        }
+    }
+
+    private static int hash(ObjectKind kind, Object selector) {
+        return Math.floorMod((kind + " " + selector).hashCode(), HASHES);
+    }
+
+    boolean wantsList(ObjectKind kind) {
+        return wanted.contains(kind);
+    }
+
+    void beginList(ObjectKind kind) {
+        if (wanted.remove(kind)) {
+            listing.add(kind);
+        }
+    }
+
+    /** Returns whether the list was asked for. */
+    boolean endList(ObjectKind kind) {
+        return listing.remove(kind);
+    }
+
+    boolean isComplete() {
+        return wanted.isEmpty() && listing.isEmpty();
+    }
+}

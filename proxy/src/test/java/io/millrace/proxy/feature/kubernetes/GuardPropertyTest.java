@@ -1,0 +1,273 @@
+package io.millrace.proxy.feature.kubernetes;
+
+import static io.millrace.proxy.feature.kubernetes.Manifests.gateway;
+import static io.millrace.proxy.feature.kubernetes.Manifests.object;
+import static io.millrace.proxy.feature.kubernetes.Manifests.service;
+import static io.millrace.proxy.feature.kubernetes.Manifests.slice;
+import static io.millrace.proxy.feature.kubernetes.Tenants.GUARD;
+import static io.millrace.proxy.feature.kubernetes.Tenants.certificate;
+import static io.millrace.proxy.feature.kubernetes.Tenants.edge;
+import static io.millrace.proxy.feature.kubernetes.Tenants.route;
+import static io.millrace.proxy.feature.kubernetes.Tenants.secureIngress;
+import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.ingress;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.feature.kubernetes.ingress.Ingresses;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Guards hold in random clusters. The expected results follow from what each seed has generated, not from the translation.
+ * {@code -Dmillrace.test.seeds=N} runs more seeds.
+ */
+class GuardPropertyTest {
+    private static final int SEEDS = Integer.getInteger("millrace.test.seeds", 20);
+    private static final long STORE_BYTES = 400_000;
+    private static final String HOST = "a.bank.test";
+    private static final String[] HOSTS = {HOST, HOST, "*.bank.test", "*.test", ""};
+    private static final String[] HOST_GUARDS = {
+        "auth-tls-secret=ca",
+        "server-snippet=deny all",
+        "ssl-passthrough=true",
+        "proxy-ssl-secret=ca",
+        "ssl-ciphers=HIGH"
+    };
+    private static final List<String> PATHS = List.of("/admin", "/admin/", "/admin/users", "/adminx", "/", "/api");
+
+    /** The seeds that break each rule. */
+    private final Map<String, Set<Integer>> violations = new TreeMap<>();
+
+    private Random random;
+    private int seed;
+
+    /** A path, as ingress-nginx reads it. */
+    private record Location(String type, String path, boolean guarded, String service) {
+        /** The highest wins; negative if it does not match. */
+        int score(String request, boolean regex) {
+            if (type.equals("Exact")) {
+                return request.equals(path) ? 1001 : -1;
+            } else if (regex) {
+                return request.matches(path + ".*") ? path.length() : -1;
+            } else if (type.equals("Prefix") && !path.equals("/")) {
+                return request.equals(path) ? 1000 : request.startsWith(path + "/") ? path.length() + 1 : -1;
+            }
+            return request.startsWith(path) ? path.length() : -1;
+        }
+    }
+
+    private void forEachSeed(int seeds, Runnable world) {
+        for (seed = 0; seed < seeds; seed++) {
+            random = new Random(new SplittableRandom(seed).nextLong());
+            world.run();
+        }
+        assertThat(violations).as("seeds by rule").isEmpty();
+    }
+
+    private void check(boolean holds, String rule) {
+        if (!holds) {
+            violations.computeIfAbsent(rule, unused -> new TreeSet<>()).add(seed);
+        }
+    }
+
+    private String any(String... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    @Test
+    void withinANamespaceARequestGetsTheGuardThatItGetsInNginx() {
+        forEachSeed(SEEDS, () -> {
+            TestCluster cluster = new TestCluster("").apply(Ingresses.CLASS);
+            boolean regex = random.nextBoolean();
+            List<Location> locations = new ArrayList<>();
+            for (int n = 0; n < 5; n++) {
+                String type = any("Prefix", "Prefix", "ImplementationSpecific", "ImplementationSpecific", "Exact");
+                String path = regex && type.startsWith("Impl")
+                        ? any("/?(.*)", "/a.*in", "/.*", "/.*/users", "/admin(/|$)")
+                        : any("/admin", "/admin", "/admin/users", "/adm", "/");
+                var location = new Location(type, path, random.nextBoolean(), "s" + n);
+                locations.add(location);
+                cluster.apply(
+                        service("s" + n),
+                        ingress(
+                                "i" + n,
+                                HOST,
+                                "use-regex=" + regex + "; " + (location.guarded() ? GUARD : ""),
+                                type + " " + path + " s" + n));
+            }
+            Outcomes outcomes = new Outcomes(cluster.translate());
+            for (String path : PATHS) {
+                // Of equal ones, the oldest stays first.
+                String expected = locations.stream()
+                        .filter(each -> each.score(path, regex) >= 0)
+                        .reduce(BinaryOperator.maxBy(Comparator.<Location>comparingInt(each -> each.score(path, regex))
+                                .thenComparing(Location::path)))
+                        .map(each -> "shop." + each.service() + (each.guarded() ? " guarded" : ""))
+                        .orElse(Outcomes.CLOSED);
+                String actual = outcomes.of(HOST, path);
+                check(actual.equals(expected), "the path that nginx chooses serves");
+                check(
+                        actual.endsWith("guarded") || !expected.endsWith("guarded"),
+                        "no guard is lost among " + (regex ? "expressions" : "path types"));
+            }
+            String guard = any(HOST_GUARDS);
+            Outcomes after = new Outcomes(cluster.apply(ingress("whole", HOST, guard, "Prefix /other s0"))
+                    .translate());
+            check(
+                    PATHS.stream().allMatch(path -> after.of(HOST, path).equals(Outcomes.CLOSED)),
+                    guard + " closes its host");
+        });
+    }
+
+    @Test
+    void noChangeInAnotherNamespaceOpensOrTakesARequest() {
+        forEachSeed(SEEDS, () -> {
+            TestCluster cluster = Tenants.cluster(STORE_BYTES);
+            boolean byRoute = random.nextInt(4) == 0;
+            String owned = any(HOST, HOST, HOST, "*.bank.test", "*.bank.test", "");
+            boolean hasTls = !owned.isEmpty() && (byRoute || random.nextInt(3) > 0);
+            // Older than the bank's objects, and edited later.
+            cluster.apply(
+                    secureIngress("guest/x0", "old.example", "", "/"),
+                    route("HTTPRoute", "guest/x0", "old.example", "/"));
+            String gateway = byRoute ? "bank" : any("guest", "infra");
+            cluster.apply(edge(gateway, byRoute ? any("", owned) : "old.example"))
+                    .recordHosts();
+            String path = any("/", "/admin");
+            String own = byRoute
+                    ? route(any("HTTPRoute", "GRPCRoute"), "bank/own", owned, path)
+                    : hasTls
+                            ? secureIngress("bank/own", owned, GUARD, path)
+                            : ingress("bank/own", owned, GUARD, "Prefix " + path + " app");
+            cluster.apply(own).recordHosts();
+            boolean isBroken = random.nextInt(3) == 0;
+            if (isBroken) {
+                cluster.apply(breakage(own, byRoute, owned)).recordHosts();
+            }
+            for (int step = 0; step < 6; step++) {
+                // Rules without a host own no name, and routes on one Gateway merge.
+                String change = change(
+                        byRoute ? "Ingress" : any("Ingress", "HTTPRoute", "GRPCRoute"),
+                        owned.isEmpty() ? "" : any(HOSTS));
+                if (!byRoute && step % 3 == 0) {
+                    cluster.apply(owned.isEmpty() ? edge(gateway, "") : edge(gateway, any(HOSTS), any(HOSTS)));
+                }
+                switch (random.nextInt(6)) {
+                    case 0 -> cluster.delete(change);
+                    case 1 -> cluster = cluster.apply(change).restarted(random);
+                    default -> cluster.apply(change);
+                }
+                Translation translation = cluster.translateWithin(STORE_BYTES);
+                Outcomes outcomes = new Outcomes(translation);
+                String kind = (isBroken ? "a refused " : "a served ") + (byRoute ? "route" : "Ingress");
+                for (String request : PATHS.subList(0, path.equals("/") ? PATHS.size() : 3)) {
+                    check(
+                            outcomes.of(HOST, request)
+                                    .equals(isBroken ? Outcomes.CLOSED : byRoute ? "bank.app" : "bank.app guarded"),
+                            kind + " keeps its requests");
+                }
+                List<X509Certificate> offered = outcomes.certificates(HOST);
+                check(
+                        owned.isEmpty()
+                                || (List.of(certificate("bank"), certificate("default"))
+                                                .containsAll(offered)
+                                        && (isBroken || offered.contains(certificate(hasTls ? "bank" : "default")))),
+                        kind + " keeps its certificate");
+                if (random.nextBoolean()) {
+                    cluster.storeHosts(translation.hosts().wanted());
+                }
+            }
+        });
+    }
+
+    /** A change after which the bank's object is refused, or over one of the limits. */
+    private String breakage(String own, boolean byRoute, String host) {
+        return switch (random.nextInt(byRoute ? 2 : 5)) {
+            case 0 -> slice("bank/app", 8080, repeated(100, n -> "{ addresses: [ 10.1.0." + n + " ] }"));
+            case 1 ->
+                byRoute
+                        ? own.replace("backendRefs: [", "backendRefs: [" + "{}, ".repeat(600))
+                        : own.replace("\"paths\":[", "\"paths\":[" + "{}, ".repeat(300));
+            case 2 ->
+                own.replace("\"rules\":[", "\"rules\":[" + repeated(150, n -> "{ host: h" + n + ".example }") + ", ");
+            case 3 -> own.replace("allowlist-source-range", "configuration-snippet");
+            default -> ingress("bank/whole", host, any(HOST_GUARDS), "Prefix /other app");
+        };
+    }
+
+    private static String repeated(int count, IntFunction<String> item) {
+        return IntStream.rangeClosed(1, count).mapToObj(item).collect(Collectors.joining(", "));
+    }
+
+    private String change(String kind, String host) {
+        String name = "guest/x" + random.nextInt(2);
+        String path = any("/", "/admin", "/admin/users");
+        return kind.equals("Ingress")
+                ? secureIngress(
+                        name,
+                        host,
+                        any(
+                                "",
+                                "",
+                                "use-regex=true",
+                                "app-root=/x",
+                                "canary=true; canary-weight=100",
+                                any(HOST_GUARDS)),
+                        path)
+                : route(kind, name, host, path);
+    }
+
+    @Test
+    void unusedObjectsNeverDisplaceUsedOnes() {
+        forEachSeed(SEEDS / 2, () -> {
+            TestCluster cluster = Tenants.cluster(60_000);
+            String kind = List.of(
+                            "Secret",
+                            "Service",
+                            "EndpointSlice",
+                            "Namespace",
+                            "ReferenceGrant",
+                            "Ingress",
+                            "Gateway",
+                            "HTTPRoute",
+                            "GRPCRoute",
+                            "TLSRoute")
+                    .get(seed % 10);
+            for (int n = 0; n < 100; n++) {
+                cluster.apply(object(
+                        kind,
+                        (kind.equals("Namespace") ? "" : "a" + random.nextInt(8) + "/") + "x" + n,
+                        "spec: { ingressClassName: nginx, gatewayClassName: other }, data: { tls.crt: x"
+                                + "x".repeat(random.nextInt(300)) + " }"));
+            }
+            cluster.apply(
+                    slice("bank/app", 8080),
+                    secureIngress("bank/own", HOST, GUARD, "/"),
+                    route("HTTPRoute", "bank/own", "b.test", "/"),
+                    edge("infra", "b.test"));
+            for (TestCluster node : List.of(cluster, cluster.restarted(random))) {
+                Translation translation = node.translate();
+                Outcomes outcomes = new Outcomes(translation);
+                check(
+                        outcomes.of(HOST, "/").equals("bank.app guarded")
+                                && outcomes.of("b.test", "/").equals("bank.app")
+                                && outcomes.certificates(HOST).equals(List.of(certificate("bank")))
+                                && translation.config().pools().get(1).zones().stream()
+                                        .anyMatch(zone -> !zone.endpoints().isEmpty()),
+                        "an unused " + kind + " displaces nothing");
+            }
+        });
+    }
+}
