@@ -1,18 +1,12 @@
 package io.millrace.healthcheck.slow;
 
-import static java.util.stream.Collectors.collectingAndThen;
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toList;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +32,9 @@ final class Comparison {
 
     /** How long the others must have served in time. The rest of a lasting slowdown passes before trials begin. */
     private static final long CONTRAST_NANOS = TimeUnit.MILLISECONDS.toNanos(3_500);
+
+    /** A slowdown that has lost no clients for this long is the usual speed, as when long polls get fewer events. */
+    private static final long REPORTED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -89,6 +86,7 @@ final class Comparison {
         return slowed != null
                 && allowedTrials > 0
                 && suspectedNanos - untestedNanos > LASTING_NANOS
+                && suspectedNanos - untestedNanos < REPORTED_NANOS
                 && nowNanos - suspectedNanos < LASTING_NANOS;
     }
 
@@ -196,7 +194,8 @@ final class Comparison {
         if (others.isEmpty() || nowNanos - beganNanos > (promising ? LONGEST_ROUND_NANOS : ROUND_NANOS)) {
             end();
         } else if (allowedTrials > 0 && !quickAgain(group, round, lateNanos, nowNanos)) {
-            offer(terms(group, round, sheds, nowNanos), promising ? MAX_TRIALS : allowedTrials, wanted);
+            SuspectClients clients = new SuspectClients(group, slowed, sheds, nowNanos);
+            offer(new Trial.Terms(round, clients, beganNanos, true), promising ? MAX_TRIALS : allowedTrials, wanted);
         }
         return null;
     }
@@ -237,20 +236,6 @@ final class Comparison {
         boolean shared = pauseNanos > 0 || lateBefore >= FIRST_TRIALS;
         return wellNanos >= (shared ? ROUND_NANOS : CONTRAST_NANOS)
                 && found.continuedAfter(nowNanos - wellNanos, lateNanos, sheds && wellNanos >= ROUND_NANOS);
-    }
-
-    /** A pool that sheds loses clients too, but that is the suspects' fault only if they have become slower. */
-    private Trial.Terms terms(List<History> group, Kinds kinds, boolean sheds, long nowNanos) {
-        Map<Integer, ClientWaits> byKind = History.since(group, nowNanos - History.KEPT_NANOS).stream()
-                .collect(groupingBy(
-                        sample -> kinds.group(sample.kind),
-                        collectingAndThen(toList(), samples -> ClientWaits.of(samples, nowNanos))));
-        Kinds shed = sheds ? slowed : null;
-        IntFunction<ClientWaits> waits = kind -> {
-            ClientWaits seen = byKind.getOrDefault(kinds.group(kind), ClientWaits.UNKNOWN);
-            return shed != null && shed.contains(kind) ? new ClientWaits(true, seen.timeoutNanos()) : seen;
-        };
-        return new Trial.Terms(kinds, waits, beganNanos, true);
     }
 
     private void offer(Trial.Terms round, int most, List<Trial> wanted) {

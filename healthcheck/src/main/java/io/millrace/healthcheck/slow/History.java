@@ -156,6 +156,11 @@ final class History {
         return excess;
     }
 
+    /** The time since its last response. */
+    long silentNanos(long nowNanos) {
+        return nowNanos - servedNanos;
+    }
+
     /** The usual time between its responses while it has requests; 0 before the first. */
     long pauseNanos() {
         return Math.min(usualNanos, gapNanos);

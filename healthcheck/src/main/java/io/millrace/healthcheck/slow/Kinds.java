@@ -30,18 +30,13 @@ final class Kinds {
         return all() || Arrays.binarySearch(sorted, kind) >= 0;
     }
 
-    /** Equal for the kinds that are judged together. */
-    int group(int kind) {
-        return all() ? 0 : kind;
-    }
-
     /** Those of them with at least {@code lead} more samples served in time than not; null for none. */
     @Nullable
     Kinds mostlyServed(List<Sample> samples, long withinNanos, int lead) {
         Map<Integer, Integer> leads = new HashMap<>();
         for (Sample sample : samples) {
             if (contains(sample.kind)) {
-                leads.merge(group(sample.kind), sample.servedWithin(withinNanos) ? 1 : -1, Integer::sum);
+                leads.merge(all() ? 0 : sample.kind, sample.servedWithin(withinNanos) ? 1 : -1, Integer::sum);
             }
         }
         leads.values().removeIf(each -> each < lead);

@@ -31,8 +31,10 @@ public final class Sample {
 
     volatile State state = State.UNSENT;
 
-    /** Whether its client got no response, or a server error. */
-    volatile boolean lost;
+    /** Whether its client got a server error, or its request timed out. */
+    volatile boolean failed;
+
+    volatile boolean unfit;
 
     int kind;
     boolean sticky;
@@ -62,8 +64,20 @@ public final class Sample {
             sentNanos = nowNanos;
         }
         tookNanos = nowNanos - sentNanos;
-        lost = status == 0 || status >= 500;
+        if (status >= 500) {
+            failed = true;
+        }
         state = status == 0 ? State.UNANSWERED : status < 400 ? State.SERVED : State.REJECTED;
+    }
+
+    /** The request has timed out. {@link #ended} follows. */
+    public void timedOut() {
+        failed = true;
+    }
+
+    /** The response is one that the client of a trial would not get. */
+    public void unfitForTrial() {
+        unfit = true;
     }
 
     long waitedNanos(long nowNanos) {

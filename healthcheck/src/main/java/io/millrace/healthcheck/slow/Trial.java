@@ -13,11 +13,13 @@ public final class Trial {
     public enum Cost {
         /** The request is safe and anonymous, and goes to its usual endpoint if the trial fails. */
         LOW,
-        /** The request is important, changes data, or may have a cookie or a credential. */
+        /** The request is important, or may have a cookie or a credential. */
         HIGH,
         /** The client belongs to another endpoint. */
         STICKY,
-        HIGH_AND_STICKY
+        HIGH_AND_STICKY,
+        /** The request changes data or has a body, so its client gets whatever the trial gives. */
+        UNREPEATABLE
     }
 
     /**
@@ -33,7 +35,7 @@ public final class Trial {
 
         /** For requests whose usual endpoints serve them. */
         static Terms harmless(Kinds kinds, long timeoutNanos, long sinceNanos, boolean comparison) {
-            ClientWaits served = new ClientWaits(false, timeoutNanos);
+            ClientWaits served = new ClientWaits(ClientWaits.Service.SERVED, timeoutNanos);
             return new Terms(kinds, kind -> served, sinceNanos, comparison);
         }
 
@@ -43,11 +45,11 @@ public final class Trial {
                 case LOW -> 0;
                 case HIGH -> 1;
                 case STICKY -> 2;
-                case HIGH_AND_STICKY -> 3;
+                case HIGH_AND_STICKY, UNREPEATABLE -> 3;
             };
             return kinds.contains(kind)
                     && steps >= needed
-                    && (cost == Cost.LOW || waits.apply(kind).losing())
+                    && waits.apply(kind).allows(cost)
                     && (!comparison || Long.bitCount(nowNanos * 0x9E3779B97F4A7C15L) % 2 == 0);
         }
     }
@@ -69,6 +71,11 @@ public final class Trial {
     /** After this time a request of this kind is to leave the trial for its usual endpoint, if it can be sent again. */
     public long timeoutNanos(int kind) {
         return terms.waits().apply(kind).timeoutNanos();
+    }
+
+    /** Whether only a complete success counts as served, because it could move clients that are being served. */
+    public boolean needsSuccess(int kind) {
+        return terms.comparison() && !terms.waits().apply(kind).allows(Cost.HIGH);
     }
 
     /** The request that has taken the trial must end it. */

@@ -2,15 +2,26 @@ package io.millrace.healthcheck.slow;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Orders trials in a pool with {@code ejection: off}, whose detector orders none itself. */
 public final class OfferedTrials {
 
     private OfferedTrials() {}
 
+    /** Offers a trial of a comparison, which takes every other request. Returns whether it has counted as served. */
+    public static BooleanSupplier compare(PoolSampler pool, int member, long nowNanos) {
+        Trial trial = new Trial(
+                pool.members.get(member),
+                Trial.Terms.harmless(Kinds.ALL, Duration.ofMinutes(1).toNanos(), nowNanos, true));
+        pool.trials = List.of(trial);
+        return () -> trial.sample().state == Sample.State.SERVED;
+    }
+
     /** Offers one trial of a member, for any kind of request. {@code losing} is whether its clients would be lost. */
     public static void offer(PoolSampler pool, int member, Duration timeout, boolean losing, long nowNanos) {
-        ClientWaits waits = new ClientWaits(losing, timeout.toNanos());
+        ClientWaits waits =
+                new ClientWaits(losing ? ClientWaits.Service.LOST : ClientWaits.Service.SERVED, timeout.toNanos());
         long sinceNanos = nowNanos - Duration.ofMinutes(1).toNanos();
         pool.trials = List.of(
                 new Trial(pool.members.get(member), new Trial.Terms(Kinds.ALL, kind -> waits, sinceNanos, false)));

@@ -21,8 +21,7 @@ final class SlowZones {
 
     private static ProblemReport problem(String pool, String zone) {
         String text = "pool " + pool + ", zone " + zone + ": responses have become slow, and no request is safe to try"
-                + " in another zone; drain the zone to move its traffic";
-        return new ProblemReport("slow " + pool + " " + zone, ProblemReport.Severity.WARNING, text, pool, null)
-                .offering("drain", pool, zone, null);
+                + " in another zone; unless they are long polls, check its backends";
+        return new ProblemReport("slow " + pool + " " + zone, ProblemReport.Severity.WARNING, text, pool, null);
     }
 }

@@ -13,6 +13,7 @@ import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.CredentialHeaders;
 import io.millrace.proxy.traffic.wire.CredentialParameters;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import io.millrace.proxy.traffic.wire.ResponseHead;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ final class RequestSampling {
 
     /** Null unless the request is a trial that can still be discarded. */
     private @Nullable TrialAttempt attempt;
+
+    /** Whether the sample of that trial stays open until {@link #onTrialSucceeded}. */
+    private boolean needsSuccess;
 
     RequestSampling(BackendCall call, Exchange exchange) {
         this.call = call;
@@ -57,14 +61,17 @@ final class RequestSampling {
             sample = trial.sample();
             trialTarget = pool.endpoints().get(sampler.memberOf(trial));
             attempt = repeatable() ? new TrialAttempt(call, exchange, trial.timeoutNanos(kind)) : null;
+            needsSuccess = trial.needsSuccess(kind);
         }
         return trialTarget;
     }
 
     private Trial.Cost cost() {
+        if (!repeatable()) {
+            return Trial.Cost.UNREPEATABLE;
+        }
         // The client of a fetch or a subrequest has the same timeout, and the trial cannot extend that one.
-        boolean important = !repeatable()
-                || request.plan().forwarding().priority() == Priority.HIGH
+        boolean important = request.plan().forwarding().priority() == Priority.HIGH
                 || (exchange.downstream instanceof InternalStream && exchange.requestNanos() > 0);
         if (sticky()) {
             return important ? Trial.Cost.HIGH_AND_STICKY : Trial.Cost.STICKY;
@@ -135,10 +142,11 @@ final class RequestSampling {
         }
     }
 
-    void onResponse(int status, long nowNanos) {
+    void onResponse(ResponseHead response, long nowNanos) {
         if (call.pool().samplerOrNull() == null) {
             return;
         }
+        int status = response.status();
         EndpointSampler sampler = call.upstream().endpoint().sampler();
         if (status < 500) {
             sampler.served(nowNanos - call.passage.sentNanos());
@@ -149,11 +157,27 @@ final class RequestSampling {
                 sample.sent(kind(call.head()), sticky(), call.passage.sentNanos());
             }
         }
-        endSample(status);
+        if (sample != null && status < 400 && !TrialAttempt.isUsable(response)) {
+            sample.unfitForTrial();
+        }
+        if (attempt == null || !needsSuccess || status >= 400) {
+            endSample(status);
+        }
+    }
+
+    /** The body of a successful trial has arrived. Its time is still that of the head. */
+    void onTrialSucceeded(long headNanos) {
+        if (sample != null) {
+            sample.ended(exchange.course().status(), headNanos);
+            sample = null;
+        }
     }
 
     /** Keeps a timeout from counting towards an ejection if the request only waited behind others. */
     void onTimeout(long nowNanos) {
+        if (sample != null) {
+            sample.timedOut();
+        }
         if (call.pool().samplerOrNull() != null
                 && (call.upstream().endpoint().learnedLimit().backlogged(nowNanos)
                         || call.passage.othersWereAnswered())) {

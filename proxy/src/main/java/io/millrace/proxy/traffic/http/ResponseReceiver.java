@@ -119,7 +119,7 @@ public final class ResponseReceiver {
         call.load.onResponse(status, call.passage.sentNanos(), nowNanos);
         recorder.course().answered(status, call.passage.sentNanos(), nowNanos);
         call.upstream().endpoint().answered(call.passage.sentNanos());
-        call.sampling.onResponse(status, nowNanos);
+        call.sampling.onResponse(response, nowNanos);
     }
 
     /** Ties the client's session to the endpoint. Returns the value of the affinity cookie to set, or null. */

@@ -29,6 +29,7 @@ final class TrialAttempt extends Deadline {
     private final long deadlineNanos;
     private @Nullable Held held;
     private boolean tooLarge;
+    private long headNanos;
 
     /** Its time does not count against the request timeout. {@link #close} must follow. */
     TrialAttempt(BackendCall call, Exchange exchange, long timeoutNanos) {
@@ -39,9 +40,19 @@ final class TrialAttempt extends Deadline {
         call.worker.setDeadline(this, timeoutNanos);
     }
 
-    /** Returns whether the body is wanted. A redirect may lead to a login, and a cookie may start a session there. */
+    private static boolean isSuccess(ResponseHead head) {
+        return head.status() < 300 || head.status() == 304;
+    }
+
+    /** Whether a client may get it from a trial. A redirect may lead to a login, and a cookie may start a session there. */
+    static boolean isUsable(ResponseHead head) {
+        return isSuccess(head) && head.find(SET_COOKIE) < 0 && head.contentLength() <= MAX_BODY_BYTES;
+    }
+
+    /** Returns whether the body is wanted, if only to judge the endpoint. */
     boolean onHead(ResponseHead head, BodyFraming framing) {
-        if ((head.status() >= 300 && head.status() != 304) || head.find(SET_COOKIE) >= 0) {
+        headNanos = call.worker.nowNanos();
+        if (!isSuccess(head)) {
             call.tryDiscardTrial("trial_discarded");
             return false;
         }
@@ -54,6 +65,7 @@ final class TrialAttempt extends Deadline {
         ByteBuf body = Objects.requireNonNull(held).body();
         if (!tooLarge && bytes > MAX_BODY_BYTES - body.readableBytes()) {
             tooLarge = true;
+            call.sampling.onTrialSucceeded(headNanos);
             // The caller does not expect its connection to close while it passes data.
             call.worker.setDeadline(this, 0);
         }
@@ -68,8 +80,9 @@ final class TrialAttempt extends Deadline {
     /** Returns the complete response, whose body the caller releases; null if it is discarded. */
     @Nullable
     Held onEnd() {
-        if (tooLarge) {
-            onDeadline();
+        call.sampling.onTrialSucceeded(headNanos);
+        if (tooLarge || !isUsable(Objects.requireNonNull(held).head())) {
+            call.tryDiscardTrial("trial_discarded");
             return null;
         }
         Held complete = held;

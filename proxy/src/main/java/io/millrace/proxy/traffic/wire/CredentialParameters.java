@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 public final class CredentialParameters {
 
     private static final byte[][] CREDENTIAL_ENDINGS = words(
-            "auth credential expires hmac jwt key password secret session sessionid sid sig signature ticket token");
+            "auth credential expires hmac jwt key pass password pwd secret session sessionid sid sig signature ticket token");
 
     /** Versions, object IDs and click IDs are random too, and so are the file names in image URLs. */
     private static final byte[][] PUBLIC_NAMES =
@@ -34,7 +34,8 @@ public final class CredentialParameters {
         int equals = -1;
         for (int at = head.pathStart(); at <= end; at++) {
             if (at == end || bytes[at] == '?' || bytes[at] == '&' || bytes[at] == ';') {
-                if (name >= 0 && equals > name && isCredential(bytes, name, equals, at)) {
+                if (name >= 0
+                        && (equals > name ? isCredential(bytes, name, equals, at) : looksRandom(bytes, name, at))) {
                     return true;
                 }
                 name = at + 1;

@@ -245,6 +245,7 @@ final class SlowSite {
         boolean needsWorker = true;
         boolean high;
         boolean writes;
+        boolean getCookies;
 
         /** Whether no two requests have the same path. */
         boolean diverse;
@@ -343,10 +344,10 @@ final class SlowSite {
         }
 
         private Endpoint pickTrial() {
-            Trial.Cost cost = clients.home >= 0
-                    ? Trial.Cost.STICKY
-                    : clients.high || clients.writes ? Trial.Cost.HIGH : Trial.Cost.LOW;
-            trial = pool.samplerOrNull() == null ? null : pool.samplerOrNull().takeTrial(kind, cost, nowNanos);
+            Trial.Cost cost = clients.home >= 0 ? Trial.Cost.STICKY : clients.high ? Trial.Cost.HIGH : Trial.Cost.LOW;
+            trial = pool.samplerOrNull() == null
+                    ? null
+                    : pool.samplerOrNull().takeTrial(kind, clients.writes ? Trial.Cost.UNREPEATABLE : cost, nowNanos);
             if (trial != null) {
                 trials++;
                 clients.trials++;
@@ -393,6 +394,9 @@ final class SlowSite {
                 if (sample != null) {
                     sample.sent(kind, clients.home >= 0, passage.sentNanos());
                 }
+            }
+            if (sample != null && clients.getCookies) {
+                sample.unfitForTrial();
             }
             if (clients.home >= 0 && trial == null) {
                 clients.home = endpoint.address().getPort() - 1;

@@ -195,13 +195,15 @@ class SlowZoneSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 500, 4", "2, 10, 500, 4", "2, 0.001, 4, 8"})
+    @CsvSource({"1, 1, 500, 4", "1, 10, 500, 4", "0, 10, 500, 1", "2, 10, 500, 4", "2, 0.001, 4, 8"})
     void neitherImpatientClientsNorAPeakSendWritesToTheStandby(int kind, double leaving, int workers, double rate) {
         simulate(1, 1, workers, site -> {
             Clients writers = site.clients(1, rate, cost("constant", 1.5));
             writers.writes = true;
             writers.patience = 60;
-            site.clients(kind, leaving, cost("constant", 1.5)).patience = 1;
+            Clients others = site.clients(kind, leaving, cost("constant", 1.5));
+            others.patience = 1;
+            others.diverse = kind == 0;
             site.run(100);
             assertThat(writers.trials).isZero();
         });
@@ -239,6 +241,34 @@ class SlowZoneSimulationTest {
             site.slowPrimary(40);
             site.run(3600);
             assertThat(writers.servedShare()).isGreaterThan(0.98);
+        });
+    }
+
+    @Test
+    void aPageThatSetsCookiesIsATrialOnlyOnceItHasBecomeSlow() {
+        for (double before : List.of(1.0, 15.0)) {
+            simulate(1, 1, 500, site -> {
+                Clients clients = site.clients(1, 4, USUAL);
+                clients.getCookies = true;
+                site.backends.forEach(backend -> backend.factor = before);
+                site.run(10);
+                site.backends.forEach(backend -> backend.factor = 15);
+                site.run(40);
+                assertThat(site.trials > 0).isEqualTo(before == 1);
+            });
+        }
+    }
+
+    @Test
+    void patientStickyClientsLeaveAZoneThatRespondsToNone() {
+        simulate(1, 1, 500, site -> {
+            Clients clients = site.clients(1, 4, USUAL);
+            clients.home = 0;
+            clients.patience = 60;
+            site.run(10);
+            site.slowPrimary(4000);
+            site.run(20);
+            assertThat(site.primaryShare()).isZero();
         });
     }
 

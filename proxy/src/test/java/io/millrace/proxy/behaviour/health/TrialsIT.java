@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -152,6 +153,28 @@ final class TrialsIT {
         }
         backup.refuse();
         assertDiscarded(path, LONG);
+    }
+
+    @Test
+    void onlyAWholeSuccessCountsAgainstAZoneThatServes() throws IOException {
+        assertThat(countsAsServed(HALF)).isFalse();
+        assertThat(countsAsServed("HTTP/1.1 302 Found\r\nContent-Length: 0\r\n\r\n"))
+                .isFalse();
+        assertThat(countsAsServed(Answers.ok("a", "Set-Cookie: a=1\r\n"))).isTrue();
+        assertThat(countsAsServed(Answers.ok("x".repeat(2 * HELD_BYTES)))).isTrue();
+        assertThat(countsAsServed(Answers.ok("a"))).isTrue();
+    }
+
+    private boolean countsAsServed(String response) throws IOException {
+        backup.script(BackendScript.once(response));
+        BooleanSupplier served =
+                OfferedTrials.compare(node.node().inForce().pools().get(0).samplerOrNull(), 1, NanoClock.now());
+        for (int i = 0; i < 100; i++) {
+            if (send("GET /", "~").fields().one("Trial").matches("is (used|discarded)")) {
+                return served.getAsBoolean();
+            }
+        }
+        throw new AssertionError("no request became a trial");
     }
 
     @Test

@@ -82,6 +82,7 @@ final class CacheCredentialsIT {
                     "/?sv=1&sig=1",
                     "/?access_token=1",
                     "/?apiKey=",
+                    "/?9fK2xQ7mZp4Lw8Rt1Vb6Nc3",
                     "/a;jsessionid=1",
                     "/?e=1&st=Xk3_9aQzT0-pLm4vB7cRwA",
                     "/?z=9f86d081884c7d659a2feaa0c55ad015")) {
