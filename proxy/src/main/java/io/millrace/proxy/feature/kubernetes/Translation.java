@@ -5,6 +5,7 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.gateway.GatewayTranslation;
+import io.millrace.proxy.feature.kubernetes.gateway.PortOwners;
 import io.millrace.proxy.feature.kubernetes.ingress.IngressTranslator;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
@@ -45,7 +46,7 @@ record Translation(Config config, List<Contribution> reports, List<String> warni
         assembly.addDefaultCertificate();
         gateways.contributions().forEach(assembly::add);
         IngressTranslator.translateAll(inputs, budget, closed).forEach(assembly::add);
-        return assembly.finish(gateways.listeners(), owners.record());
+        return assembly.finish(gateways.listeners(), inputs.get(new PortOwners.AddTo(owners.record())));
     }
 
     /** Before the first lists, nobody knows whether a route exists, so the response is 503 and not 404. */

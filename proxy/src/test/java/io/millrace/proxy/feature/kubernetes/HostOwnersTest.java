@@ -13,6 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.feature.kubernetes.ingress.Ingresses;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +25,11 @@ class HostOwnersTest {
     private static final String VERSION_1 = "# Namespaces and their hosts, earliest first\n";
     private static final String BANK = secureIngress("bank/own", "a.test", GUARD, "/admin");
     private static final String GUEST = route("HTTPRoute", "guest/r", "a.test", "/");
+    private static final String CHALLENGE = "/.well-known/acme-challenge/t";
+    private static final String SOLVER =
+            ingress("bank/solver", "a.test", "", "Exact " + CHALLENGE + " cm-acme-http-solver-x");
+    private static final String PLAIN = Manifests.gateway(
+            "guest/plain", "{ name: web, port: 80, protocol: HTTP, allowedRoutes: { namespaces: { from: All } } }");
 
     private final TestCluster cluster =
             Tenants.cluster(1 << 26).apply(edge("infra", "")).recordHosts();
@@ -51,8 +58,7 @@ class HostOwnersTest {
         cluster.apply(route("HTTPRoute", "bank/r", "a.test", "/"), route("HTTPRoute", "guest/r", "a.test", "/api"));
         assertThat(get("a.test", "/api")).isEqualTo("guest.app");
         assertThat(cluster.hostRecord().wanted()).isEqualTo(cluster.hostRecord().stored());
-        cluster.apply(
-                ingress("bank/solver", "a.test", "", "Exact /.well-known/acme-challenge/t cm-acme-http-solver-x"));
+        cluster.apply(SOLVER);
         assertThat(get("a.test", "/api")).isEqualTo("guest.app");
     }
 
@@ -125,7 +131,17 @@ class HostOwnersTest {
         assertThat(List.of(get("a.test", "/"), get("b.test", "/"))).containsExactly("guest.app", "bank.app");
         assertThat(certificates("b.test")).containsExactly(certificate("infra"));
         assertThat(cluster.hostRecord().wanted())
-                .isEqualTo(VERSION_1 + "# Version 2\ncertificate:infra/*.test\nroute:guest/a.test\nbank/*.test\n");
+                .isEqualTo(VERSION_1
+                        + "# Version 2\ncertificate:infra/*.test\nroute:guest/a.test\nbank/*.test\nport 443 infra\n");
+    }
+
+    @Test
+    void anUpgradeReturnsACertificateThatAnEditedGatewayHadReplaced() {
+        cluster.apply(BANK, ingress("bank/plain", "b.test", "", "Prefix / app"), edge("infra", "a.test", "b.test"))
+                .storeHosts(VERSION_1 + "bank/a.test\nbank/b.test\n")
+                .recordHosts();
+        assertThat(certificates("a.test")).containsExactly(certificate("bank"));
+        assertThat(certificates("b.test")).containsExactly(certificate("infra"));
     }
 
     @Test
@@ -178,6 +194,83 @@ class HostOwnersTest {
                 .asString()
                 .startsWith("Ingress bank/open")
                 .contains("pathType");
+    }
+
+    @Test
+    void anOlderGatewayCannotBeEditedToTakeAPort() {
+        cluster.apply(edge("infra", "").replace("443", "8443"), edge("bank", ""))
+                .recordHosts();
+        cluster.apply(edge("infra", "")).recordHosts().apply(edge("bank", "a.test"));
+        assertThat(cluster.status(edge("infra", "")).findValuesAsText("reason")).contains("PortUnavailable");
+        cluster.delete(Manifests.CLASS);
+        cluster.recordHosts().apply(Manifests.CLASS);
+        assertThat(new Outcomes(cluster.restarted(new Random(1)).translate()).certificates("a.test"))
+                .containsExactly(certificate("bank"));
+        cluster.delete(edge("bank", ""));
+        assertThat(certificates("a.test")).contains(certificate("infra"));
+    }
+
+    @Test
+    void anEditedRouteOnAnotherListenerGivesItsIngressesNoRightToAHost() {
+        String rule = "backendRefs: [ { name: app, port: 80 } ]";
+        cluster.apply(PLAIN, plainRoute("guest", "b.test", rule), route("HTTPRoute", "bank/r", "a.test", "/"))
+                .recordHosts();
+        for (String next : List.of(
+                plainRoute("guest", "a.test", rule),
+                secureIngress("guest/own", "a.test", "", "/"),
+                secureIngress("guest/wide", "*.test", "", "/"),
+                plainRoute("bank", "a.test", rule),
+                SOLVER)) {
+            cluster.apply(next).recordHosts();
+            assertThat(get("a.test", "/")).as(next).isEqualTo("bank.app");
+            assertThat(certificates("a.test")).as(next).doesNotContain(certificate("guest"));
+        }
+        cluster.storeHosts(VERSION_1 + "guest/a.test\n").recordHosts();
+        assertThat(get("a.test", "/")).as("after an upgrade").isEqualTo("bank.app");
+    }
+
+    @Test
+    void aWildcardRedirectAdmitsTheSolverOfANamespaceWithARoute() {
+        cluster.apply(
+                PLAIN,
+                plainRoute(
+                        "guest",
+                        "*.test",
+                        "filters: [ { type: RequestRedirect, requestRedirect: { scheme: https } } ]"),
+                Manifests.service("bank/cm-acme-http-solver-x"),
+                SOLVER);
+        assertThat(get("a.test", CHALLENGE)).isEqualTo(Outcomes.CLOSED);
+        cluster.delete(SOLVER);
+        cluster.apply(route("HTTPRoute", "bank/r", "a.test", "/app"), SOLVER);
+        assertThat(get("a.test", CHALLENGE)).isEqualTo("bank.cm-acme-http-solver-x");
+    }
+
+    private static String plainRoute(String namespace, String host, String rule) {
+        return object(
+                "HTTPRoute",
+                namespace + "/plain",
+                "spec: { parentRefs: [ { name: plain, namespace: guest } ], hostnames: [ '%s' ], rules: [ { %s } ] }"
+                        .formatted(host, rule));
+    }
+
+    @Test
+    void anIngressWithoutAClassIsUsedOnlyWhileOursIsTheDefault() {
+        TestCluster small = Tenants.cluster(60_000);
+        List<String> unused = IntStream.range(0, 100)
+                .mapToObj(n -> object("Ingress", "a" + n + "/x", "spec: {}"))
+                .toList();
+        unused.forEach(small::apply);
+        small.apply(secureIngress("bank/open", "a.test", "", "/"), BANK.replace("millrace", ""));
+        assertThat(new Outcomes(small.translate()).of("a.test", "/admin")).isEqualTo("bank.app");
+
+        unused.forEach(small::delete);
+        small.apply(Ingresses.CLASS.replace(
+                "name: millrace",
+                "name: millrace, annotations: { ingressclass.kubernetes.io/is-default-class: 'true' }"));
+        assertThat(new Outcomes(small.translateAfresh()).of("a.test", "/admin"))
+                .as("before the next list")
+                .isEqualTo(Outcomes.CLOSED);
+        assertThat(new Outcomes(small.translate()).of("a.test", "/admin")).isEqualTo("bank.app guarded");
     }
 
     @Test

@@ -86,7 +86,10 @@ class MemoryBudgetTest {
         ObjectStore store = TestCluster.storeInUse(BYTES);
         String rules =
                 IntStream.range(0, 900).mapToObj(n -> "{ host: h" + n + " }").collect(Collectors.joining(", "));
-        store.put(ObjectKind.INGRESS, Manifests.parse(object("Ingress", "wide", "spec: { rules: [ " + rules + " ] }")));
+        store.put(
+                ObjectKind.INGRESS,
+                Manifests.parse(
+                        object("Ingress", "wide", "spec: { ingressClassName: millrace, rules: [ " + rules + " ] }")));
         assertThat(store.ignored()).hasSize(1);
     }
 

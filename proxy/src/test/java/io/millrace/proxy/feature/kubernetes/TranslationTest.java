@@ -216,7 +216,7 @@ class TranslationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"80, an older Gateway", "443, the configuration file", "9900, the configuration file"})
+    @CsvSource({"80, another Gateway", "443, the configuration file", "9900, the configuration file"})
     void aTakenPortFailsOnlyTheYoungerGateway(int port, String owner) {
         String late = gateway("a", HTTP.replace("80", "" + port));
         cluster.apply(late, APP);

@@ -89,6 +89,13 @@ public final class ApiObject {
         return className;
     }
 
+    /** Whether this IngressClass gets the Ingresses that name none. */
+    public boolean isDefaultClass() {
+        return json().at("/metadata/annotations/ingressclass.kubernetes.io~1is-default-class")
+                .asText()
+                .equals("true");
+    }
+
     /** The Gateways that a route names. */
     Stream<ObjectKey> parents() {
         return key.kind().isRoute()

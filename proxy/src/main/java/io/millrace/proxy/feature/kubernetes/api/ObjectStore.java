@@ -43,7 +43,7 @@ public final class ObjectStore {
      * The used objects that did not fit.
      *
      * @param ignored the first of them
-     * @param incompleteNamespaces those with an Ingress of which not even the outline did fit
+     * @param incompleteNamespaces those with an Ingress in use of which not even the outline is stored
      */
     public record Shortage(Set<ObjectKey> ignored, Set<String> incompleteNamespaces) {}
 
@@ -120,6 +120,9 @@ public final class ObjectStore {
             return;
         }
         ignored.remove(key);
+        if (kind == ObjectKind.INGRESS_CLASS) {
+            usage.onIngressClass();
+        }
         if (kind == ObjectKind.GATEWAY && usage.isUsed(object) && (before == null || !usage.isUsed(before.object()))) {
             Stream.of(ObjectKind.values()).filter(ObjectKind::isRoute).forEach(routes -> usage.need(routes, key));
         }
@@ -299,6 +302,7 @@ public final class ObjectStore {
 
     public synchronized Shortage shortage() {
         Set<String> namespaces = new HashSet<>(untracked);
+        namespaces.addAll(usage.awaitingIngresses());
         ignored.stream()
                 .filter(key -> key.kind() == ObjectKind.INGRESS && !outlines.contains(key))
                 .forEach(key -> namespaces.add(key.namespace()));

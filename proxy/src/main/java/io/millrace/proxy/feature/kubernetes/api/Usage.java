@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.kubernetes.api;
 
 import java.util.BitSet;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -26,6 +27,11 @@ final class Usage {
 
     private final Set<ObjectKind> wanted = EnumSet.noneOf(ObjectKind.class);
     private final Set<ObjectKind> listing = EnumSet.noneOf(ObjectKind.class);
+
+    /** The namespaces in which an Ingress without a class was left out: since the last list began, and before it. */
+    private final Set<String> classless = new HashSet<>();
+
+    private final Set<String> classlessBeforeList = new HashSet<>();
     private Predicate<ApiObject> isRead = object -> false;
 
     Usage(String className, Function<ObjectKey, ObjectStore.@Nullable Stored> stored) {
@@ -37,20 +43,45 @@ final class Usage {
         isRead = reader;
     }
 
-    /** An Ingress without a class counts, because its guards must be there as soon as ours becomes the default. */
     boolean isUsed(ApiObject object) {
         return switch (object.key().kind()) {
             case CONFIG_MAP -> true;
             case INGRESS_CLASS, GATEWAY_CLASS -> object.key().name().equals(className);
             case INGRESS, GATEWAY ->
-                object.className().isEmpty() || object.className().equals(className);
+                object.className().isEmpty()
+                        ? isDefaultClass()
+                        : object.className().equals(className);
             case HTTP_ROUTE, GRPC_ROUTE, TLS_ROUTE ->
                 object.parents().map(stored).anyMatch(parent -> parent != null && isUsed(parent.object()));
             case NAMESPACE, SERVICE, SECRET, ENDPOINT_SLICE, REFERENCE_GRANT -> isRead.test(object);
         };
     }
 
+    private boolean isDefaultClass() {
+        ObjectStore.Stored ours = stored.apply(new ObjectKey(ObjectKind.INGRESS_CLASS, "", className));
+        return ours != null && ours.object().isDefaultClass();
+    }
+
+    /** The namespaces that lack Ingresses, and so perhaps guards, because our class has only now become the default. */
+    Set<String> awaitingIngresses() {
+        Set<String> namespaces = new HashSet<>();
+        if (isDefaultClass()) {
+            namespaces.addAll(classless);
+            namespaces.addAll(classlessBeforeList);
+        }
+        return namespaces;
+    }
+
+    void onIngressClass() {
+        if (!awaitingIngresses().isEmpty()) {
+            wanted.add(ObjectKind.INGRESS);
+        }
+    }
+
     void leaveOut(ApiObject object) {
+        if (object.key().kind() == ObjectKind.INGRESS && object.className().isEmpty()) {
+            classless.add(object.key().namespace());
+        }
         Stream.concat(Stream.of(object.key(), object.group()), object.parents())
                 .forEach(each -> leftOut.set(hash(object.key().kind(), each)));
     }
@@ -71,6 +102,10 @@ final class Usage {
     }
 
     void beginList(ObjectKind kind) {
+        if (kind == ObjectKind.INGRESS) {
+            classlessBeforeList.addAll(classless);
+            classless.clear();
+        }
         if (wanted.remove(kind)) {
             listing.add(kind);
         }
@@ -78,6 +113,9 @@ final class Usage {
 
     /** Returns whether the list was asked for. */
     boolean endList(ObjectKind kind) {
+        if (kind == ObjectKind.INGRESS) {
+            classlessBeforeList.clear();
+        }
         return listing.remove(kind);
     }
 

@@ -28,13 +28,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Gives addresses and ports to Gateways, oldest first. Two Gateways never share a socket. */
+/** Gives free addresses and ports to Gateways, oldest first. Two Gateways never share a socket. */
 @NullMarked
 final class GatewaySockets {
 
     private static final int MAX_LISTENERS = 1000;
 
     private final Inputs inputs;
+    private final PortOwners ports;
     private final Map<ObjectKey, InetAddress> addresses = new HashMap<>();
     private final Set<InetAddress> free;
     private final Set<Integer> takenPorts = new HashSet<>();
@@ -42,8 +43,9 @@ final class GatewaySockets {
     private final List<ListenerConfig> opened = new ArrayList<>();
 
     /** A Gateway keeps the address in its status, so all nodes agree on it, also after a restart. */
-    GatewaySockets(Inputs inputs, List<ApiObject> gateways) {
+    GatewaySockets(Inputs inputs, List<ApiObject> gateways, PortOwners ports) {
         this.inputs = inputs;
+        this.ports = ports;
         this.free = new LinkedHashSet<>(inputs.settings().addresses());
         gateways.forEach(gateway -> assign(gateway, parsed(values(gateway.json().at("/status/addresses")))));
         gateways.forEach(gateway -> assign(gateway, parsed(requested(gateway))));
@@ -131,8 +133,8 @@ final class GatewaySockets {
         if (shared == null ? isReserved(own, port) : shared.protocol() != protocol) {
             return "the configuration file uses it";
         }
-        if (own == null && !takenPorts.add(port)) {
-            return "an older Gateway has it (expected: another port, or kubernetes.addresses)";
+        if (own == null && !(ports.claim(port, gateway.namespace()) && takenPorts.add(port))) {
+            return "another Gateway has it (expected: another port, or kubernetes.addresses)";
         }
         if (shared != null) {
             listeners.forEach(

@@ -24,9 +24,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ofClass null if the class does not exist, or belongs to another controller
  * @param listeners those that they add to the node
+ * @param portLines what {@link PortOwners} records
  */
 @NullMarked
-record Gateways(@Nullable Contribution ofClass, Map<ObjectKey, Placed> byKey, List<ListenerConfig> listeners) {
+record Gateways(
+        @Nullable Contribution ofClass,
+        Map<ObjectKey, Placed> byKey,
+        List<ListenerConfig> listeners,
+        List<String> portLines) {
 
     /** One Gateway, with the conditions of each of its listeners. */
     record Placed(
@@ -72,17 +77,18 @@ record Gateways(@Nullable Contribution ofClass, Map<ObjectKey, Placed> byKey, Li
         @Override
         public Gateways compute(Inputs inputs) {
             String name = inputs.settings().className();
-            ApiObject gatewayClass = inputs.object(new ObjectKey(ObjectKind.GATEWAY_CLASS, "", name));
-            if (gatewayClass == null
-                    || !gatewayClass.json().at("/spec/controllerName").asText().equals(KubernetesConfig.CONTROLLER)) {
-                return new Gateways(null, Map.of(), List.of());
-            }
-            StatusCondition accepted = checkParameters(gatewayClass.json().path("spec"));
             List<ApiObject> ours = inputs.all(ObjectKind.GATEWAY).stream()
                     .filter(each ->
                             each.json().at("/spec/gatewayClassName").asText().equals(name))
                     .toList();
-            GatewaySockets sockets = new GatewaySockets(inputs, ours);
+            PortOwners ports = new PortOwners(inputs, ours);
+            ApiObject gatewayClass = inputs.object(new ObjectKey(ObjectKind.GATEWAY_CLASS, "", name));
+            if (gatewayClass == null
+                    || !gatewayClass.json().at("/spec/controllerName").asText().equals(KubernetesConfig.CONTROLLER)) {
+                return new Gateways(null, Map.of(), List.of(), ports.lines());
+            }
+            StatusCondition accepted = checkParameters(gatewayClass.json().path("spec"));
+            GatewaySockets sockets = new GatewaySockets(inputs, ours, ports);
             Map<ObjectKey, Placed> byKey = new LinkedHashMap<>();
             ours.forEach(gateway -> byKey.put(gateway.key(), place(inputs, gateway, accepted, sockets)));
             var status = new GatewayStatus.OfClass(gatewayClass.generation(), accepted);
@@ -92,7 +98,8 @@ record Gateways(@Nullable Contribution ofClass, Map<ObjectKey, Placed> byKey, Li
                             status,
                             StatusCondition.warnings(List.of(accepted)).toList()),
                     byKey,
-                    sockets.opened());
+                    sockets.opened(),
+                    ports.lines());
         }
     }
 

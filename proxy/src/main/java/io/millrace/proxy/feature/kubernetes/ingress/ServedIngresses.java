@@ -44,10 +44,7 @@ record ServedIngresses(List<Ingress> all, Map<String, List<Ingress>> byHost, Hos
             ApiObject object = inputs.object(new ObjectKey(ObjectKind.INGRESS_CLASS, "", name));
             JsonNode ingressClass = object == null ? MissingNode.getInstance() : object.json();
             boolean isOurs = ingressClass.at("/spec/controller").asText().equals(KubernetesConfig.CONTROLLER);
-            boolean isDefault = ingressClass
-                    .at("/metadata/annotations/ingressclass.kubernetes.io~1is-default-class")
-                    .asText()
-                    .equals("true");
+            boolean isDefault = object != null && object.isDefaultClass();
             List<Ingress> all = new ArrayList<>();
             List<Ingress> others = new ArrayList<>();
             for (ApiObject each : inputs.all(ObjectKind.INGRESS)) {

@@ -38,16 +38,11 @@ final class ClaimOrder {
         added.stream().filter(use -> !use.claim().isIngress()).forEach(result::index);
         for (HostClaim claim : recorded) {
             if (version < 2 && uses.containsKey(claim)) {
-                // Version 1 has only Ingresses. It admitted none to a host on which only other namespaces had routes.
-                ApiObject ingress = uses.get(claim).get(0).object();
-                boolean precedesRoutes = !claim.host().isEmpty()
-                        && !uses.containsKey(new HostClaim(HostClaim.Kind.ROUTE, claim.host(), claim.namespace()));
-                result.addOverlapping(
+                result.addPredecessors(
                         claim,
-                        use -> ApiObject.OLDEST_FIRST.compare(use.object(), ingress) < 0
-                                && !(precedesRoutes
-                                        && use.claim().kind() == HostClaim.Kind.ROUTE
-                                        && use.claim().host().equals(claim.host())));
+                        uses.get(claim),
+                        uses.getOrDefault(
+                                new HostClaim(HostClaim.Kind.ROUTE, claim.host(), claim.namespace()), List.of()));
             }
             result.order.add(claim);
         }
@@ -59,6 +54,33 @@ final class ClaimOrder {
             result.order.add(use.claim());
         }
         return result.order;
+    }
+
+    /** Version 1 has only Ingresses. It admitted none to a host on which only other namespaces had routes. */
+    private void addPredecessors(HostClaim claim, List<HostClaim.Use> ingresses, List<HostClaim.Use> ownRoutes) {
+        Predicate<HostClaim.Use> isOlder = use ->
+                ApiObject.OLDEST_FIRST.compare(use.object(), ingresses.get(0).object()) < 0;
+        Predicate<HostClaim.Use> isOnHost =
+                use -> !claim.host().isEmpty() && use.claim().host().equals(claim.host());
+        if (!ownRoutes.isEmpty() && ownRoutes.get(0).object().generation() > 1) {
+            // An edited route must not carry its namespace past the routes of other listeners.
+            addOverlapping(
+                    claim,
+                    isOlder.and(isOnHost)
+                            .and(use -> use.claim().kind() == HostClaim.Kind.ROUTE
+                                    && ownRoutes.stream()
+                                            .noneMatch(own -> own.listener().equals(use.listener()))));
+        }
+        Predicate<HostClaim.Use> cameLater = isOnHost.and(use -> use.claim().kind() == HostClaim.Kind.ROUTE
+                ? ownRoutes.isEmpty()
+                : mayHaveReplacedCertificate(use, ingresses));
+        addOverlapping(claim, isOlder.and(cameLater.negate()));
+    }
+
+    /** The age of an edited Gateway does not show when it got a listener. */
+    private static boolean mayHaveReplacedCertificate(HostClaim.Use listener, List<HostClaim.Use> ingresses) {
+        return listener.object().generation() > 1
+                && ingresses.stream().anyMatch(use -> use.object().json().findValue("secretName") != null);
     }
 
     private void index(HostClaim.Use use) {

@@ -82,7 +82,7 @@ public final class HostOwners {
                 kept.add(claim);
             }
         }
-        record = HostRecord.of(stored, kept);
+        record = settings.listeners().isEmpty() ? new HostRecord(stored, stored, false) : HostRecord.of(stored, kept);
         all.stream()
                 .filter(use -> use.claim().kind() == HostClaim.Kind.ROUTE)
                 .collect(Collectors.groupingBy(HostClaim.Use::object))
@@ -102,10 +102,11 @@ public final class HostOwners {
 
     private boolean isFree(HostClaim claim) {
         String host = claim.host();
-        // No request gets past a host with an Ingress, so a wider one has nothing to lose there.
+        // No request gets past a host with an Ingress, so nobody loses by a claim that comes after it.
+        int place = claim.isIngress() ? position(host, claim.namespace()) : Integer.MAX_VALUE;
         return host.isEmpty()
                 || isListed(host)
-                || on(host).stream().anyMatch(HostClaim::isIngress)
+                || tenants(host).stream().anyMatch(tenant -> position(host, tenant) < place)
                 || (!takesFromIngress(claim) && !(claim.isIngress() && takesFromRoute(claim)));
     }
 
@@ -124,23 +125,35 @@ public final class HostOwners {
                         .noneMatch(first -> !first.namespace().equals(owner) && position(first) < since);
     }
 
-    /** It takes nothing on a listener where its namespace has a route that is as specific, because those merge anyway. */
+    /**
+     * It takes nothing on a listener where its namespace has a route that is as specific, because those merge anyway. An older
+     * route on another listener gives it no right, since that may have been edited while the host was not recorded.
+     */
     private boolean takesFromRoute(HostClaim claim) {
         Set<String> merged = new HashSet<>();
         int since = Integer.MAX_VALUE;
         for (String pattern : HostClaim.patternsOf(claim.host())) {
+            since = Math.min(since, position(HostClaim.ofIngress(pattern, claim.namespace())));
+            boolean hasNarrowerRoute = !merged.isEmpty();
             merged.addAll(listeners(new HostClaim(HostClaim.Kind.ROUTE, pattern, claim.namespace())));
-            since = Math.min(since, position(pattern, claim.namespace()));
             for (HostClaim other : on(pattern)) {
                 if (!pattern.isEmpty()
                         && other.kind() == HostClaim.Kind.ROUTE
                         && position(other) < since
-                        && !merged.containsAll(listeners(other))) {
+                        && !merged.containsAll(listeners(other))
+                        && !(hasNarrowerRoute && onlyRedirects(other))) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    /** Many Gateways redirect a whole wildcard to HTTPS, which must not keep out the solvers of the names under it. */
+    private boolean onlyRedirects(HostClaim route) {
+        return uses.getOrDefault(route, List.of()).stream()
+                .map(use -> use.object().json())
+                .allMatch(json -> json.findValue("requestRedirect") != null && json.findValue("backendRefs") == null);
     }
 
     private List<String> listeners(HostClaim claim) {
@@ -212,7 +225,13 @@ public final class HostOwners {
         if (claims.isEmpty()) {
             return !uses.containsKey(supplier);
         }
-        return supplier.namespace().equals(claims.get(0).namespace())
+        List<String> onListener = claims.stream()
+                .filter(claim -> claim.isIngress() || listeners(claim).contains(listener))
+                .map(HostClaim::namespace)
+                .toList();
+        boolean servesOnlyOthers =
+                supplier.isIngress() && !onListener.isEmpty() && !onListener.contains(supplier.namespace());
+        return (supplier.namespace().equals(claims.get(0).namespace()) && !servesOnlyOthers)
                 || position(supplier) < position(claims.get(0))
                 || (!supplier.isIngress()
                         && claims.stream()
@@ -261,6 +280,6 @@ public final class HostOwners {
     }
 
     public HostRecord record() {
-        return settings.listeners().isEmpty() ? HostRecord.UNCHANGED : record;
+        return record;
     }
 }
