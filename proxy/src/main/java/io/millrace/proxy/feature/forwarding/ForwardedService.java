@@ -159,6 +159,7 @@ final class ForwardedService {
                 guard.attach();
                 attached = true;
                 attempt("cannot restore the flows", () -> {
+                    HoldPermit.update(service, table);
                     flows.restore(Forwarder.now());
                     sessions.restore(Forwarder.now());
                 });
@@ -286,6 +287,7 @@ final class ForwardedService {
             if (!loaded) {
                 return;
             }
+            HoldPermit.update(service, table);
             Placement placement = steering.placement();
             if (!service.tcp() && !placement.shares().isEmpty()) {
                 flows.end(record -> record.carrier() == host.carrier()

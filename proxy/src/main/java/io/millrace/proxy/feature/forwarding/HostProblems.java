@@ -62,12 +62,16 @@ final class HostProblems {
                     "%1$s is 0, so nat passes no packets; run `sysctl -w %1$s=1`, and set it in /etc/sysctl.d"
                             .formatted(key)));
         }
-        conntrack(trackedFlows(), sysctl("net.netfilter.nf_conntrack_max")).ifPresent(this::add);
+        conntrack(trackedFlows(), maxTrackedFlows()).ifPresent(this::add);
     }
 
     /** Negative if conntrack is not loaded. */
     static long trackedFlows() throws IOException {
         return sysctl("net.netfilter.nf_conntrack_count");
+    }
+
+    static long maxTrackedFlows() throws IOException {
+        return sysctl("net.netfilter.nf_conntrack_max");
     }
 
     /** The count of a full table stays a little below the limit, as entries expire. */

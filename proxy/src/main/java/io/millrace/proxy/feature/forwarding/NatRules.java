@@ -15,6 +15,8 @@ final class NatRules {
             map targets { type mark : <addressType> . inet_service; }
             set endpoints { type <addressType> . inet_service; }
             [tcp] set challenged { <keyType>; <dynamic> }
+            [tcp] map cleared { typeof numgen inc mod 2 : tcp sport; <dynamic> }
+            [tcp] set hold_permit { type mark; flags timeout; }
             [tcp] set rates { type mark; <dynamic> }
             [tcp] set busy { type mark; <dynamic> }
             [tcp] ct timeout brief { protocol tcp; policy = { syn_sent: 2, syn_recv: 20, time_wait: 10 }; }
@@ -28,7 +30,7 @@ final class NatRules {
      * sequence numbers to reject a late reply to the port's previous client, so its ports are random.
      *
      * <p>Within the limit in {@code timeouts}, closed connections hold at most three quarters of an endpoint's ports.
-     * Above it, they free their ports early, so that the endpoint does not run out.
+     * Above it, or without a {@link HoldPermit}, they free their ports early.
      */
     static final String HOOKS = """
             chain arrive {
@@ -41,7 +43,8 @@ final class NatRules {
                 goto pick
             }
             chain picked {
-                <first> ct mark @started
+                [udp] <first> ct mark @started
+                [tcp] <first> <key> != @challenged ct mark @started
                 [tcp] jump timeouts
                 meta l4proto <protocol> dnat to ct mark map @targets
                 drop
@@ -50,6 +53,7 @@ final class NatRules {
                 [tcp] update @rates { ct mark timeout 2m limit rate over 600/second burst 5000 packets } \
                     update @busy { ct mark timeout 10s }
                 [tcp] ct mark @busy ct timeout set "brief" return
+                [tcp] ct mark & <signatureMask> != @hold_permit ct timeout set "brief" return
                 [tcp] ct timeout set "hold_<hold>"
             }
             chain pass {
@@ -66,8 +70,16 @@ final class NatRules {
             }
             chain translate {
                 [udp] meta l4proto udp snat to <sources> fully-random
-                [tcp] <key> @challenged delete @challenged { <key> } meta l4proto tcp snat to <sources> fully-random
+                [tcp] <key> @challenged delete @challenged { <key> } goto translate_again
                 [tcp] meta l4proto tcp snat to <sources>
+            }
+            chain translate_again {
+                [tcp] meta l4proto tcp snat to <sourceAddress> : <keyHash> map @cleared
+                [tcp] meta l4proto tcp snat to <sources> fully-random
+            }
+            chain client_reset {
+                [tcp] meta l4proto tcp <keyHash> @cleared delete @cleared { <keyHash> : ct reply proto-dst } return
+                [tcp] meta l4proto tcp add @cleared { <keyHash> timeout 5s : ct reply proto-dst }
             }
             chain guard {
                 type filter hook input priority -10;
@@ -89,7 +101,8 @@ final class NatRules {
      * connection for a new one, so a SYN must pass {@code access}, and a SYN-ACK clears the state in the mark.
      *
      * <p>An endpoint that still has a socket for the source port responds to a SYN with an ACK (RFC 9293, 3.5.1).
-     * If the client then repeats its SYN without a reset, its entry is deleted, and the next one gets another port.
+     * The client's reset clears that socket, so its next SYN gets the same port. If the client sends no reset, or the
+     * endpoint ignores it (RFC 1337), the client gets a random port.
      */
     static final String SIDE = """
             chain packet_<side> {
@@ -104,8 +117,9 @@ final class NatRules {
                 goto track_<side>
             }
             chain begin_<side> {
-                [tcp] delete @challenged { <key> }
                 update @fresh { <key> timeout <eventTime> }
+                [tcp] ct direction original tcp flags rst <key> @challenged goto client_reset
+                [tcp] delete @challenged { <key> }
             }
             chain syn_<side> {
                 [tcp] tcp flags ack <endpoint> @connected

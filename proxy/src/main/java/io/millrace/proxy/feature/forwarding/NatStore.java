@@ -85,8 +85,9 @@ final class NatStore implements FlowStore {
     public void finish(List<Stored> flows) throws IOException {
         List<FlowKey> held = new ArrayList<>();
         List<FlowKey> freed = new ArrayList<>();
+        boolean room = !flows.isEmpty() && HoldPermit.hostHasRoom();
         for (Stored stored : flows) {
-            (holds.take(stored.flow().endpoint(), Forwarder.now()) ? held : freed)
+            (room && holds.take(stored.flow().endpoint(), Forwarder.now()) ? held : freed)
                     .add(stored.flow().key());
         }
         conntrack.enterTimeWait(held, SourcePorts.HOLD_MILLIS);

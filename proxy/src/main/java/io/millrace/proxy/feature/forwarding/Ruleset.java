@@ -143,6 +143,8 @@ final class Ruleset {
         values.put("dynamic", "flags dynamic,timeout; size " + MAX_ELEMENTS + ";");
         values.put("side", "in");
         values.put("key", KeyLayout.ofFlows(service).expression);
+        // For a dynamic map, where nft 1.0.6 cannot have a whole IPv6 key.
+        values.put("keyHash", "jhash " + KeyLayout.ofFlows(service).expression + " mod 4294967295 seed 0x4d52");
         values.put("source", source);
         String hashedSource = service.ipv4() ? source : "@nh,64,64";
         values.put("hashed", policy.hashesSource() ? hashedSource : service.family() + " saddr . th sport");
@@ -163,6 +165,8 @@ final class Ruleset {
         values.put("closingTime", time(Policy.CLOSING_MILLIS));
         values.put("localTime", time(policy.localMillis()));
         values.put("sources", SourcePorts.range(service));
+        values.put("sourceAddress", SourcePorts.address(service));
+        values.put("signatureMask", Integer.toUnsignedLong(Marks.SIGNATURE_MASK));
         values.put("hold", SourcePorts.HOLD_MILLIS / 1000);
         values.putAll(nat() ? NatRules.values(service) : DirectRules.values(service));
     }

@@ -43,7 +43,12 @@ final class SourcePorts {
 
     /** In nft's syntax. Without a range, Linux maps a port below 1024 only to a few hundred others. */
     static String range(Service service) {
-        return (service.ipv4() ? service.ip() : "[" + service.ip() + "]") + ":" + FIRST + "-" + LAST;
+        return address(service) + ":" + FIRST + "-" + LAST;
+    }
+
+    /** The source address, as nft needs it before a port. */
+    static String address(Service service) {
+        return service.ipv4() ? service.ip() : "[" + service.ip() + "]";
     }
 
     /** A problem for each endpoint whose ports ran out in the last minute. */

@@ -157,6 +157,88 @@ class NatPortsIT {
     }
 
     @Test
+    void aClientGetsThePortThatItsResetHasClearedAndIsCountedOnce() throws Exception {
+        String config = config(TCP, "", "");
+        try (ForwardingLab lab = start(null, config)) {
+            Shell.HOST.run("nft delete table inet clients");
+            lab.start(1, config);
+            String ports = "ss -Htn state connected 'sport = 7000' | awk '/10.8.0|fd00:8:/ { print $NF }'";
+            List<Client> closed = withRandomPorts(lab, 516);
+            expect(closed, 'a');
+            closeFromBackend(lab, closed);
+            List<String> waiting =
+                    lab.backends.get(0).machine.run(ports).lines().toList();
+            assertThat(waiting).hasSameSizeAs(closed);
+            lab.routeTo(1);
+
+            // About 30 of these draw a port that is in TIME_WAIT.
+            expect(withRandomPorts(lab, 515), 'a');
+            assertThat(lab.backends.get(0).machine.run(ports).lines()).containsAll(waiting);
+            lab.await(
+                    1,
+                    state -> state.endpoints().stream()
+                            .anyMatch(endpoint -> endpoint.connections() == 1_000 && endpoint.started() == 1_000));
+        }
+    }
+
+    private static List<Client> withRandomPorts(ForwardingLab lab, int lowPort) {
+        return TCP.stream()
+                .flatMap(service ->
+                        IntStream.range(0, 1_000).mapToObj(i -> lab.client(service, source(service, i, lowPort))))
+                .toList();
+    }
+
+    @Test
+    void aClientLeavesAPortWhoseSocketIgnoresItsReset() throws Exception {
+        String config = config(TCP, "", "");
+        try (ForwardingLab lab = start(null, config);
+                Background threads = new Background()) {
+            Shell.HOST.run("nft delete table inet clients");
+            lab.backends.get(0).machine.run("sysctl -qw net.ipv4.tcp_rfc1337=1");
+            lab.start(1, config);
+            List<Client> closed = clients(lab, TCP, 1, 26_000);
+            expect(closed, 'a');
+            closeFromBackend(lab, closed);
+            lab.routeTo(1);
+            for (Future<Character> response : clients(lab, TCP, 2, 26_000).stream()
+                    .map(client -> threads.start(client::ask))
+                    .toList()) {
+                assertThat(response.get()).isEqualTo('a');
+            }
+        }
+    }
+
+    @Test
+    void portsAreHeldOnlyWhileTheConntrackTableHasRoom() throws Exception {
+        try (ForwardingLab lab = start(null, config(TCP, "", ""));
+                DatagramSocket filler = lab.hosts.get(0).call(DatagramSocket::new)) {
+            AtomicInteger port = new AtomicInteger(27_000);
+            fillQuarterOfConntrack(lab, filler, 600);
+            for (Service service : TCP) {
+                Poll.until(() -> "a short hold", () -> secondsHeld(lab, service, port.incrementAndGet()) <= 10);
+            }
+            fillQuarterOfConntrack(lab, filler, 1);
+            // Reading the table removes its expired entries.
+            Poll.until(
+                    () -> "the expiry",
+                    () -> Integer.parseInt(lab.hosts.get(0).run("wc -l </proc/net/nf_conntrack")) < 1_000);
+            for (Service service : TCP) {
+                Poll.until(() -> "a long hold", () -> secondsHeld(lab, service, port.incrementAndGet()) > 10);
+            }
+        }
+    }
+
+    private static void fillQuarterOfConntrack(ForwardingLab lab, DatagramSocket socket, int seconds)
+            throws IOException {
+        lab.hosts.get(0).run("sysctl -qw net.netfilter.nf_conntrack_udp_timeout=$1", seconds);
+        long entries = HostProblems.maxTrackedFlows() / 4;
+        for (int i = 0; i < entries; i++) {
+            socket.send(
+                    new DatagramPacket(new byte[1], 1, new InetSocketAddress("127.0.1." + i / 30_000, 1 + i % 30_000)));
+        }
+    }
+
+    @Test
     void onlyABusyEndpointFreesItsPortsEarly() throws Exception {
         String config = config(TCP, "", "");
         try (ForwardingLab lab = start(null, config)) {
