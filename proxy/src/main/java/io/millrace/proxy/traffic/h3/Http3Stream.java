@@ -34,12 +34,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     /** Netty's channel and handlers, and quiche's state. */
     private static final int OBJECT_BYTES = 3 * 1024;
 
-    /**
-     * How long a request that seldom has a body waits for data or the end of its stream. After that it counts as having a body,
-     * and bypasses the cache. So this must allow for retransmissions of a lost FIN on a slow link.
-     */
-    private static final long END_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     /** Only a write shows that the client has cancelled. It also keeps a quiet connection from timing out. */
     private static final long FIRST_PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -57,10 +51,9 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     private final Deadline deadline = new StreamDeadline();
     private @Nullable RequestListener listener;
 
-    /** Encoded headers or trailers that wait until it is known whether the stream ends with them. */
+    /** Encoded headers until the end of their read, which may bring FIN too; or trailers until FIN. */
     private byte @Nullable [] held;
 
-    private boolean heldChecked;
     private boolean headDelivered;
     private boolean remoteEnded;
     private boolean localEnded;
@@ -116,7 +109,10 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     public void onSection(byte[] section) {
         deliverHeld(false);
         held = listener == null ? null : section;
-        heldChecked = false;
+        if (held != null && headDelivered) {
+            // Invalid trailers end the stream without waiting for FIN.
+            tryDecode(section, line -> {});
+        }
     }
 
     @Override
@@ -133,18 +129,8 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        if (held == null || heldChecked || channel.isInputShutdown()) {
-            return;
-        }
-        heldChecked = true;
-        SectionCheck check = decode(held, line -> {});
-        if (check == null || headDelivered) {
-            return;
-        }
-        if (check.expectsBody()) {
+        if (!headDelivered && !channel.isInputShutdown()) {
             deliverHeld(false);
-        } else {
-            worker.setDeadline(deadline, END_WAIT_NANOS);
         }
     }
 
@@ -152,27 +138,26 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         byte[] section = held;
         RequestListener request = listener;
         held = null;
-        if (section != null && request != null && decode(section, request.fieldReceiver()) != null) {
+        if (section != null && request != null && tryDecode(section, request.fieldReceiver())) {
             headDelivered = true;
             worker.setDeadline(deadline, probeNanos);
             request.onFields(endStream);
         }
     }
 
-    /** Returns null if the section is invalid, which ends the stream. */
-    private @Nullable SectionCheck decode(byte[] section, FieldReceiver receiver) {
+    /** Returns false if the section is invalid, which ends the stream. */
+    private boolean tryDecode(byte[] section, FieldReceiver receiver) {
         SectionCheck check = new SectionCheck(receiver, headDelivered);
         try {
             connection.decoder().decode(section, check);
         } catch (Http3Exception error) {
             onConnectionError(error);
-            return null;
+            return false;
         }
         if (check.malformed()) {
             Objects.requireNonNull(listener).onMalformed();
-            return null;
         }
-        return check;
+        return !check.malformed();
     }
 
     @Override
@@ -443,8 +428,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
                     probe();
                 }
                 wroteLately = false;
-            } else if (held != null) {
-                deliverHeld(false);
             } else {
                 connection.onHeadTimeout();
                 reset(ErrorCode.REFUSED_STREAM);

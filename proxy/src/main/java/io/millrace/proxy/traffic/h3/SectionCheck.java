@@ -15,16 +15,12 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SectionCheck implements FieldReceiver {
     private static final byte[] AUTHORITY = ascii(":authority");
-    private static final byte[] METHOD = ascii(":method");
     private static final byte[] TRAILERS = ascii("trailers");
-    private static final byte[][] METHODS_WITH_BODY = {ascii("POST"), ascii("PUT"), ascii("PATCH"), ascii("CONNECT")};
 
     private final FieldReceiver receiver;
     private final boolean trailers;
     private long contentLength = -1;
     private boolean hasAuthority;
-    private boolean methodWithBody;
-    private boolean hasExpect;
     private boolean malformed;
 
     SectionCheck(FieldReceiver receiver, boolean trailers) {
@@ -48,7 +44,6 @@ final class SectionCheck implements FieldReceiver {
                     onPseudoHeader(line);
                 }
             }
-            case EXPECT -> hasExpect = true;
             case HOST -> hasAuthority |= line.valueLength() > 0;
             case TE -> malformed |= !line.valueIsAnyCase(TRAILERS, TRAILERS.length);
             default -> malformed |= line.isConnectionSpecific();
@@ -59,11 +54,6 @@ final class SectionCheck implements FieldReceiver {
     private void onPseudoHeader(DecodedHeader line) {
         malformed |= trailers || !line.isValidPseudo();
         hasAuthority |= line.nameIs(AUTHORITY);
-        if (line.nameIs(METHOD)) {
-            for (byte[] method : METHODS_WITH_BODY) {
-                methodWithBody |= line.valueIsAnyCase(method, method.length);
-            }
-        }
     }
 
     /** Equal lengths become one (RFC 9110 section 8.6). */
@@ -84,10 +74,5 @@ final class SectionCheck implements FieldReceiver {
 
     boolean malformed() {
         return malformed || (!trailers && !hasAuthority);
-    }
-
-    /** Whether such a request usually has a body. */
-    boolean expectsBody() {
-        return methodWithBody || hasExpect || contentLength >= 0;
     }
 }

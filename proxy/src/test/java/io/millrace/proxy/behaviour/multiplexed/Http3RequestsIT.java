@@ -10,6 +10,7 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.Http3Client.Call;
 import io.millrace.proxy.testing.Http3Client.Reply;
+import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.Pace;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import java.io.IOException;
@@ -103,6 +104,22 @@ class Http3RequestsIT {
 
             assertThat(call.end().reply().headers().get("cache-status")).startsWith("millrace; hit");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "DELETE"})
+    void aLateFinIsNoBodyAndACancelledWaitForItReachesNoBackend(String method) throws Exception {
+        try (Http3Client client = site.start()) {
+            Call cancelled = client.start(method, "/cancelled");
+            Call call = client.start(method, "/");
+            assertThat(call.sent()).isTrue();
+            LoopTurns.await();
+            cancelled.reset();
+
+            assertThat(call.end().reply().status()).isEqualTo("200");
+        }
+        assertThat(site.backend.connections()).hasSize(1);
+        assertThat(site.backend.connection(0).received()).doesNotContain("chunked", "cancelled");
     }
 
     @Test

@@ -22,6 +22,9 @@ final class Http3Site implements AutoCloseable {
     /** More keys of {@code tls}, each after a comma. */
     String tls = "";
 
+    /** More keys of the pool. */
+    List<String> pool = List.of();
+
     Http3Site(Path folder) throws IOException {
         this.folder = folder;
         Certificates.write(folder, "a", Certificates.ecdsa("a", "a.test"));
@@ -33,8 +36,7 @@ final class Http3Site implements AutoCloseable {
         lines.add(("tls: { certificates: [ { certificate: DIR/a.pem, key: DIR/a.key }" + (tls.contains("]") ? "" : " ]")
                         + tls + " }")
                 .replace("DIR", folder.toString()));
-        return Setup.listener("web", "https", lines)
-                + Setup.pool(List.of(), Setup.zone("a", "primary", backend.address()));
+        return Setup.listener("web", "https", lines) + Setup.pool(pool, Setup.zone("a", "primary", backend.address()));
     }
 
     /** Starts the node, and connects. */

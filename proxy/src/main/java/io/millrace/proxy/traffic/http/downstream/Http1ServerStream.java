@@ -2,19 +2,14 @@ package io.millrace.proxy.traffic.http.downstream;
 
 import static java.util.Objects.requireNonNull;
 
-import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.http.BodyReader;
 import io.millrace.proxy.traffic.http.BodyWriter;
-import io.millrace.proxy.traffic.http.DownstreamStream;
-import io.millrace.proxy.traffic.http.Exchange;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.Outgoing;
-import io.millrace.proxy.traffic.http.PrivateUpstreams;
-import io.millrace.proxy.traffic.http.RequestSender;
 import io.millrace.proxy.traffic.http.ResponseHeadWriter;
 import io.millrace.proxy.traffic.http.ResponseHeadWriter.Persistence;
 import io.millrace.proxy.traffic.policy.LocalResponse;
@@ -32,21 +27,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the connection's worker.
  */
 @NullMarked
-final class Http1ServerStream implements DownstreamStream {
+final class Http1ServerStream extends ServerStream<Http1Downstream> {
 
     /** The most of a request body that is read and dropped after a local response, to keep the connection open. */
     private static final int MAX_DISCARDED_BYTES = 256 * 1024;
 
-    final Exchange exchange;
     final BodyReader body = new BodyReader(TrailerRule.OF_REQUEST);
     final Outgoing out;
 
-    private final Http1Downstream connection;
-    private final Worker worker;
     private final TcpSocket socket;
-    private final RequestSender sender;
     private final BodyWriter answer;
-    private final BodyClock bodyClock = new BodyClock();
 
     private Spoken spoken = Spoken.HTTP_1_1;
     private Persistence persistence = Persistence.CLOSING;
@@ -58,13 +48,10 @@ final class Http1ServerStream implements DownstreamStream {
     private int writesBeforeAnswer;
 
     Http1ServerStream(Http1Downstream connection) {
-        this.connection = connection;
-        this.worker = connection.http.worker();
+        super(connection);
         this.socket = connection.socket;
         this.out = new Outgoing(socket, worker.spareBuffers());
         this.answer = new BodyWriter(out);
-        this.exchange = new Exchange(connection.http, this, connection.counters);
-        this.sender = exchange.sender();
     }
 
     /** Ownership: takes {@code head}. */
@@ -78,7 +65,7 @@ final class Http1ServerStream implements DownstreamStream {
         body.begin(head.framing(), head.contentLength(), connection.settings.rules());
         clientEnds = !keepAlive && body.complete();
         bodyClock.reset();
-        if (!body.complete() && !head.expectContinue()) {
+        if (!expectsContinue) {
             startBodyClock();
         }
         spoken = chunkedUnderstood ? Spoken.HTTP_1_1 : Spoken.HTTP_1_0;
@@ -95,18 +82,8 @@ final class Http1ServerStream implements DownstreamStream {
     }
 
     @Override
-    public String listenerOrNull() {
-        return connection.owner().name();
-    }
-
-    @Override
     public Spoken spoken() {
         return spoken;
-    }
-
-    @Override
-    public PrivateUpstreams privateUpstreams() {
-        return connection.privateUpstreams();
     }
 
     @Override
@@ -225,7 +202,7 @@ final class Http1ServerStream implements DownstreamStream {
     @Override
     public void answerInterim(ResponseHead interim) {
         ResponseHeadWriter.writeInterim(out.room(ResponseHeadWriter.bound(interim)), interim);
-        if (interim.status() == 100 && !body.complete()) {
+        if (interim.status() == 100) {
             startBodyClock();
         }
     }
@@ -296,7 +273,7 @@ final class Http1ServerStream implements DownstreamStream {
 
     @Override
     public int pieceBytes() {
-        return Math.min(DownstreamStream.super.pieceBytes(), connection.settings.bufferBytes());
+        return Math.min(super.pieceBytes(), connection.settings.bufferBytes());
     }
 
     @Override
@@ -359,29 +336,18 @@ final class Http1ServerStream implements DownstreamStream {
 
     // ---- time
 
-    /** A clock that stands while the connection waits for its bandwidth group. */
-    private long clientNanos() {
+    @Override
+    long clientNanos() {
         return worker.coarseNanos() - socket.throttledNanos();
     }
 
-    private void startBodyClock() {
-        if (connection.settings.minBodyRate() > 0 && bodyClock.start(clientNanos())) {
-            connection.arm(connection.settings.requestBodyNanos());
-        }
+    @Override
+    HttpSettings settings() {
+        return connection.settings;
     }
 
-    void checkBodyClock() {
-        if (!bodyClock.running() || body.complete()) {
-            return;
-        }
-        HttpSettings settings = connection.settings;
-        long leftNanos = exchange.backend().exemptFromBodyRate()
-                ? settings.requestBodyNanos()
-                : bodyClock.leftNanos(clientNanos(), settings.requestBodyNanos(), settings.minBodyRate());
-        if (leftNanos > 0) {
-            connection.arm(leftNanos);
-        } else {
-            exchange.fail(Failure.BODY_TIMEOUT);
-        }
+    @Override
+    void arm(long delayNanos) {
+        connection.arm(delayNanos);
     }
 }

@@ -5,7 +5,6 @@ import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.ShedKind;
-import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.Outcome;
@@ -19,14 +18,11 @@ import io.millrace.proxy.traffic.h2.RequestText;
 import io.millrace.proxy.traffic.h2.ResponseStream;
 import io.millrace.proxy.traffic.h2.TrailerText;
 import io.millrace.proxy.traffic.h2.TunnelSocket;
-import io.millrace.proxy.traffic.http.DownstreamStream;
 import io.millrace.proxy.traffic.http.Exchange;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.FieldLines;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
-import io.millrace.proxy.traffic.http.PrivateUpstreams;
-import io.millrace.proxy.traffic.http.RequestSender;
 import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.wire.BodyFraming;
@@ -53,16 +49,29 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the connection's worker. Limits: of a body that the backend does not take, the stream's window is held.
  */
 @NullMarked
-final class MultiplexedRequest implements DownstreamStream, RequestListener {
+final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> implements RequestListener {
 
-    /*
-     *   HEAD ──fields──> BODY ──END_STREAM, all handed on──> complete
-     *    │ malformed: RST_STREAM; refused: an answer of our own
-     *
-     * The exchange may be over before the request is (an early answer): then the rest of the request is not wanted and dropped, and the
-     * stream is reset with NO_ERROR when that goes on. And the answer may be over for the exchange before the client has taken it: then
-     * it waits here, under a deadline of the stream's own.
-     */
+    private enum Input {
+        HEAD,
+        /** The headers have left the stream open, but such a request seldom has a body. Nothing is forwarded yet. */
+        AWAITING_END,
+        BODY,
+        /** The client has sent all, but the exchange has not taken all. */
+        ENDED,
+        FORWARDED,
+        /** Data is held until the backend switches protocols, and then relayed. */
+        TUNNEL
+    }
+
+    private enum Output {
+        NONE,
+        BEGUN,
+        /** The exchange is over, but the client has not taken the whole response. Request data is dropped. */
+        QUEUED,
+        /** The response is sent. A request that goes on for too long is reset with NO_ERROR. */
+        LINGERING,
+        CLOSED
+    }
 
     /**
      * How much of a request is taken and dropped once its answer is out, and how long, before the stream is reset.
@@ -73,8 +82,11 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The limit of {@link #tryBodyWait}. After that the request counts as having a body. */
-    private static final long BODY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Some HTTP/2 clients end every request with an empty DATA frame. Only the cache waits for it. */
+    private static final long HTTP2_END_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** QUIC's FIN can always come after the headers. This allows for its retransmissions on a slow link. */
+    private static final long HTTP3_END_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** Pieces do not shrink further with the window, so that a client that opens it by a few bytes counts as a flood. */
     private static final int MIN_PIECE_BYTES = 4096;
@@ -83,32 +95,23 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     static final int OBJECT_BYTES = 1280;
 
     private final HttpWorker http;
-    private final Worker worker;
-    private final MultiplexedDownstream connection;
     private final ResponseStream stream;
-    private final Exchange exchange;
-    private final RequestSender sender;
-    private final BodyClock bodyClock = new BodyClock();
     private final Deadline deadline = new ClientDeadline();
 
     private HttpSettings settings;
-    private boolean headRead;
-    private boolean inBodyWait;
+    private Input input = Input.HEAD;
+    private Output output = Output.NONE;
+    /** The head of an HTTP/3 request in AWAITING_END, whose exchange has not begun. */
+    private @Nullable RequestHead heldHead;
+
     private boolean toHead;
     private boolean grpc;
     private long callNanos;
-    private boolean tunnelled;
     private long lengthLeft;
     private @Nullable ByteBuf held;
-    private boolean ended;
-    private boolean complete;
     private byte @Nullable [] trailers;
-    private boolean answerBegun;
     private boolean statusFollows;
-    private boolean answerOver;
-    private boolean lingering;
     private int dropped;
-    private int droppedBefore;
     private int unsentBefore;
     private @Nullable TunnelSocket tunnel;
     private @Nullable Relay relay;
@@ -118,34 +121,21 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     private @Nullable HolderState measured;
 
     MultiplexedRequest(MultiplexedDownstream connection, ResponseStream stream) {
-        this.connection = connection;
+        super(connection);
         this.stream = stream;
         this.settings = connection.settings;
         this.http = connection.http;
-        this.worker = http.worker();
-        this.exchange = new Exchange(http, this, connection.counters);
-        this.sender = exchange.sender();
     }
 
     /** Makes ready for the next request. */
     void prepare(HttpSettings current) {
         settings = current;
-        headRead = false;
-        inBodyWait = false;
+        input = Input.HEAD;
+        output = Output.NONE;
         toHead = false;
         grpc = false;
-        callNanos = Long.MAX_VALUE;
-        tunnelled = false;
         lengthLeft = -1;
-        ended = false;
-        complete = false;
-        trailers = null;
-        answerBegun = false;
-        statusFollows = false;
-        answerOver = false;
-        lingering = false;
         dropped = 0;
-        droppedBefore = 0;
         unsentBefore = Integer.MAX_VALUE;
         bodyClock.reset();
     }
@@ -166,7 +156,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     @Override
     public FieldReceiver fieldReceiver() {
         HeadRules rules = settings.rules();
-        if (headRead) {
+        if (input != Input.HEAD) {
             TrailerText text = http.requestTrailers();
             text.begin(rules.maxHeadBytes(), rules.maxFields());
             return text;
@@ -178,11 +168,11 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     @Override
     public void onFields(boolean endStream) {
-        if (headRead) {
+        if (input != Input.HEAD) {
             onTrailers(endStream);
             return;
         }
-        headRead = true;
+        input = endStream ? Input.FORWARDED : Input.BODY;
         RequestText text = http.requestText();
         grpc = text.grpc();
         callNanos = text.callNanos();
@@ -200,13 +190,13 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     }
 
     private void onText(RequestText text, boolean endStream) {
-        tunnelled = text.tunnel();
-        text.complete(endStream, tunnelled ? websocketKey() : null);
+        input = text.tunnel() ? Input.TUNNEL : input;
+        text.complete(endStream, text.tunnel() ? websocketKey() : null);
         RequestHead head = text.takeHead();
         Progress progress = head.advance();
         worker.memory().noteGrowth(OBJECT_BYTES + head.heldBytes());
         if (progress == Progress.COMPLETE) {
-            begin(head, endStream);
+            onHead(head, endStream);
             return;
         }
         Refusal refusal = head.refusal();
@@ -220,63 +210,67 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         return Base64.getEncoder().encode(key);
     }
 
-    private void begin(RequestHead head, boolean endStream) {
+    private void onHead(RequestHead head, boolean endStream) {
         lengthLeft = head.contentLength();
         if (endStream && lengthLeft > 0) {
             http.giveBack(head);
             refuseMalformed();
-            return;
+        } else if (spoken() == Spoken.HTTP_3 && tryAwaitEnd(head, HTTP3_END_NANOS)) {
+            heldHead = head;
+        } else {
+            begin(head);
         }
-        ended = endStream;
-        complete = endStream || tunnelled;
-        boolean awaited = !complete && !head.expectContinue();
+    }
+
+    private void begin(RequestHead head) {
+        boolean expectsContinue = head.expectContinue();
         flushAtTurnEnd();
         exchange.begin(head, settings, connection.trusted, connection.client);
-        if (awaited && !inBodyWait && stream.open() && !answerOver) {
+        if (input == Input.BODY && !expectsContinue && !responseOver()) {
             startBodyClock();
         }
     }
 
-    /** Some HTTP/2 clients end every request with an empty DATA frame. An HTTP/3 stream has already waited for its end. */
     @Override
     public boolean tryBodyWait(RequestHead head) {
-        inBodyWait = head.framing() == BodyFraming.CHUNKED
-                && (toHead || head.method() == Method.GET)
-                && !head.expectContinue()
-                && spoken() == Spoken.HTTP_2;
-        if (inBodyWait) {
-            worker.setDeadline(deadline, BODY_WAIT_NANOS);
-        }
-        return inBodyWait;
+        boolean cacheable = toHead || head.method() == Method.GET;
+        return spoken() == Spoken.HTTP_2 && cacheable && tryAwaitEnd(head, HTTP2_END_NANOS);
     }
 
-    private void endBodyWait(boolean empty) {
-        if (!inBodyWait || answerOver) {
+    /** After {@code limitNanos} the request counts as having a body. */
+    private boolean tryAwaitEnd(RequestHead head, long limitNanos) {
+        Method method = head.method();
+        boolean upload = method == Method.POST || method == Method.PUT || method == Method.PATCH;
+        if (head.framing() == BodyFraming.CHUNKED && !upload && !head.expectContinue()) {
+            input = Input.AWAITING_END;
+            arm(limitNanos);
+        }
+        return input == Input.AWAITING_END;
+    }
+
+    private void endWait(boolean empty) {
+        if (input != Input.AWAITING_END || responseOver()) {
             return;
         }
-        inBodyWait = false;
+        input = empty ? Input.FORWARDED : Input.BODY;
         worker.cancelDeadline(deadline);
-        complete = empty;
-        flushAtTurnEnd();
-        exchange.endBodyWait(empty);
-        if (!empty && stream.open() && !answerOver) {
-            startBodyClock();
+        startBodyClock();
+        RequestHead head = heldHead;
+        heldHead = null;
+        if (head == null) {
+            flushAtTurnEnd();
+            exchange.endBodyWait(empty);
+            return;
         }
-    }
-
-    @Override
-    public String listenerOrNull() {
-        return connection.owner().name();
+        if (empty) {
+            head.dropChunked();
+        }
+        begin(head);
     }
 
     @Override
     public Spoken spoken() {
         return connection.spoken();
-    }
-
-    @Override
-    public PrivateUpstreams privateUpstreams() {
-        return connection.privateUpstreams();
     }
 
     @Override
@@ -296,7 +290,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     @Override
     public void onMalformed() {
-        if (headRead) {
+        if (input != Input.HEAD) {
             breakOff();
         } else {
             refuseMalformed();
@@ -324,7 +318,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
             tunnel.onStreamData(in, bytes);
             return;
         }
-        endBodyWait(false);
+        endWait(false);
         if (lengthLeft >= 0) {
             lengthLeft -= bytes;
             if (lengthLeft < 0) {
@@ -332,13 +326,13 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
                 return;
             }
         }
-        if (answerOver) {
+        if (responseOver()) {
             drop(bytes);
             return;
         }
+        startBodyClock();
         bodyClock.received(bytes);
-        if (held == null && !tunnelled && sender.wantsRequestData()) {
-            startBodyClock();
+        if (held == null && input == Input.BODY && sender.wantsRequestData()) {
             flushAtTurnEnd();
             sender.requestData(in, bytes);
             stream.consumed(bytes);
@@ -349,11 +343,13 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     /** Discards request data after the response is complete. Until the client has the response, the window bounds what is dropped. */
     private void drop(int bytes) {
-        if (!lingering) {
-            droppedBefore += bytes;
-            return;
-        }
         dropped += bytes;
+        if (output == Output.LINGERING) {
+            reopenWindow(bytes);
+        }
+    }
+
+    private void reopenWindow(int bytes) {
         if (dropped > LINGER_BYTES) {
             stream.reset(ErrorCode.NO_ERROR);
         } else {
@@ -376,7 +372,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     private void onTrailers(boolean endStream) {
         TrailerText text = http.requestTrailers();
-        if (!endStream || !text.end() || tunnelled) {
+        if (!endStream || !text.end() || input == Input.TUNNEL) {
             breakOff();
             return;
         }
@@ -389,12 +385,12 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
             breakOff();
             return;
         }
-        endBodyWait(lines == null);
-        ended = true;
-        trailers = lines;
+        endWait(lines == null);
         if (tunnel != null) {
             tunnel.onStreamEnd();
-        } else if (!answerOver) {
+        } else if (input == Input.BODY && !responseOver()) {
+            input = Input.ENDED;
+            trailers = lines;
             flushAtTurnEnd();
             handOn();
         }
@@ -402,10 +398,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     /** Hands on what is held of the request, as far as the exchange takes it. */
     private void handOn() {
-        if (tunnelled) {
-            return;
-        }
-        while (held != null && sender.wantsRequestData()) {
+        while (held != null && input != Input.TUNNEL && sender.wantsRequestData()) {
             bodyClock.unblock(clientNanos());
             ByteBuf all = held;
             held = null;
@@ -417,8 +410,8 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
             }
             stream.consumed(bytes);
         }
-        if (ended && !complete && held == null && sender.takesRequestEnd()) {
-            complete = true;
+        if (input == Input.ENDED && held == null && sender.takesRequestEnd()) {
+            input = Input.FORWARDED;
             byte[] lines = trailers;
             trailers = null;
             sender.requestEnd(lines, lines == null ? 0 : lines.length);
@@ -446,15 +439,19 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     @Override
     public boolean requestComplete() {
-        return complete;
+        return input == Input.FORWARDED || input == Input.TUNNEL;
     }
 
     // ---- the answer -----------------------------------------------------------------------------------------------
 
+    private boolean responseOver() {
+        return output != Output.NONE && output != Output.BEGUN;
+    }
+
     @Override
     public void answerInterim(ResponseHead head) {
         stream.sendHead(head.status(), head);
-        if (head.status() == 100 && !complete) {
+        if (head.status() == 100) {
             startBodyClock();
         }
         stream.flush();
@@ -462,7 +459,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     @Override
     public void answerHead(ResponseHead head, BodyFraming received) {
-        answerBegun = true;
+        output = Output.BEGUN;
         statusFollows = grpc && received != BodyFraming.LENGTH && FieldLines.isGrpc(head);
         stream.sendHead(head.status(), head);
     }
@@ -491,7 +488,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     @Override
     public int pieceBytes() {
-        int most = Math.min(DownstreamStream.super.pieceBytes(), settings.bufferBytes());
+        int most = Math.min(super.pieceBytes(), settings.bufferBytes());
         return Math.min(most, Math.max(MIN_PIECE_BYTES, stream.sendWindowBytes()));
     }
 
@@ -507,7 +504,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     @Override
     public boolean prepareError(Failure failure) {
-        return stream.open() && !answerBegun;
+        return stream.open() && output == Output.NONE;
     }
 
     @Override
@@ -515,7 +512,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         if (!stream.open()) {
             return;
         }
-        if (statusFollows && failure.status() != 0) {
+        if (output == Output.BEGUN && statusFollows && failure.status() != 0) {
             Http2Answer.grpcEnd(stream, failure.status(), failure.phrase());
             answered();
         } else {
@@ -531,28 +528,21 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     /** The answer is complete, though the client may not have taken it yet. */
     private void answered() {
-        answerOver = true;
-        dropRest();
+        output = responseOver() ? output : Output.QUEUED;
+        dropHeld();
         stream.flush();
         if (stream.open() && stream.hasUnsent()) {
-            worker.setDeadline(deadline, settings.clientIdleNanos());
+            arm(settings.clientIdleNanos());
         }
-    }
-
-    /** Discards unread request data. The client's window reopens once it has the response. */
-    private void dropRest() {
-        droppedBefore += held == null ? 0 : held.readableBytes();
-        dropHeld();
     }
 
     @Override
     public void onEndSent() {
         if (tunnel == null) {
-            dropRest();
             finish();
-            lingering = true;
-            worker.setDeadline(deadline, LINGER_NANOS);
-            drop(droppedBefore);
+            output = Output.LINGERING;
+            arm(LINGER_NANOS);
+            reopenWindow(dropped);
         }
     }
 
@@ -570,7 +560,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     @Override
     public void answerSwitched(
             ResponseHead head, TcpSocket backend, boolean backendEnded, ByteBuf early, long idleNanos) {
-        answerBegun = true;
+        output = Output.BEGUN;
         worker.cancelDeadline(deadline);
         Http2Answer.tunnel(stream, head);
         tunnel = new TunnelSocket(worker, connection.carrier(), stream);
@@ -586,7 +576,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
             dropHeld();
             stream.consumed(bytes);
         }
-        relay.begin(ended, backendEnded);
+        relay.begin(stream.remoteEnded(), backendEnded);
         if (connection.draining()) {
             drainTunnel();
         }
@@ -634,7 +624,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     /** Nothing more is sent or taken. */
     private void finish() {
-        answerOver = true;
+        output = Output.CLOSED;
         dropHeld();
         worker.cancelDeadline(deadline);
         if (tunnel != null) {
@@ -644,6 +634,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     /** The stream is over, on both sides or by a reset. */
     void over() {
+        output = Output.CLOSED;
         trailers = null;
         dropHeld();
         worker.cancelDeadline(deadline);
@@ -653,7 +644,12 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     }
 
     private void dropHeld() {
+        if (heldHead != null) {
+            http.giveBack(heldHead);
+            heldHead = null;
+        }
         if (held != null) {
+            dropped += held.readableBytes();
             held.release();
             held = null;
         }
@@ -664,6 +660,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
     /** Adds this stream to {@code footprint} as a part of its own. Returns its state. */
     HolderState measure(Footprint footprint) {
         footprint.add(OBJECT_BYTES + (trailers == null ? 0 : trailers.length));
+        footprint.add(heldHead == null ? 0 : heldHead.heldBytes());
         footprint.addQueued(held);
         if (relay != null) {
             exchange.addTo(footprint);
@@ -691,7 +688,7 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         }
         worker.memory().countShed(ShedKind.REQUEST);
         exchange.abandon(Failure.OUT_OF_MEMORY);
-        if (!answerBegun) {
+        if (output == Output.NONE) {
             sendError(Failure.OUT_OF_MEMORY.response());
         }
         finish();
@@ -700,15 +697,15 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
 
     // ---- time -----------------------------------------------------------------------------------------------------
 
-    /** A clock that stands while the connection waits for its bandwidth group. */
-    private long clientNanos() {
+    @Override
+    long clientNanos() {
         return worker.coarseNanos() - connection.carrier().throttledNanos();
     }
 
     /** A stream that only waits for its backend is not delayed by the other streams of its connection. */
     @Override
     public boolean throttled() {
-        return connection.carrier().throttled() && (!ended || stream.waitsToSend());
+        return connection.carrier().throttled() && (!stream.remoteEnded() || stream.waitsToSend());
     }
 
     /** Only a stream that waits for the socket moves with it. Other traffic does not keep one with a closed window. */
@@ -717,27 +714,28 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         return stream.waitsForSocket() ? connection.carrier().sendIdleNanos() : Long.MAX_VALUE;
     }
 
-    private void startBodyClock() {
-        if (settings.minBodyRate() > 0 && bodyClock.start(clientNanos())) {
-            worker.setDeadline(deadline, settings.requestBodyNanos());
-        }
+    @Override
+    HttpSettings settings() {
+        return settings;
+    }
+
+    @Override
+    void arm(long delayNanos) {
+        worker.setDeadline(deadline, delayNanos);
     }
 
     /** The end of the client's time: to go on with the body of its request, or to take the answer. */
     private final class ClientDeadline extends Deadline {
         @Override
         protected void onDeadline() {
-            if (!stream.open()) {
-                return;
-            }
-            if (lingering) {
+            if (output == Output.LINGERING) {
                 stream.reset(ErrorCode.NO_ERROR);
-            } else if (answerOver) {
+            } else if (output == Output.QUEUED) {
                 checkTaking();
-            } else if (inBodyWait) {
-                endBodyWait(false);
+            } else if (input == Input.AWAITING_END) {
+                endWait(false);
                 connection.flushRequests();
-            } else if (bodyClock.running() && !complete && !ended) {
+            } else if (input == Input.BODY && output != Output.CLOSED) {
                 checkBodyClock();
             }
         }
@@ -747,21 +745,10 @@ final class MultiplexedRequest implements DownstreamStream, RequestListener {
         int unsent = stream.unsentBytes();
         if (unsent < unsentBefore || throttled() || sendIdleNanos() < settings.clientIdleNanos()) {
             unsentBefore = unsent;
-            worker.setDeadline(deadline, settings.clientIdleNanos());
+            arm(settings.clientIdleNanos());
         } else {
             finish();
             stream.reset(ErrorCode.CANCEL);
-        }
-    }
-
-    private void checkBodyClock() {
-        long leftNanos = exchange.backend().exemptFromBodyRate()
-                ? settings.requestBodyNanos()
-                : bodyClock.leftNanos(clientNanos(), settings.requestBodyNanos(), settings.minBodyRate());
-        if (leftNanos > 0) {
-            worker.setDeadline(deadline, leftNanos);
-        } else {
-            exchange.fail(Failure.BODY_TIMEOUT);
         }
     }
 }

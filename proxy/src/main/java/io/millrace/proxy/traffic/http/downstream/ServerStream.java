@@ -1,0 +1,67 @@
+package io.millrace.proxy.traffic.http.downstream;
+
+import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.http.DownstreamStream;
+import io.millrace.proxy.traffic.http.Exchange;
+import io.millrace.proxy.traffic.http.Failure;
+import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.PrivateUpstreams;
+import io.millrace.proxy.traffic.http.RequestSender;
+import org.jspecify.annotations.NullMarked;
+
+/** A client's request in any HTTP version, with its exchange and its minimum body rate. Threading: its worker. */
+@NullMarked
+abstract class ServerStream<C extends HttpDownstream> implements DownstreamStream {
+    final C connection;
+    final Worker worker;
+    final Exchange exchange;
+    final RequestSender sender;
+    final BodyClock bodyClock = new BodyClock();
+
+    ServerStream(C connection) {
+        this.connection = connection;
+        this.worker = connection.http.worker();
+        this.exchange = new Exchange(connection.http, this, connection.counters);
+        this.sender = exchange.sender();
+    }
+
+    abstract HttpSettings settings();
+
+    /** A clock that stands while the connection waits for its bandwidth group. */
+    abstract long clientNanos();
+
+    /** Sets the client's deadline, which leads to {@link #checkBodyClock} while the body is arriving. */
+    abstract void arm(long delayNanos);
+
+    @Override
+    public final String listenerOrNull() {
+        return connection.owner().name();
+    }
+
+    @Override
+    public final PrivateUpstreams privateUpstreams() {
+        return connection.privateUpstreams();
+    }
+
+    /** The client may send its body from now on, or has begun without waiting for 100 (Continue). */
+    final void startBodyClock() {
+        if (!requestComplete() && settings().minBodyRate() > 0 && bodyClock.start(clientNanos())) {
+            arm(settings().requestBodyNanos());
+        }
+    }
+
+    final void checkBodyClock() {
+        if (!bodyClock.running() || requestComplete()) {
+            return;
+        }
+        long graceNanos = settings().requestBodyNanos();
+        long leftNanos = exchange.backend().exemptFromBodyRate()
+                ? graceNanos
+                : bodyClock.leftNanos(clientNanos(), graceNanos, settings().minBodyRate());
+        if (leftNanos > 0) {
+            arm(leftNanos);
+        } else {
+            exchange.fail(Failure.BODY_TIMEOUT);
+        }
+    }
+}
