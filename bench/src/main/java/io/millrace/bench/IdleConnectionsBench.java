@@ -55,6 +55,7 @@ public final class IdleConnectionsBench implements AutoCloseable, ConnectionOwne
             64 * 1024,
             0,
             TimeUnit.MINUTES.toNanos(5),
+            0,
             null,
             null,
             null,

@@ -10,6 +10,17 @@ import java.time.Duration;
  * @param clientIdle a connection without a request
  * @param request whole exchange, null = off
  * @param tunnelDrain grace of an upgraded connection when its listener is removed
+ * @param abortOnClose how long after a request a FIN is a half-close, null = always
  */
 public record HttpTimeouts(
-        Duration requestHead, Duration requestBody, Duration clientIdle, Duration request, Duration tunnelDrain) {}
+        Duration requestHead,
+        Duration requestBody,
+        Duration clientIdle,
+        Duration request,
+        Duration tunnelDrain,
+        Duration abortOnClose) {
+
+    public HttpTimeouts(Duration head, Duration body, Duration idle, Duration request, Duration drain) {
+        this(head, body, idle, request, drain, Duration.ofMillis(500));
+    }
+}

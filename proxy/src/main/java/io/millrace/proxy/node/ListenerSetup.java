@@ -126,6 +126,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
                 limits.bufferBytes(),
                 limits.minBodyRate(),
                 timeouts.tunnelDrain().toNanos(),
+                timeouts.abortOnClose() == null ? 0 : timeouts.abortOnClose().toNanos(),
                 listener.http2().enabled() ? streamLimits(listener.http2()) : null,
                 listener.http3() ? streamLimits(listener.http2()) : null,
                 told.logOrNull(listener),

@@ -183,7 +183,13 @@ public final class LearnedLimit {
         }
     }
 
-    /** A response has come after {@link #onUnanswered}, as it does when an HTTP/1 client leaves with a FIN. */
+    /** Whether only responses to requests as old as this one can tell a sudden slowdown from a queue. */
+    public synchronized boolean awaitsLateResponse(long sentNanos, long nowNanos) {
+        Enforcement active = active(nowNanos);
+        return active != null && active.sudden && sentNanos - active.sinceNanos < 0;
+    }
+
+    /** A response has come after {@link #onUnanswered}. */
     public void onLateResponse(long latencyNanos, long nowNanos) {
         silence(nowNanos).renewExcuse(latencyNanos, nowNanos);
         endIfSlowByNature(latencyNanos, nowNanos);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its worker. Limits: {@link ConnectionPolicy#maxWaiting} for each pool.
  */
 @NullMarked
-public final class ConnectRetry extends Deadline {
+final class ConnectRetry extends Deadline {
 
     /** The worker's timer adds up to {@link #TIMER_SLACK_NANOS}, so a waiter retries about four times a second. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
@@ -47,7 +47,7 @@ public final class ConnectRetry extends Deadline {
      * @param budgetNanos what is left of the caller's connect budget
      * @param retry tries all endpoints again
      */
-    public static @Nullable ConnectRetry begin(
+    static @Nullable ConnectRetry begin(
             Worker worker, Pool pool, @Nullable List<Endpoint> tried, long budgetNanos, Runnable retry) {
         ConnectionPolicy policy = pool.config().connections();
         long nowNanos = worker.nowNanos();
@@ -70,7 +70,7 @@ public final class ConnectRetry extends Deadline {
     }
 
     /** Schedules the next retry. Returns false if the window is over. */
-    public boolean trySchedule() {
+    boolean trySchedule() {
         long nowNanos = worker.nowNanos();
         if (nowNanos - endNanos >= 0) {
             return false;
@@ -81,7 +81,7 @@ public final class ConnectRetry extends Deadline {
     }
 
     /** Stops waiting. Call it exactly once. */
-    public void end() {
+    void end() {
         worker.cancelDeadline(this);
         pool.counters().connectsWaiting().decrementAndGet();
     }

@@ -47,6 +47,11 @@ final class HttpSpec {
             "5m",
             "Grace period for upgraded connections (WebSocket) when the listener is removed. Shutdown uses"
                     + " node.shutdown-grace");
+    private static final Key<Duration> ABORT_ON_CLOSE = Key.withDefault(
+            "abort-on-close",
+            Scalars.offOrDuration("250ms", MAX_WAIT),
+            "500ms",
+            "An HTTP/1 client that closes this long after its request cancels it. An earlier close is a half-close");
 
     static final Key<Integer> HEAD = Key.withDefault(
             "head",
@@ -91,7 +96,7 @@ final class HttpSpec {
     static final List<Key<?>> HTTP_LIMITS = List.of(HEAD, TARGET, FIELDS, PIPELINE_DEPTH, MIN_BODY_RATE);
 
     static final Section TIMEOUTS =
-            new Section(List.of(REQUEST_HEAD, REQUEST_BODY, CLIENT_IDLE, REQUEST, TUNNEL_DRAIN));
+            new Section(List.of(REQUEST_HEAD, REQUEST_BODY, CLIENT_IDLE, REQUEST, TUNNEL_DRAIN, ABORT_ON_CLOSE));
     static final Section LIMITS = new Section(List.of(HEAD, TARGET, FIELDS, PIPELINE_DEPTH, BUFFER, MIN_BODY_RATE))
             .withDefaults(HttpSpec::headFollowsTarget);
     static final Section FORWARDED = new Section(List.of(TRUSTED_PROXIES, FOR, PROTO, HOST, REQUEST_ID));
@@ -114,7 +119,8 @@ final class HttpSpec {
                 timeouts.of(REQUEST_BODY),
                 timeouts.of(CLIENT_IDLE),
                 timeouts.of(REQUEST),
-                timeouts.of(TUNNEL_DRAIN));
+                timeouts.of(TUNNEL_DRAIN),
+                timeouts.of(ABORT_ON_CLOSE));
     }
 
     static ListenerLimits limits(Values limits) {

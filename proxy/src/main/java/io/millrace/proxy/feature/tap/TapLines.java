@@ -83,6 +83,7 @@ final class TapLines {
                 step.trial() == null ? null : "as a trial",
                 "->",
                 step.status(),
+                step.grpcStatus() == null ? null : "grpc-status=" + step.grpcStatus(),
                 step.failure(),
                 step.status() != null || step.failure() != null ? null : step.finished() ? "done" : "unfinished",
                 "after",

@@ -131,6 +131,11 @@ public final class Worker {
         return coarseNanos;
     }
 
+    /** The time on which deadlines run. It leaves out the stalls of the loop. */
+    public long ranNanos() {
+        return ranNanos;
+    }
+
     public SplittableRandom random() {
         assert loop.inEventLoop();
         return random;

@@ -50,7 +50,7 @@ public final class SettingsExchange {
     }
 
     /** What may be sent on a new stream. */
-    int peerWindowBytes() {
+    public int peerWindowBytes() {
         return peerWindowBytes;
     }
 

@@ -1,9 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.healthcheck.outlier.Passage;
-import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.backend.pool.KeyRule;
-import io.millrace.proxy.backend.pool.LoadReporter;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Footprint;
@@ -25,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * The backend half of an {@link Exchange}: owns the connection to an endpoint of a pool until the response is complete.
  *
  * <p>Its {@link Search} finds the connection, its {@link RequestSender} sends the body, its {@link ResponseReceiver} takes
- * the response, and its {@link Repeats} retry where that is safe. All are reused for each request.
+ * the response, and its {@link Repeats} retry where that is safe. Its {@link Attempt} reports each visit to an endpoint.
+ * All are reused for each request.
  *
  * <p>Threading: the worker of the client's connection.
  */
@@ -47,11 +45,9 @@ public final class BackendCall {
     }
 
     final Worker worker;
-    final Passage passage = new Passage();
-    final LoadReporter load = new LoadReporter();
-    final SentBody sentBody = new SentBody(this);
+    final Attempt attempt;
+    final SentBody sentBody;
     final Bond bond;
-    final RequestSampling sampling;
     final RequestSender sender;
     public final ResponseReceiver receiver;
     public final Repeats repeats;
@@ -60,14 +56,18 @@ public final class BackendCall {
     private final DownstreamStream downstream;
     private final Request request;
     private final ExchangeRecorder recorder;
-    private final Search search;
+    final Search search;
 
     private State state = State.IDLE;
     private @Nullable Pool pool;
     private @Nullable UpstreamStream upstream;
     private boolean upgradeRequested;
-    private boolean retriesConnects = true;
-    private boolean queues = true;
+
+    /** Whether the request may wait for an endpoint that is restarting. */
+    boolean retriesConnects = true;
+
+    /** Whether the request may wait in its pool's queue. */
+    boolean queues = true;
 
     /** Whether the request has been edited, and counts in its pool's load. */
     private boolean searched;
@@ -80,8 +80,9 @@ public final class BackendCall {
         this.downstream = exchange.downstream;
         this.request = exchange.request;
         this.recorder = exchange.recorder;
+        this.sentBody = new SentBody(this, exchange.http);
         this.bond = new Bond(worker);
-        this.sampling = new RequestSampling(this, exchange);
+        this.attempt = new Attempt(this, exchange);
         this.search = new Search(this, exchange);
         this.sender = new RequestSender(this, exchange);
         this.receiver = new ResponseReceiver(this, exchange);
@@ -131,17 +132,6 @@ public final class BackendCall {
         return searched;
     }
 
-    /** Closes a connection that the search has just found. A tap shows {@code why}. */
-    void cancelUnused(UpstreamStream found, String why) {
-        found.cancel();
-        exchange.tap.finishStep(why);
-        passage.end();
-        load.end();
-        sampling.end();
-        exchange.course().trial(null);
-        search.releaseSlot();
-    }
-
     void searchAgain() {
         state = State.SEARCHING;
         search.againIn(pool().active());
@@ -179,36 +169,17 @@ public final class BackendCall {
         return rule == null ? 0 : RequestKey.of(rule, head, request.client());
     }
 
-    /** A reload or discovery has replaced the pool while the request had no endpoint. */
-    void moveTo(Pool current) {
+    /** A reload or discovery has replaced the pool while the request had no endpoint. Returns the new hash key. */
+    long moveTo(Pool current) {
         pool().load(worker).exchangeEnded();
         current.load(worker).exchangeBegun();
         pool = current;
         recorder.pool(current);
         if (bond.moveTo(current, worker.nowNanos())) {
-            search.usePool(current, hashKey(current, request.head()));
-        } else {
-            bond.end();
-            search.usePool(current, readAffinity(current, request.head(), worker.nowNanos()));
+            return hashKey(current, request.head());
         }
-    }
-
-    void skipConnectRetry() {
-        retriesConnects = false;
-    }
-
-    /** Fails at once where a request would take a place in its pool's queue. */
-    void skipQueue() {
-        queues = false;
-    }
-
-    boolean queues() {
-        return queues;
-    }
-
-    /** Whether the request may wait for an endpoint that is restarting. */
-    boolean retriesConnects() {
-        return retriesConnects;
+        bond.end();
+        return readAffinity(current, request.head(), worker.nowNanos());
     }
 
     /** Whether the request waits for an endpoint below its limit. */
@@ -279,23 +250,18 @@ public final class BackendCall {
     }
 
     /** The search has found a way: the request's head goes out over it, not flushed yet. */
-    void onFound(UpstreamStream taken) {
-        search.endRetry();
+    void onFound(UpstreamStream taken, long nowNanos) {
+        search.stop();
         if (bufferingPhase != null && bufferingPhase.tryBeginInsteadOf(taken)) {
             return;
         }
         upstream = taken;
         state = State.SENT;
-        passage.requests(EndpointErrors.pathHash(request.head()));
-        recorder.sending(taken.endpoint(), passage.sentNanos());
         RequestBuffer buffer = sender.buffer();
-        if (buffer == null && downstream.requestComplete()) {
-            sampling.onSent();
-        }
-        load.onConnected(passage.sentNanos());
+        attempt.connected(buffer == null && downstream.requestComplete(), nowNanos);
         taken.begin(this);
         if (sentBody.begun()) {
-            sentBody.repeat(taken, worker.allocator());
+            sentBody.repeat(taken);
         }
         if (buffer != null) {
             buffer.prepareAttempt();
@@ -340,27 +306,32 @@ public final class BackendCall {
         return taken;
     }
 
-    /** Cancels the connection before a retry. A tap shows {@code why} as the failure of the attempt. */
-    void leaveUpstream(String why) {
-        exchange.tap.finishStep(why);
-        endAttempt();
+    /** Cancels the connection of an attempt that has ended, before a retry. */
+    void leaveUpstream() {
+        exchange.armRequestTimeout();
         recorder.leftEndpoint();
         upstream().cancel();
         upstream = null;
         state = State.SEARCHING;
     }
 
+    /** Retries at once, at another endpoint if there is one. */
+    void retryElsewhere() {
+        leaveUpstream();
+        search.leave(attempt.endpoint());
+        search.again();
+        sendRest();
+    }
+
     /** Sends the request to its usual endpoint if it is a {@link TrialAttempt}. That needs no retry budget. */
     boolean tryDiscardTrial(String why) {
-        if (sampling.discardableTrial() == null) {
+        if (attempt.sampling.discardableTrial() == null) {
             return false;
         }
-        passage.end();
-        load.end();
+        attempt.end(Attempt.End.CANCELLED, why);
         if (upstream != null) {
-            leaveUpstream(why);
+            leaveUpstream();
         } else {
-            exchange.tap.finishStep(why);
             repeats.stopWaiting();
             search.stop();
         }
@@ -375,12 +346,6 @@ public final class BackendCall {
         downstream.resumeRequest();
     }
 
-    /** The endpoint has ended the connection for the length of the request's head: so it would again, and so would others. */
-    public void onHeadRefused() {
-        passage.end();
-        fail(Failure.HEAD_TOO_LONG);
-    }
-
     /**
      * Leaves an endpoint that is {@code down}: the request moves to another one if it may, and fails otherwise.
      *
@@ -389,7 +354,7 @@ public final class BackendCall {
     public void disconnectFrom(Predicate<Endpoint> down, @Nullable Relay tunnel) {
         UpstreamStream current = upstream;
         if (state == State.SEARCHING) {
-            search.disconnectFrom(down);
+            search.finder.disconnectFrom(down);
         } else if (tunnel != null && down.test(recorder.endpoint())) {
             tunnel.reset(By.BACKEND);
         } else if (current != null && down.test(current.endpoint())) {
@@ -439,24 +404,10 @@ public final class BackendCall {
 
     /** The response head is late. */
     void onHeadTimeout() {
-        sampling.onTimeout(worker.nowNanos());
-        passage.failed(worker.nowNanos());
+        attempt.end(Failure.HEAD_TOO_LATE);
         if (!tryDiscardTrial(Failure.HEAD_TOO_LATE.word()) && !repeats.tryRetry(Failure.HEAD_TOO_LATE.status())) {
             exchange.fail(Failure.HEAD_TOO_LATE);
         }
-    }
-
-    /** Handles a deadline that a wait during the search has set. Returns false if it is not searching. */
-    boolean onSearchDeadline(long nowNanos) {
-        if (state != State.SEARCHING) {
-            return false;
-        }
-        if (repeats.waiting()) {
-            repeats.onDeadline();
-        } else {
-            search.finder.onDeadline(nowNanos);
-        }
-        return true;
     }
 
     /** The client has room again. */
@@ -474,13 +425,9 @@ public final class BackendCall {
         return state == State.SEARCHING ? Phase.CONNECT : awaitsHead() ? Phase.ANSWER_HEAD : Phase.DATA;
     }
 
-    /** Fails the exchange, and counts that against the endpoint if it is to blame. */
+    /** Fails the exchange, unless the attempt was a trial. */
     public void fail(Failure failure) {
-        boolean awaitsResponse = state != State.ANSWERING && downstream.requestComplete();
-        if (failure == Failure.REQUEST_TIMEOUT && awaitsHead()) {
-            sampling.onTimeout(worker.nowNanos());
-        }
-        EndpointBlame.requestFailed(failure, passage, awaitsResponse, exchange.requestNanos(), worker.nowNanos());
+        attempt.end(failure);
         if (!tryDiscardTrial(failure.word())) {
             exchange.fail(failure);
         }
@@ -492,31 +439,15 @@ public final class BackendCall {
         if (bond.outcomeOrNull() != null) {
             recorder.affinity(bond.outcomeOrNull());
         }
-        passage.end();
-        endAttempt();
+        attempt.end(Attempt.End.COMPLETE, null);
         bond.end();
         search.releaseSlot();
-    }
-
-    /** The client has left or sent FIN, and the call may go on. A FIN right behind the request may be a half-close. */
-    void onClientGone() {
-        if (exchange.ageNanos() >= LearnedLimit.MIN_PATIENCE_NANOS && awaitsHead()) {
-            sampling.onClientGone();
-            load.onUnanswered(passage.sentNanos(), worker.nowNanos());
-        }
-    }
-
-    private void endAttempt() {
-        if (awaitsHead()) {
-            load.onUnanswered(passage.sentNanos(), worker.nowNanos());
-        }
-        load.end();
     }
 
     /** Gives up the search and the connection, which {@code reuse} keeps for the next request. Harmless when idle. */
     void stop(boolean reuse) {
         if (queued()) {
-            sampling.onShed();
+            attempt.sampling.onShed();
         }
         state = State.IDLE;
         sender.closeBuffer();
@@ -524,7 +455,7 @@ public final class BackendCall {
             return;
         }
         searched = false;
-        sampling.end();
+        attempt.sampling.end();
         sentBody.drop();
         repeats.stopWaiting();
         search.stop();
@@ -543,7 +474,7 @@ public final class BackendCall {
     void addTo(Footprint footprint) {
         RequestBuffer buffer = sender.buffer();
         footprint.add(sentBody.heldBytes() + (buffer == null ? 0 : buffer.heldBytes()));
-        TrialAttempt trial = sampling.discardableTrial();
+        TrialAttempt trial = attempt.sampling.discardableTrial();
         footprint.add(trial == null ? 0 : trial.heldBytes());
         search.finder.measure(footprint);
         if (upstream != null) {

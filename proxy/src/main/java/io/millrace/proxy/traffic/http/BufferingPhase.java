@@ -1,7 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.traffic.policy.Buffering;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +67,11 @@ final class BufferingPhase {
         boolean mistaken = assumesGrpc && !found.multiplexed();
         assumesGrpc = false;
         if (mistaken) {
-            call.cancelUnused(found, "not_http2");
+            found.cancel();
+            call.attempt.end(Attempt.End.CANCELLED, "not_http2");
+            call.attempt.sampling.end();
+            exchange.course().trial(null);
+            call.search.releaseSlot();
             begin(call.pool());
         }
         return mistaken;
@@ -89,7 +92,7 @@ final class BufferingPhase {
     void end() {
         long nowNanos = call.worker.nowNanos();
         exchange.tap.finishStep(null);
-        exchange.arm(PoolTimeouts.NEVER.toNanos());
+        exchange.armRequestTimeout();
         exchange.recorder.course().buffered(nowNanos);
         if (call.searched()) {
             call.searchAgain();

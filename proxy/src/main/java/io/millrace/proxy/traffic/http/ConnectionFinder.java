@@ -14,6 +14,7 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +27,13 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Waiter, UpstreamConnection.Greeted {
 
+    private static final String NO_ROOM = "no_connection";
+
     private final UpstreamConnection.Factory upstreams;
     private final Worker worker;
     private final BackendCall call;
     private final Exchange exchange;
     private final Search search;
-
-    /** The endpoint that was picked last. */
-    private @Nullable Endpoint target;
 
     private @Nullable Connecting connecting;
 
@@ -66,10 +66,18 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         return pool().upstreamProtocol() == UpstreamProtocol.AUTO && pool().tlsOrNull() != null;
     }
 
-    /** The endpoint to which a connection is being opened or waited for; null for none. */
-    @Nullable
-    Endpoint pendingEndpoint() {
-        return connecting != null || awaited != null || greeting != null ? target : null;
+    /** Goes on with another endpoint if a connection to one that is {@code down} is being opened or waited for. */
+    void disconnectFrom(Predicate<Endpoint> down) {
+        if ((connecting != null || awaited != null || greeting != null) && down.test(call.attempt.endpoint())) {
+            search.stop();
+            leaveDownEndpoint();
+        }
+    }
+
+    private void leaveDownEndpoint() {
+        call.attempt.end(Attempt.End.CANCELLED, "endpoint_down");
+        search.skip(call.attempt.endpoint());
+        call.sendRest();
     }
 
     /** Cancels the connect or the wait, if there is one. */
@@ -108,7 +116,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     }
 
     /** Connects have a deadline of their own; the waits for room, and for SETTINGS, have the exchange's. */
-    void onDeadline(long nowNanos) {
+    void onDeadline() {
         if (greeting != null) {
             greeting.abandonGreeting();
             failGreeting(ConnectFailure.TIMED_OUT);
@@ -117,18 +125,16 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         if (awaited == null) {
             return;
         }
-        long leftNanos = search.leftNanos(nowNanos);
+        long leftNanos = search.leftNanos(worker.coarseNanos());
         if (leftNanos <= 0) {
             call.fail(Failure.UNAVAILABLE);
         } else {
-            exchange.arm(leftNanos);
+            exchange.arm(Exchange.Wait.CONNECTION, leftNanos);
         }
     }
 
     /** Finds a connection to the endpoint that the search has picked. */
     void goTo(Endpoint endpoint, long nowNanos) {
-        target = endpoint;
-        search.beginAttempt(endpoint, nowNanos);
         boolean anyVersion = !wantsHttp1(endpoint, nowNanos);
         if (anyVersion
                 && pool().mayShare()
@@ -158,7 +164,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
                 ? endpoint.idle(worker).popOrNull()
                 : null;
         if (idle != null) {
-            call.onFound(((UpstreamConnection) idle).newStream());
+            call.onFound(((UpstreamConnection) idle).newStream(), nowNanos);
         } else {
             connect(endpoint, nowNanos, anyVersion);
         }
@@ -169,7 +175,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         boolean http1 = !(negotiatesVersion() && call.speaksGrpc());
         UpstreamConnection idle = exchange.downstream.privateUpstreams().takeFor(endpoint, http1, anyVersion);
         if (idle != null) {
-            sendOver(idle);
+            sendOver(idle, worker.nowNanos());
         }
         return idle != null;
     }
@@ -183,7 +189,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     private void share(Endpoint endpoint, SharedUpstreams shared, long nowNanos) {
         SharedUpstream roomy = shared.waiting() == 0 ? shared.roomyOrNull() : null;
         if (roomy != null) {
-            sendOver((UpstreamConnection) roomy);
+            sendOver((UpstreamConnection) roomy, nowNanos);
             return;
         }
         long leftNanos = search.leftNanos(nowNanos);
@@ -192,17 +198,19 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             return;
         }
         if (shared.barred() && !search.hasTried(endpoint)) {
-            search.postpone(endpoint, nowNanos);
+            call.attempt.end(Attempt.End.CANCELLED, NO_ROOM);
+            search.postpone(endpoint);
             return;
         }
         int streams = pool().http2().maxStreams();
         int connections = pool().http2().maxConnections();
         if (!shared.tryAwait(this, streams * connections)) {
-            search.skip(endpoint, nowNanos);
+            call.attempt.end(Attempt.End.CANCELLED, NO_ROOM);
+            search.skip(endpoint);
             return;
         }
         awaited = shared;
-        exchange.arm(leftNanos);
+        exchange.arm(Exchange.Wait.CONNECTION, leftNanos);
         if (shared.lacks(connections, shared.exchangesOfEach(streams))) {
             openOneMore(endpoint);
         }
@@ -215,13 +223,13 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         upstreams.openShared(endpoint, pool(), requireNonNull(awaited), exchange.begunNanos(), bufferBytes);
     }
 
-    void sendOver(UpstreamConnection connection) {
+    void sendOver(UpstreamConnection connection, long nowNanos) {
         if (call.opensWebSocket() && !connection.tryTunnel()) {
             tunnelOverHttp1(connection.endpoint());
         } else if (connection.fits(call)) {
-            call.onFound(connection.newStream());
+            call.onFound(connection.newStream(), nowNanos);
         } else {
-            share(connection.endpoint(), connection.endpoint().forLongHeads(worker), worker.nowNanos());
+            share(connection.endpoint(), connection.endpoint().forLongHeads(worker), nowNanos);
         }
     }
 
@@ -237,8 +245,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     @Override
     public void onRoom(SharedUpstream connection) {
         awaited = null;
-        call.passage.sent(worker.nowNanos());
-        sendOver((UpstreamConnection) connection);
+        sendOver((UpstreamConnection) connection, worker.nowNanos());
         call.sendRest();
     }
 
@@ -251,6 +258,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     @Override
     public void onNoRoom(Endpoint endpoint) {
         awaited = null;
+        call.attempt.end(Attempt.End.CANCELLED, NO_ROOM);
         search.onNoRoom(endpoint);
     }
 
@@ -262,7 +270,6 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             call.fail(Failure.UNAVAILABLE);
             return;
         }
-        target = endpoint;
         exchange.recorder.connecting(endpoint, nowNanos);
         byte[] header = call.client().requestHeaderOrNull(pool().sendProxy());
         connecting = new Connecting(worker, endpoint, this);
@@ -279,11 +286,10 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         if (pool().rulesOut(endpoint)) {
             // It went DOWN during the connect. The requests that it had have moved, and nothing would move this one.
             socket.reset();
-            search.moveOnFrom(endpoint);
+            leaveDownEndpoint();
             return;
         }
         socket.keepAlive(pool().config().connections().keepalive());
-        call.passage.sent(worker.nowNanos());
         boolean http2 = upstreams.speaksHttp2(socket, pool());
         if (!http2 && pool().upstreamProtocol() == UpstreamProtocol.H2) {
             socket.close();
@@ -298,9 +304,11 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             // Only the endpoint's SETTINGS show whether it takes a WebSocket.
             greeting = upstreams.open(socket, endpoint, pool(), this);
             long leftNanos = search.leftNanos(worker.nowNanos());
-            exchange.arm(Math.min(leftNanos, pool().timeouts().connect().toNanos()));
+            exchange.arm(
+                    Exchange.Wait.CONNECTION,
+                    Math.min(leftNanos, pool().timeouts().connect().toNanos()));
         } else {
-            sendOver(upstreams.open(socket, endpoint, pool(), null));
+            sendOver(upstreams.open(socket, endpoint, pool(), null), worker.nowNanos());
         }
         call.sendRest();
     }
@@ -313,8 +321,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             return;
         }
         greeting = null;
-        call.passage.sent(worker.nowNanos());
-        sendOver(greeted);
+        sendOver(greeted, worker.nowNanos());
         call.sendRest();
     }
 
@@ -349,6 +356,15 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     public void onConnectFailed(Endpoint endpoint, ConnectFailure failure) {
         connecting = null;
         awaited = null;
-        search.onConnectFailed(endpoint, failure);
+        exchange.recorder.connectFailed(failure);
+        boolean blamed = failure.blamesEndpoint() && !search.waitsForRestart() && !excuses(failure);
+        call.attempt.end(blamed ? Attempt.End.FAILED : Attempt.End.CANCELLED, failure.word());
+        if (failure.blamesEndpoint()) {
+            exchange.course().retried();
+            search.failOver(endpoint);
+            call.sendRest();
+        } else {
+            call.fail(Failure.OUT_OF_RESOURCES);
+        }
     }
 }

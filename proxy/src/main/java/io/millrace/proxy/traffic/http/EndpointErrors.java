@@ -6,12 +6,7 @@ import io.millrace.proxy.traffic.wire.ResponseHead;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads from HTTP messages what balancing and ejection need to know about errors: the request's path, and whether a response
- * below 500 is an error all the same.
- *
- * <p>Client errors count too, because a server with an empty document root returns 404 as fast as another one returns 500. Error
- * rates are only compared between endpoints, so errors that clients cause cancel out. That is not so in a pool that hashes, where
- * one client's requests all reach the same endpoint.
+ * Reads the request's path and the gRPC status, by which an {@link Attempt} is judged.
  *
  * <p>Threading: any; nothing is allocated.
  */
@@ -31,45 +26,46 @@ final class EndpointErrors {
         return (int) HashKey.of(head.bytes(), head.pathStart(), end);
     }
 
-    /** Whether the status, or a gRPC status among the headers, is an error. */
-    static boolean isError(ResponseHead response, boolean countClientErrors) {
-        if (response.status() >= 400) {
-            return countClientErrors || response.status() >= 500;
-        }
+    /** The gRPC status among the headers; -1 for none. */
+    static int grpcStatus(ResponseHead response) {
         if (!response.mayHaveNameOfLength(GRPC_STATUS.length)) {
-            return false;
+            return -1;
         }
         for (int field = 0; field < response.fieldCount(); field++) {
             if (FieldLines.isNamed(GRPC_STATUS, response, field)) {
-                return isGrpcError(
-                        response.bytes(), response.valueStart(field), response.valueEnd(field), countClientErrors);
+                return parseCode(response.bytes(), response.valueStart(field), response.valueEnd(field));
             }
         }
-        return false;
+        return -1;
     }
 
-    /** Whether the header lines in {@code trailers[0, length)} hold a gRPC status that is an error. */
-    static boolean isError(byte[] trailers, int length, boolean countClientErrors) {
+    /** The gRPC status among the header lines in {@code trailers[0, length)}; -1 for none. */
+    static int grpcStatus(byte[] trailers, int length) {
         int line = 0;
         while (line < length) {
             int end = indexOf('\n', trailers, line, length);
             int colon = indexOf(':', trailers, line, end);
             if (FieldLines.sameName(GRPC_STATUS, trailers, line, colon)) {
-                return isGrpcError(trailers, colon + 1, end, countClientErrors);
+                return parseCode(trailers, colon + 1, end);
             }
             line = end + 1;
         }
-        return false;
+        return -1;
     }
 
-    private static boolean isGrpcError(byte[] bytes, int from, int to, boolean countClientErrors) {
+    /** The class of a gRPC error: 500 for the server's, 400 for the client's. */
+    static int httpStatus(int grpcError) {
+        return ((GRPC_SERVER_ERRORS >> grpcError) & 1) != 0 ? 500 : 400;
+    }
+
+    private static int parseCode(byte[] bytes, int from, int to) {
         int code = 0;
         for (int at = from; at < to; at++) {
             if (bytes[at] >= '0' && bytes[at] <= '9') {
                 code = Math.min(code * 10 + bytes[at] - '0', Integer.SIZE - 1);
             }
         }
-        return countClientErrors ? code != 0 : ((GRPC_SERVER_ERRORS >> code) & 1) != 0;
+        return code;
     }
 
     /** The first position of {@code wanted}, or {@code to} if there is none. */

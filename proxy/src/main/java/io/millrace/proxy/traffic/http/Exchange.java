@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.net.loop.Deadline;
@@ -64,9 +63,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
      *                       └──local response, or a failure from any state──> RESPONDING ──end──> IDLE
      *
      *   FORWARDING or INTERCEPTED ──internal redirect──> REDIRECTING ──end of the backend's body──> FILTERING
-     *
-     * The deadline is that of a pause, of a wait for a backend connection, of the response head once the request is complete, or
-     * else of the idle stream. That of the whole request bounds them all.
+     *   any response ──complete, but held by its rate, buffer or review──> DRAINING ──end──> IDLE
      */
     private enum State {
         IDLE,
@@ -74,7 +71,20 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         FORWARDING,
         INTERCEPTED,
         REDIRECTING,
-        RESPONDING
+        RESPONDING,
+        DRAINING
+    }
+
+    /** What the deadline was set for. It stays in the wheel when that is over, which is cheaper than to cancel it. */
+    enum Wait {
+        NOTHING,
+        POLICY,
+        INTERCEPTOR,
+        CONNECTION,
+        RETRY_BUDGET,
+        DATA,
+        REDIRECT_BODY,
+        REQUEST_END
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
@@ -99,13 +109,15 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     private final BackendCall backend;
 
     private State state = State.IDLE;
+    private Wait wait = Wait.NOTHING;
+    private ResponseBody body;
     private HttpSettings settings;
     private RequestHead head;
     private Subrequest subrequest;
     private Interception interception;
 
-    /** The trailers of a complete body whose end waits for its rate or its buffer: empty for none, null at other times. */
-    private byte[] delayedEnd;
+    /** The trailers of a response that is DRAINING; null for none. */
+    private byte[] delayedTrailers;
 
     /** The idle timeout meanwhile, which stays what it was while the backend was sending. */
     private long delayedIdleNanos;
@@ -220,6 +232,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         begunNanos = worker.nowNanos();
         movedNanos = begunNanos;
         state = State.FILTERING;
+        wait = Wait.NOTHING;
         responder.begin(head.method() == Method.HEAD);
     }
 
@@ -227,7 +240,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (decision == Decision.CONTINUE) {
             forward(nowNanos);
         } else if (decision instanceof Pause pause) {
-            arm(pause.timeoutNanos());
+            arm(Wait.POLICY, pause.timeoutNanos());
         } else {
             respond((LocalResponse) decision, nowNanos);
         }
@@ -247,9 +260,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
 
     private void call(Pool pool, RequestHead unedited, long nowNanos) {
         state = State.FORWARDING;
-        if (requestNanos > 0) {
-            arm(requestNanos);
-        }
+        armRequestTimeout();
         backend.begin(pool, unedited, nowNanos);
     }
 
@@ -272,15 +283,21 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
 
     /** Takes a backend's final head. Returns whether its body is to follow; if not, the caller completes the exchange. */
     boolean sendHead(ResponseHead response, BodyFraming framing, byte[] cookie) {
+        body = ResponseBody.of(response, framing);
         if (!responder.takeRedirect(response, cookie)) {
             return responder.sendHead(response, framing, cookie);
         }
         state = State.REDIRECTING;
         // The endpoint has done its part, whatever becomes of the body.
-        backend.passage.end();
+        backend.attempt.end(Attempt.End.COMPLETE, null);
         armIdle();
         return framing == BodyFraming.NONE
                 || (framing != BodyFraming.UNTIL_CLOSE && response.contentLength() <= REDIRECT_BODY_BYTES);
+    }
+
+    /** Valid while it is {@link #answering}. */
+    ResponseBody body() {
+        return body;
     }
 
     private void followRedirect(boolean reuseUpstream) {
@@ -295,7 +312,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         recorder.responding(response, nowNanos);
         if (responder.send(response, this)) {
             complete(false, null, 0);
-        } else if (state == State.RESPONDING) {
+        } else if (respondsLocally()) {
             giveBackHead();
             armIdle();
         }
@@ -303,7 +320,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
 
     /** Whether the response that is being sent needs no request body. */
     public boolean respondsLocally() {
-        return state == State.RESPONDING;
+        return state == State.RESPONDING || state == State.DRAINING;
     }
 
     /**
@@ -338,7 +355,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     /** A response that had to wait for its reviews has begun. */
     void onResponseReviewed() {
         // A complete response leaves with its end, as gRPC needs it for one that has only trailers.
-        if (delayedEnd == null || responder.holdsData()) {
+        if (state != State.DRAINING || responder.holdsData()) {
             downstream.flushAnswer();
         }
         moved();
@@ -348,11 +365,10 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     /** Sends what waits of the response. Then reads on from its source, or ends it. */
     void advanceResponse() {
         responder.drain();
-        byte[] trailers = delayedEnd;
-        if (trailers == null && !responder.full()) {
+        if (state != State.DRAINING && !responder.full()) {
             resumeSource();
-        } else if (trailers != null && !responder.holdsData()) {
-            complete(false, trailers.length == 0 ? null : trailers, trailers.length);
+        } else if (state == State.DRAINING && !responder.holdsData()) {
+            complete(false, delayedTrailers, delayedTrailers == null ? 0 : delayedTrailers.length);
         }
     }
 
@@ -402,7 +418,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
 
     @Override
     public void onResumed(Decision decision) {
-        worker.cancelDeadline(this);
+        wait = Wait.NOTHING;
         boolean forwards = decision == Decision.CONTINUE;
         act(decision, worker.nowNanos());
         if (forwards) {
@@ -499,21 +515,19 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     /** Starts the wait for the next movement. */
     void armIdle() {
         moved();
-        arm(idleNanos());
+        arm(state == State.REDIRECTING ? Wait.REDIRECT_BODY : Wait.DATA, idleNanos());
     }
 
     private long idleNanos() {
-        if (delayedEnd != null) {
-            return delayedIdleNanos;
-        }
-        if (state == State.REDIRECTING) {
-            return REDIRECT_BODY_NANOS;
-        }
-        if (state == State.FORWARDING) {
-            return backend.idleNanos();
-        }
-        return timeouts()
-                .streamIdleNanos(interception == null ? settings.clientIdleNanos() : interception.streamIdleNanos());
+        return switch (state) {
+            case DRAINING -> delayedIdleNanos;
+            case REDIRECTING -> REDIRECT_BODY_NANOS;
+            case FORWARDING -> backend.idleNanos();
+            case IDLE, FILTERING, INTERCEPTED, RESPONDING ->
+                timeouts()
+                        .streamIdleNanos(
+                                interception == null ? settings.clientIdleNanos() : interception.streamIdleNanos());
+        };
     }
 
     private RouteTimeouts timeouts() {
@@ -521,36 +535,51 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     /** Sets the deadline; that of the whole request goes first. */
-    void arm(long delayNanos) {
-        long bounded = delayNanos;
+    void arm(Wait reason, long delayNanos) {
+        long leftNanos = requestNanos > 0 ? requestNanos - (worker.coarseNanos() - begunNanos) : delayNanos;
+        armUnbounded(reason, Math.min(delayNanos, Math.max(0, leftNanos)));
+    }
+
+    void armUnbounded(Wait reason, long delayNanos) {
+        wait = reason;
+        worker.setDeadline(this, delayNanos);
+    }
+
+    /** Leaves only the timeout of the whole request, for a wait that has a deadline of its own. */
+    void armRequestTimeout() {
+        wait = Wait.NOTHING;
         if (requestNanos > 0) {
-            long leftNanos = requestNanos - (worker.coarseNanos() - begunNanos);
-            bounded = Math.min(bounded, Math.max(0, leftNanos));
+            arm(Wait.REQUEST_END, requestNanos);
         }
-        worker.setDeadline(this, bounded);
     }
 
     @Override
     protected void onDeadline() {
-        if (state == State.IDLE) {
-            return;
+        switch (state == State.IDLE ? Wait.NOTHING : wait) {
+            case NOTHING -> {}
+            case POLICY -> timeOut();
+            case INTERCEPTOR -> interception.onTimeout();
+            case CONNECTION -> ifInTime(backend.search.finder::onDeadline);
+            case RETRY_BUDGET -> ifInTime(backend.repeats::onDeadline);
+            case DATA -> ifInTime(this::checkIdle);
+            case REDIRECT_BODY -> followRedirect(false);
+            case REQUEST_END -> ifInTime(() -> {});
         }
-        if (state == State.REDIRECTING) {
-            followRedirect(false);
-            return;
+    }
+
+    /** Fails the request if its timeout has expired, and otherwise keeps that armed and continues. */
+    void ifInTime(Runnable next) {
+        if (requestNanos > 0 && worker.coarseNanos() - begunNanos >= requestNanos) {
+            timeOut();
+        } else {
+            armRequestTimeout();
+            next.run();
         }
-        long nowNanos = worker.coarseNanos();
-        if (state == State.INTERCEPTED && interception.onTimeout()) {
-            return;
-        }
-        if (state == State.FILTERING || requestNanos > 0 && nowNanos - begunNanos >= requestNanos) {
-            timeouts().recordExpiry(request);
-            backend.fail(Failure.REQUEST_TIMEOUT);
-        } else if (state == State.INTERCEPTED) {
-            arm(PoolTimeouts.NEVER.toNanos());
-        } else if (!backend.onSearchDeadline(nowNanos)) {
-            checkIdle();
-        }
+    }
+
+    private void timeOut() {
+        timeouts().recordExpiry(request);
+        backend.fail(Failure.REQUEST_TIMEOUT);
     }
 
     private void checkIdle() {
@@ -562,7 +591,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             leftNanos = idleNanos() - downstream.sendIdleNanos();
         }
         if (leftNanos > 0) {
-            arm(leftNanos);
+            arm(Wait.DATA, leftNanos);
             return;
         }
         timeouts().recordExpiry(request);
@@ -589,6 +618,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (responder.inReview() && (failure == Failure.FILTER_FAILED || failure == Failure.REQUEST_TIMEOUT)) {
             recorder.outcome.leavePool();
         }
+        backend.attempt.end(failure);
         recorder.failed(failure, phase(), false);
         state = State.RESPONDING;
         responder.close();
@@ -604,32 +634,28 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     public void abandon(Failure failure) {
         if (state != State.IDLE) {
             reportClientGone();
+            backend.attempt.end(failure);
+            if (failure == Failure.CLIENT_GONE && backend.awaitsHead()) {
+                backend.search.abandonSlot();
+            }
             boolean held = responder.inReview();
             if (held) {
                 recorder.outcome.leavePool();
             }
-            recorder.failed(failure, phase(), !held && (answering() || state == State.RESPONDING));
+            recorder.failed(failure, phase(), !held && (answering() || respondsLocally()));
             end(false);
         }
     }
 
-    /** The client has sent FIN. It may still read the response. */
-    public void onClientInputEnded() {
-        if (state != State.IDLE && state != State.RESPONDING && !answering()) {
-            recorder.outcome.inputEnded(phase(), worker.nowNanos());
-            reportClientGone();
-        }
-    }
-
-    private void reportClientGone() {
-        backend.onClientGone();
+    void reportClientGone() {
+        backend.attempt.clientGone();
         if (interception != null) {
             interception.onClientGone();
         }
     }
 
     /** Whether a backend's response is on its way to the client. */
-    private boolean answering() {
+    boolean answering() {
         return state == State.INTERCEPTED
                 ? interception.responding()
                 : state == State.FORWARDING && backend.answering();
@@ -641,7 +667,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             case FORWARDING -> backend.phase();
             case INTERCEPTED -> answering() ? Phase.DATA : Phase.ANSWER_HEAD;
             case REDIRECTING -> Phase.ANSWER_HEAD;
-            case RESPONDING -> Phase.DATA;
+            case RESPONDING, DRAINING -> Phase.DATA;
         };
     }
 
@@ -654,8 +680,8 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         responder.finish();
         if (responder.holdsData()) {
             delayedIdleNanos = idleNanos();
-            delayedEnd = trailers == null ? new byte[0] : Arrays.copyOf(trailers, trailersLength);
-            state = State.RESPONDING;
+            delayedTrailers = trailers == null ? null : Arrays.copyOf(trailers, trailersLength);
+            state = State.DRAINING;
             responder.closeSource();
             backend.end();
             leaveBackend(reuseUpstream);
@@ -677,13 +703,14 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     /** Leaves every state for IDLE; {@code reuseUpstream} keeps the backend connection for the next exchange. */
     void release(boolean reuseUpstream) {
         state = State.IDLE;
-        delayedEnd = null;
+        delayedTrailers = null;
         giveBackHead();
         responder.close();
         leaveBackend(reuseUpstream);
     }
 
     private void leaveBackend(boolean reuseUpstream) {
+        wait = Wait.NOTHING;
         backend.stop(reuseUpstream);
         if (interception != null) {
             Interception ended = interception;
@@ -762,7 +789,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             case IDLE -> HolderState.IDLE;
             case FILTERING, FORWARDING, INTERCEPTED, REDIRECTING ->
                 uploading || answering() ? HolderState.ACTIVE : HolderState.WAITING;
-            case RESPONDING -> HolderState.ACTIVE;
+            case RESPONDING, DRAINING -> HolderState.ACTIVE;
         };
         return footprint.endTransfer(begunNanos, unblocked);
     }

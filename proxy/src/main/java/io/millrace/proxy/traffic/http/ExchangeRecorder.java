@@ -235,7 +235,6 @@ final class ExchangeRecorder {
 
     void connectFailed(ConnectFailure why) {
         explain(Failure.UNAVAILABLE, why.word());
-        tap.finishStep(why.word());
     }
 
     /** No endpoint is left. A connect that has failed says more. */
@@ -291,7 +290,6 @@ final class ExchangeRecorder {
     void sending(Endpoint to, long nowNanos) {
         endpoint = to;
         outcome.sending(to, nowNanos);
-        tap.connected();
         explain(null, null);
         course.found(to.tally(), nowNanos);
         logEndpoint(to);
@@ -408,10 +406,7 @@ final class ExchangeRecorder {
         if (TrafficDebug.isEnabled()) {
             TrafficDebug.ended("request", client, pool, endpoint, course, failure);
         }
-        Trace trace = marks.traceOrNull();
-        if (trace != null && trace.spannedOrNull() != null) {
-            offerSpan(trace);
-        }
+        offerSpan();
         AccessRecord done = record;
         if (done != null) {
             record = null;
@@ -428,15 +423,16 @@ final class ExchangeRecorder {
     Map<String, String> detach() {
         course.end(worker.nowNanos());
         counters.ended().increment();
-        Trace trace = marks.traceOrNull();
-        if (trace != null && trace.spannedOrNull() != null) {
-            offerSpan(trace);
-        }
+        offerSpan();
         AccessLog log = requireNonNull(settings).accessLog();
         return record == null || log == null ? Map.of() : LoggedRequest.of(record, log.format());
     }
 
-    private void offerSpan(Trace trace) {
+    private void offerSpan() {
+        Trace trace = marks.traceOrNull();
+        if (trace == null || trace.spannedOrNull() == null) {
+            return;
+        }
         requireNonNull(settings)
                 .tracing()
                 .spansOrNull()

@@ -64,8 +64,7 @@ final class ExchangeTap {
 
     void attempt(Pool pool, Endpoint endpoint, boolean trial) {
         if (timeline != null) {
-            timeline.attempt(pool, endpoint);
-            timeline.markTrial(trial);
+            timeline.attempt(pool, endpoint, trial);
         }
     }
 
@@ -81,9 +80,9 @@ final class ExchangeTap {
         }
     }
 
-    void responded(int status) {
+    void responded(int status, int grpcStatus) {
         if (timeline != null) {
-            timeline.responded(status);
+            timeline.responded(status, grpcStatus);
         }
     }
 

@@ -34,6 +34,11 @@ public enum Failure {
     OVERLOADED(Side.UPSTREAM, By.BACKEND, 503, "the service is overloaded", 1),
     NO_TUNNEL(Side.UPSTREAM, By.BACKEND, 502, "the backend does not support WebSocket over HTTP/2"),
     HTTP1_REQUIRED(Side.UPSTREAM, By.BACKEND, 502, "the backend requires HTTP/1.1 for this request"),
+    TOO_LARGE_TO_RETRY(
+            Side.UPSTREAM,
+            By.BACKEND,
+            503,
+            "the backend closed the connection or stream, and the request was too large to retry"),
     BAD_ANSWER(Side.UPSTREAM, By.RULES, 502, "invalid HTTP response from the backend"),
     ANSWER_CUT(Side.UPSTREAM, By.BACKEND, 502, "the backend closed the connection before its response was complete"),
     HEAD_TOO_LATE(Side.UPSTREAM, By.BACKEND_TIME, 504, "timed out waiting for the backend's response"),

@@ -78,7 +78,7 @@ public final class Fetch {
 
     /** Fails at once where a request would wait for a restarting endpoint. Call it before the fetch starts. */
     public void skipConnectRetry() {
-        exchange.backend().skipConnectRetry();
+        exchange.backend().retriesConnects = false;
     }
 
     /** Whether it waits in the queue of a pool with {@code overload}. */
@@ -135,7 +135,7 @@ public final class Fetch {
     }
 
     void onClientGone() {
-        exchange.backend().onClientGone();
+        exchange.backend().attempt.clientGone();
     }
 
     void addTo(Footprint footprint) {

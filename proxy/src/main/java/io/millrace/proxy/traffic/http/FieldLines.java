@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.Head;
+import io.millrace.proxy.traffic.wire.Octets;
 import io.millrace.proxy.traffic.wire.ShortText;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -67,12 +68,16 @@ public final class FieldLines {
     private static boolean contentTypeStartsWith(Head head, byte[] prefix) {
         for (int field = 0; field < head.fieldCount(); field++) {
             if (isNamed(CONTENT_TYPE, head, field)) {
-                int from = head.valueStart(field);
-                int to = Math.min(head.valueEnd(field), from + prefix.length);
-                return sameName(prefix, head.bytes(), from, to);
+                return valueStartsWith(head, field, prefix);
             }
         }
         return false;
+    }
+
+    /** False for a negative {@code field}. */
+    static boolean valueStartsWith(Head head, int field, byte[] lowerCase) {
+        return field >= 0
+                && Octets.startsAnyCase(lowerCase, head.bytes(), head.valueStart(field), head.valueEnd(field));
     }
 
     /** Writes the one Upgrade field of a head, with the Connection field it needs. */

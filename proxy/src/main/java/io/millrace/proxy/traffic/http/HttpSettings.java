@@ -15,6 +15,7 @@ import java.util.List;
  * @param requestBodyNanos time a request body may take in any case, before {@code minBodyRate} counts
  * @param minBodyRate slowest request body in bytes per second, 0 = any
  * @param tunnelDrainNanos grace of an upgraded connection when it is to end
+ * @param abortOnCloseNanos see {@link ClientClose}; 0 = off
  * @param http2 null where HTTP/2 is not spoken
  * @param http3 the same limits for HTTP/3; null where it is not spoken
  * @param accessLog null for none
@@ -34,6 +35,7 @@ public record HttpSettings(
         int bufferBytes,
         int minBodyRate,
         long tunnelDrainNanos,
+        long abortOnCloseNanos,
         Http2Settings http2,
         Http2Settings http3,
         AccessLog accessLog,
@@ -58,6 +60,7 @@ public record HttpSettings(
                 bufferBytes,
                 minBodyRate,
                 tunnelDrainNanos,
+                abortOnCloseNanos,
                 http2,
                 http3,
                 null,

@@ -68,6 +68,9 @@ public final class HttpWorker implements MemoryHolder {
     /** Shared; filled and read within one call. */
     final byte[] requestIdText = new byte[RequestId.DIGITS];
 
+    /** What each {@link SentBody} of this worker holds, in total. */
+    long keptBodyBytes;
+
     final UpstreamConnection.Factory upstreams;
 
     public HttpWorker(Worker worker, Function<HttpWorker, UpstreamConnection.Factory> protocols) {

@@ -129,7 +129,7 @@ public final class Interception {
     /** Waits for the client's own fetch, until the timeout of the whole request. */
     public void await() {
         beginWait();
-        exchange.arm(PoolTimeouts.NEVER.toNanos());
+        exchange.arm(Exchange.Wait.INTERCEPTOR, PoolTimeouts.NEVER.toNanos());
     }
 
     /**
@@ -140,7 +140,7 @@ public final class Interception {
         beginWait();
         awaitsOtherSinceNanos = worker().nowNanos();
         exchange.tap.waitFor("cache_fill", pool);
-        worker().setDeadline(exchange, nanos);
+        exchange.armUnbounded(Exchange.Wait.INTERCEPTOR, nanos);
     }
 
     private void beginWait() {
@@ -178,7 +178,7 @@ public final class Interception {
 
     /** Sends the head of the client's own fetch. The fetch's timeouts go on, so this request needs none. */
     void relayHead(ResponseHead head, BodyFraming framing) {
-        exchange.arm(PoolTimeouts.NEVER.toNanos());
+        exchange.armRequestTimeout();
         responder.buffer(head);
         send(head, framing);
     }
@@ -302,8 +302,10 @@ public final class Interception {
         handler.onWritable();
     }
 
-    boolean onTimeout() {
-        return !responding && handler.onTimeout();
+    void onTimeout() {
+        if (!handler.onTimeout()) {
+            exchange.ifInTime(() -> exchange.arm(Exchange.Wait.INTERCEPTOR, PoolTimeouts.NEVER.toNanos()));
+        }
     }
 
     void addTo(Footprint footprint) {

@@ -35,8 +35,8 @@ public abstract class InternalStream implements DownstreamStream {
         Exchange of = (Exchange) original.owner();
         RequestHead head = of.copyOf(original.head());
         original.worker().memory().noteGrowth(head.heldBytes());
-        exchange.backend().skipConnectRetry();
-        exchange.backend().skipQueue();
+        exchange.backend().retriesConnects = false;
+        exchange.backend().queues = false;
         RouteTimeouts timeouts = original.plan().forwarding().timeouts().uncounted();
         exchange.beginFetch(label, Forwarding.of(timeouts, Priority.LOW), pool, head, head, of);
     }

@@ -43,6 +43,9 @@ public final class Repeats implements Load.Waiter {
 
     private boolean waiting;
 
+    /** Whether the client has left. */
+    boolean forbidden;
+
     Repeats(BackendCall call, Exchange exchange, Search search) {
         this.worker = call.worker;
         this.call = call;
@@ -54,6 +57,7 @@ public final class Repeats implements Load.Waiter {
 
     void begin(Pool replayed) {
         pool = replayed;
+        forbidden = false;
         replays = 0;
         moves = 0;
         refusals = 0;
@@ -64,50 +68,46 @@ public final class Repeats implements Load.Waiter {
     /** The backend's connection ended before the answer was complete, or the backend gave the request up. */
     public void onUpstreamLost(boolean answerBegun) {
         if (exchange.ageNanos() >= downstream.callNanos()) {
-            call.passage.end();
             call.fail(Failure.CALL_DEADLINE);
             return;
         }
-        Endpoint endpoint = call.upstream().endpoint();
-        long uploadQuietNanos = downstream.requestComplete() ? 0 : exchange.quietNanos();
-        EndpointBlame.connectionLost(call.upstream(), call.passage, answerBegun, uploadQuietNanos, worker.nowNanos());
+        call.attempt.endLost(call.upstream(), answerBegun);
         if (call.tryDiscardTrial(Failure.ANSWER_CUT.word())) {
             return;
         }
         if (call.sent() && !answerBegun && (repeatable() || mayHaveCrossedClose()) && tryReplay()) {
-            call.leaveUpstream(Failure.ANSWER_CUT.word());
-            replay(endpoint);
+            replay(call.attempt.endpoint());
         } else {
             call.fail(Failure.ANSWER_CUT);
         }
     }
 
-    /** Sends the request again if its route retries this status and the retry budget has room. Returns whether it did. */
+    /** Sends the request again if its route retries this status and the retry budget has room. It never waits for that. */
     boolean tryRetry(int status) {
-        Retries retries = request.plan().forwarding().retries();
-        if (retries == null || !retries.covers(status) || !repeatable() || !tryReplayAtOnce()) {
+        Retries retries = policy();
+        if (retries == null
+                || !retries.covers(status)
+                || !repeatable()
+                || !tryCounted(replays < retries.count()
+                        && (holdsReplay || pool.load(worker).tryReplay()))) {
             return false;
         }
-        Endpoint endpoint = call.upstream().endpoint();
-        call.passage.end();
-        call.leaveUpstream(exchange.course().status() == 0 ? Failure.HEAD_TOO_LATE.word() : "retried_status");
-        replayAtOnce(endpoint);
-        call.sendRest();
+        holdsReplay = true;
+        pool.counters().replays().increment();
+        call.attempt.end(Attempt.End.COMPLETE, "retried_status");
+        call.retryElsewhere();
         return true;
     }
 
     /** The endpoint has refused to begin with the request: that may go elsewhere, whatever its method, as long as all of it is here. */
     public void onUpstreamRefused() {
-        call.passage.countError();
-        call.passage.end();
-        if (!call.sentBody.whole() || call.receiver.sawInterim() || !tryRefusal()) {
-            call.fail(Failure.UNAVAILABLE);
-            return;
+        call.attempt.end(Attempt.End.REFUSED, "stream_refused");
+        if (tryRefusal()) {
+            pool.counters().connectFailovers().increment();
+            call.retryElsewhere();
+        } else {
+            call.fail(call.sentBody.whole() ? Failure.UNAVAILABLE : Failure.TOO_LARGE_TO_RETRY);
         }
-        Endpoint endpoint = call.upstream().endpoint();
-        call.leaveUpstream("stream_refused");
-        refused(endpoint);
-        call.sendRest();
     }
 
     /**
@@ -118,15 +118,19 @@ public final class Repeats implements Load.Waiter {
      */
     public void onHttp1Required() {
         Endpoint endpoint = call.upstream().endpoint();
-        call.passage.end();
-        boolean allowed = search.finder.tryHttp1(endpoint);
-        if (!allowed || !call.sentBody.whole() || call.receiver.sawInterim() || !tryRefusal()) {
+        if (!search.finder.tryHttp1(endpoint) || !tryRefusal()) {
             call.fail(Failure.HTTP1_REQUIRED);
             return;
         }
-        call.leaveUpstream(Failure.HTTP1_REQUIRED.word());
+        call.attempt.end(Failure.HTTP1_REQUIRED);
+        call.leaveUpstream();
         search.againOverHttp1(endpoint);
         call.sendRest();
+    }
+
+    /** Costs nothing of the budget, since the endpoint has done no work. */
+    private boolean tryRefusal() {
+        return !forbidden && call.sentBody.whole() && !call.receiver.sawInterim() && ++refusals <= MAX_REFUSALS;
     }
 
     /**
@@ -134,22 +138,21 @@ public final class Repeats implements Load.Waiter {
      * goes on waiting, since the endpoint may have acted on it and may still answer.
      */
     public void onEndpointDown() {
-        if (call.sent() && repeatable() && tryMove()) {
-            call.passage.end();
-            Endpoint endpoint = call.upstream().endpoint();
-            call.leaveUpstream("endpoint_down");
-            replay(endpoint);
-        }
+        move(call.attempt.endpoint(), "endpoint_down");
     }
 
     /** As {@link #onEndpointDown}, but the endpoint stays a candidate, and is not blamed for whatever follows. */
     public void onLinkDown(boolean responseBegun) {
-        call.passage.excuse();
-        if (call.sent() && !responseBegun && repeatable() && tryMove()) {
-            call.passage.end();
-            call.leaveUpstream("link_down");
-            replay(null);
-            call.sendRest();
+        call.attempt.linkDown();
+        if (!responseBegun) {
+            move(null, "link_down");
+        }
+    }
+
+    private void move(Endpoint left, String why) {
+        if (call.sent() && repeatable() && (policy() != null ? tryReplay() : budgeted() && ++moves <= MAX_MOVES)) {
+            call.attempt.end(Attempt.End.CANCELLED, why);
+            replay(left);
         }
     }
 
@@ -176,7 +179,7 @@ public final class Repeats implements Load.Waiter {
     }
 
     private boolean idempotent() {
-        if (!request.hasHead()) {
+        if (forbidden || !request.hasHead()) {
             return false;
         }
         return policy() == null ? request.head().method().idempotent() : policy().idempotent(request.head());
@@ -189,23 +192,7 @@ public final class Repeats implements Load.Waiter {
         if (policy() != null) {
             return tryCounted(replays < policy().count() && budgeted());
         }
-        if (replays >= MAX_REPLAYS || !budgeted()) {
-            return false;
-        }
-        replays++;
-        return true;
-    }
-
-    /** Whether a request whose endpoint is down may move; it does, with {@link #replay}. */
-    private boolean tryMove() {
-        if (policy() != null) {
-            return tryReplay();
-        }
-        if (moves >= MAX_MOVES || !budgeted()) {
-            return false;
-        }
-        moves++;
-        return true;
+        return budgeted() && ++replays <= MAX_REPLAYS;
     }
 
     /** The route's own limit on retries; null for none. */
@@ -221,29 +208,13 @@ public final class Repeats implements Load.Waiter {
         return allowed;
     }
 
-    /**
-     * Whether the route's policy and the budget allow a retry now; {@link #replayAtOnce} follows. It never waits for the budget, since
-     * the client can have the response instead.
-     */
-    private boolean tryReplayAtOnce() {
-        boolean allowed =
-                replays < policy().count() && (holdsReplay || pool.load(worker).tryReplay());
-        holdsReplay |= allowed;
-        return tryCounted(allowed);
-    }
-
-    private void replayAtOnce(Endpoint left) {
-        pool.counters().replays().increment();
-        search.leave(left);
-        search.again();
-    }
-
     private boolean budgeted() {
         return holdsReplay || pool.load(worker).mayWait();
     }
 
     /** Searches anew, at once or when the budget has room. {@code left} is as for {@link Search#leave}. */
     private void replay(Endpoint left) {
+        call.leaveUpstream();
         search.leave(left);
         if (holdsReplay || pool.load(worker).tryReplay()) {
             onReplayRoom();
@@ -252,20 +223,20 @@ public final class Repeats implements Load.Waiter {
             exchange.tap.waitFor("retry_budget", pool);
             pool.counters().replaysDelayed().increment();
             pool.load(worker).awaitReplay(this);
-            exchange.arm(pool.timeouts().connectBudget().toNanos());
+            exchange.arm(
+                    Exchange.Wait.RETRY_BUDGET, pool.timeouts().connectBudget().toNanos());
         }
     }
 
     @Override
     public void onReplayRoom() {
         setWaiting(false);
+        exchange.armRequestTimeout();
         holdsReplay = true;
         pool.counters().replays().increment();
         search.finder.avoidIdle();
         search.again();
-        if (call.sent() && !downstream.requestComplete()) {
-            call.sendRest();
-        }
+        call.sendRest();
     }
 
     private void setWaiting(boolean now) {
@@ -275,27 +246,10 @@ public final class Repeats implements Load.Waiter {
         }
     }
 
-    /** Whether it waits for room in the budget. */
-    boolean waiting() {
-        return waiting;
-    }
-
     /** There was no room in time. */
     void onDeadline() {
         pool.counters().replaysRefused().increment();
         call.fail(Failure.ANSWER_CUT);
-    }
-
-    /** Whether a request that an endpoint did not begin with may go elsewhere once more; it does, with {@link #refused}. */
-    private boolean tryRefusal() {
-        return ++refusals <= MAX_REFUSALS;
-    }
-
-    /** Searches anew; costs nothing of the budget, since nobody has done any work. */
-    private void refused(Endpoint left) {
-        pool.counters().connectFailovers().increment();
-        search.leave(left);
-        search.again();
     }
 
     void stopWaiting() {

@@ -139,8 +139,8 @@ final class RequestOutcome {
     }
 
     /**
-     * An HTTP/1 client has sent FIN, and the exchange goes on. A half-close follows its request at once, so a late FIN is
-     * a client that has left. It counts now, because the response may never come.
+     * An HTTP/1 client has sent FIN, and the exchange goes on, as with {@code abort-on-close: off}. A late FIN counts now,
+     * because the response may never come.
      */
     void inputEnded(Ending.Phase phase, long nowNanos) {
         gone = nowNanos - waitingSinceNanos >= UsualTime.MIN_WAIT_NANOS;

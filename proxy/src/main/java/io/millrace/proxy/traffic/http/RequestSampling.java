@@ -45,14 +45,12 @@ final class RequestSampling {
         this.request = exchange.request;
     }
 
-    /** The endpoint of a trial that takes this request; null to balance it as usual. Call it before each pick. */
+    /** The endpoint of a trial that takes this request; null to balance it as usual. */
     @Nullable
-    Endpoint pickTrial(boolean firstAttempt, long nowNanos) {
-        boolean wasTrial = trialTarget != null;
-        end();
+    Endpoint pickTrial(long nowNanos) {
         Pool pool = call.pool();
         PoolSampler sampler = pool.samplerOrNull();
-        if (sampler == null || !sampler.hasTrials() || wasTrial || !firstAttempt || !mayBeTrial(pool)) {
+        if (sampler == null || !sampler.hasTrials() || !mayBeTrial(pool)) {
             return null;
         }
         int kind = kind(call.head());
@@ -130,31 +128,30 @@ final class RequestSampling {
     }
 
     /** The endpoint has the whole request. */
-    void onSent() {
-        if (call.pool().samplerOrNull() == null || !call.sent() || call.upgradeRequested()) {
+    void onSent(long nowNanos) {
+        if (call.pool().samplerOrNull() == null || call.upgradeRequested()) {
             return;
         }
         if (sample == null) {
             sample = call.upstream().endpoint().sampler().sampleRequest();
         }
         if (sample != null) {
-            sample.sent(kind(call.head()), sticky(), call.worker.nowNanos());
+            sample.sent(kind(call.head()), sticky(), nowNanos);
         }
     }
 
-    void onResponse(ResponseHead response, long nowNanos) {
+    void onResponse(ResponseHead response, int status, long sentNanos, long nowNanos) {
         if (call.pool().samplerOrNull() == null) {
             return;
         }
-        int status = response.status();
         EndpointSampler sampler = call.upstream().endpoint().sampler();
         if (status < 500) {
-            sampler.served(nowNanos - call.passage.sentNanos());
+            sampler.served(nowNanos - sentNanos);
         }
         if (sample == null && status < 400 && !call.upgradeRequested()) {
-            sample = sampler.sampleResponse(nowNanos - call.passage.sentNanos());
+            sample = sampler.sampleResponse(nowNanos - sentNanos);
             if (sample != null) {
-                sample.sent(kind(call.head()), sticky(), call.passage.sentNanos());
+                sample.sent(kind(call.head()), sticky(), sentNanos);
             }
         }
         if (sample != null && status < 400 && !TrialAttempt.isUsable(response)) {
@@ -173,22 +170,10 @@ final class RequestSampling {
         }
     }
 
-    /** Keeps a timeout from counting towards an ejection if the request only waited behind others. */
-    void onTimeout(long nowNanos) {
+    void onTimeout() {
         if (sample != null) {
             sample.timedOut();
         }
-        if (call.pool().samplerOrNull() != null
-                && (call.upstream().endpoint().learnedLimit().backlogged(nowNanos)
-                        || call.passage.othersWereAnswered())) {
-            call.passage.countError();
-            call.passage.excuse();
-        }
-    }
-
-    /** The client has left, although the request may stay at its endpoint. */
-    void onClientGone() {
-        endSample(0);
     }
 
     void onShed() {
@@ -204,7 +189,8 @@ final class RequestSampling {
         trialTarget = null;
     }
 
-    private void endSample(int status) {
+    /** The status is 0 without a response. */
+    void endSample(int status) {
         if (sample != null) {
             sample.ended(status, call.worker.nowNanos());
             sample = null;

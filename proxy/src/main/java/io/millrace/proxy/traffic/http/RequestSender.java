@@ -181,8 +181,7 @@ public final class RequestSender {
 
     void forwardEnd(byte @Nullable [] trailers, int trailersLength) {
         call.upstream().requestEnd(trailers, trailersLength);
-        call.passage.sent(call.worker.nowNanos());
-        call.sampling.onSent();
+        call.attempt.sent(call.worker.nowNanos());
         exchange.armIdle();
     }
 

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.proxy.traffic.policy.Buffering;
 import io.millrace.proxy.traffic.spool.Spool;
-import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
@@ -18,16 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class ResponseBuffer implements Spool.Listener {
-    private static final HeaderName ACCEL_BUFFERING = HeaderName.of("X-Accel-Buffering");
-    private static final HeaderName CONTENT_TYPE = HeaderName.of("Content-Type");
-    private static final byte[] NO = FieldLines.ascii("no");
-
-    /** The starts of the content types whose sender has to notice a slow client. */
-    private static final byte[][] STREAMS = {
-        FieldLines.ascii("text/event-stream"),
-        FieldLines.ascii("application/grpc"),
-        FieldLines.ascii("multipart/x-mixed-replace")
-    };
 
     private final Exchange exchange;
     private final Responder responder;
@@ -47,28 +36,9 @@ final class ResponseBuffer implements Spool.Listener {
     }
 
     void begin(Buffering ofRoute, ResponseHead head) {
-        policy = isStream(head) ? null : ofRoute;
+        policy = ResponseBody.isStream(head) ? null : ofRoute;
         counted = false;
         overflowCounted = false;
-    }
-
-    private static boolean isStream(ResponseHead head) {
-        int type = head.find(CONTENT_TYPE);
-        for (byte[] stream : STREAMS) {
-            if (startsWith(head, type, stream)) {
-                return true;
-            }
-        }
-        return startsWith(head, head.find(ACCEL_BUFFERING), NO);
-    }
-
-    private static boolean startsWith(ResponseHead head, int field, byte[] lowerCase) {
-        if (field < 0) {
-            return false;
-        }
-        int from = head.valueStart(field);
-        return FieldLines.sameName(
-                lowerCase, head.bytes(), from, Math.min(head.valueEnd(field), from + lowerCase.length));
     }
 
     boolean active() {

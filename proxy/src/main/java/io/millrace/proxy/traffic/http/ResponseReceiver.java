@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.BodyFraming;
@@ -76,13 +75,13 @@ public final class ResponseReceiver {
                 && response.status() < 300
                 && downstream.spoken().multiplexed()) {
             // The client would take this for an open tunnel (RFC 8441 section 5). The endpoint is not to blame.
-            call.passage.end();
+            call.attempt.end(Attempt.End.CANCELLED, Failure.BAD_ANSWER.word());
             call.fail(Failure.BAD_ANSWER);
             return false;
         }
         long nowNanos = call.worker.nowNanos();
-        noteAnswer(response, nowNanos);
-        TrialAttempt trial = call.sampling.discardableTrial();
+        call.attempt.responded(response, nowNanos);
+        TrialAttempt trial = call.attempt.sampling.discardableTrial();
         if (trial != null) {
             return trial.onHead(response, framing);
         }
@@ -104,27 +103,9 @@ public final class ResponseReceiver {
         return true;
     }
 
-    private void noteAnswer(ResponseHead response, long nowNanos) {
-        int status = response.status();
-        call.passage.answered(Answer.ofStatus(status), nowNanos);
-        if (EndpointErrors.isError(response, call.pool().keyRuleOrNull() == null)) {
-            call.passage.countError();
-            if (status < 400 && EndpointErrors.isError(response, false)) {
-                recorder.outcome.grpcError(false, nowNanos);
-            }
-        } else if (status < 400) {
-            recorder.outcome.backendSucceeded(nowNanos);
-        }
-        exchange.tap.responded(status);
-        call.load.onResponse(status, call.passage.sentNanos(), nowNanos);
-        recorder.course().answered(status, call.passage.sentNanos(), nowNanos);
-        call.upstream().endpoint().answered(call.passage.sentNanos());
-        call.sampling.onResponse(response, nowNanos);
-    }
-
     /** Ties the client's session to the endpoint. Returns the value of the affinity cookie to set, or null. */
     private byte @Nullable [] bind(ResponseHead response, long nowNanos) {
-        if (call.sampling.keepsSession()) {
+        if (call.attempt.sampling.keepsSession()) {
             return null;
         }
         byte[] cookie = call.bond.answeredOrNull(
@@ -138,7 +119,7 @@ public final class ResponseReceiver {
             call.fail(Failure.BAD_ANSWER);
             return false;
         }
-        if (request.head().minorVersion() > 0 && call.sampling.discardableTrial() == null) {
+        if (request.head().minorVersion() > 0 && call.attempt.sampling.discardableTrial() == null) {
             responder.sendInterim(response);
         }
         return true;
@@ -150,7 +131,7 @@ public final class ResponseReceiver {
             return false;
         }
         long nowNanos = call.worker.nowNanos();
-        noteAnswer(response, nowNanos);
+        call.attempt.responded(response, nowNanos);
         recorder.upgraded();
         responder.editUpgrade(response, bind(response, nowNanos));
         UpstreamStream switched = call.takeUpstream();
@@ -167,7 +148,7 @@ public final class ResponseReceiver {
     /** The next {@code bytes} of the response's body in {@code source}, which remains the caller's. */
     public void onResponseData(ByteBuf source, int bytes) {
         exchange.moved();
-        TrialAttempt trial = call.sampling.discardableTrial();
+        TrialAttempt trial = call.attempt.sampling.discardableTrial();
         if (trial != null) {
             trial.onData(source, bytes);
         } else {
@@ -177,7 +158,7 @@ public final class ResponseReceiver {
 
     /** Lets the next {@code bytes} of the response's body come straight from {@code source}, where that is possible. */
     public void spliceResponse(TcpSocket source, long bytes) {
-        if (call.sampling.discardableTrial() == null) {
+        if (call.attempt.sampling.discardableTrial() == null) {
             responder.splice(source, bytes);
         }
     }
@@ -190,7 +171,7 @@ public final class ResponseReceiver {
 
     /** Whether the client's side has no room for more of the response. */
     public boolean downstreamFull() {
-        return call.sampling.discardableTrial() == null && responder.full();
+        return call.attempt.sampling.discardableTrial() == null && responder.full();
     }
 
     public void onResponseReadComplete() {
@@ -199,16 +180,12 @@ public final class ResponseReceiver {
 
     /** The response is complete. {@code reusable} says whether the backend keeps its connection. */
     public void onResponseEnd(byte @Nullable [] trailers, int trailersLength, boolean reusable) {
-        TrialAttempt trial = call.sampling.discardableTrial();
+        TrialAttempt trial = call.attempt.sampling.discardableTrial();
         if (trial != null && !passTrial(trial)) {
             return;
         }
-        if (trailers != null
-                && EndpointErrors.isError(trailers, trailersLength, call.pool().keyRuleOrNull() == null)) {
-            call.passage.countError();
-            if (EndpointErrors.isError(trailers, trailersLength, false)) {
-                recorder.outcome.grpcError(true, call.worker.nowNanos());
-            }
+        if (trailers != null) {
+            call.attempt.trailers(trailers, trailersLength);
         }
         // A private connection enters no pool, so neither its PROXY header nor a refused upgrade can affect another
         // client.
@@ -225,7 +202,7 @@ public final class ResponseReceiver {
         if (held == null) {
             return false;
         }
-        call.sampling.closeTrial();
+        call.attempt.sampling.closeTrial();
         try {
             if (!passHead(held.head(), held.framing(), call.worker.nowNanos())) {
                 return false;

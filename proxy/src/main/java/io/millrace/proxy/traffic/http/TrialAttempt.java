@@ -65,7 +65,7 @@ final class TrialAttempt extends Deadline {
         ByteBuf body = Objects.requireNonNull(held).body();
         if (!tooLarge && bytes > MAX_BODY_BYTES - body.readableBytes()) {
             tooLarge = true;
-            call.sampling.onTrialSucceeded(headNanos);
+            call.attempt.sampling.onTrialSucceeded(headNanos);
             // The caller does not expect its connection to close while it passes data.
             call.worker.setDeadline(this, 0);
         }
@@ -80,7 +80,7 @@ final class TrialAttempt extends Deadline {
     /** Returns the complete response, whose body the caller releases; null if it is discarded. */
     @Nullable
     Held onEnd() {
-        call.sampling.onTrialSucceeded(headNanos);
+        call.attempt.sampling.onTrialSucceeded(headNanos);
         if (tooLarge || !isUsable(Objects.requireNonNull(held).head())) {
             call.tryDiscardTrial("trial_discarded");
             return null;

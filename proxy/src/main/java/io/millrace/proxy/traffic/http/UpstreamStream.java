@@ -32,6 +32,11 @@ public interface UpstreamStream {
     /** Whether it is a stream, which the endpoint may refuse unprocessed: {@link Repeats#onUpstreamRefused}. */
     boolean multiplexed();
 
+    /** How much of the body may be sent before the endpoint has accepted the stream. */
+    default int firstWindowBytes() {
+        return 0;
+    }
+
     /** Writes a request's head, not flushed yet, and waits for its answer. */
     void begin(BackendCall carried);
 

@@ -3,9 +3,8 @@ package io.millrace.proxy.traffic.l4;
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
-import io.millrace.proxy.backend.pool.ConnectRetry;
+import io.millrace.proxy.backend.pool.EndpointSearch;
 import io.millrace.proxy.backend.pool.EndpointSlot;
-import io.millrace.proxy.backend.pool.FirstCheckWait;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.TableAffinity;
@@ -45,7 +44,6 @@ import io.millrace.proxy.traffic.tap.TapPoint;
 import io.millrace.proxy.traffic.tap.Timeline;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +65,6 @@ public final class TcpDownstream extends ProtocolConnection
         implements Connecting.Listener,
                 SocketHandler,
                 EndpointUser,
-                EndpointSlot.Waiter,
                 MovableConnection,
                 Relay.Observer,
                 TapPoint.Source {
@@ -89,31 +86,16 @@ public final class TcpDownstream extends ProtocolConnection
     private final long acceptedNanos;
     private final Passage passage = new Passage();
     private final Course course = new Course();
+    private final TcpSearch search;
     private Client client;
 
     /** That of the settings, unless a reload replaced it while the connection was queued. Null until it begins. */
     private Pool pool;
 
-    /** Null unless the pool has limits. */
-    private EndpointSlot slot;
-
-    /** Whether the connection waits in the queue, or was turned away there. */
-    private boolean queued;
-
     /** Null where the pool has no table. */
     private ConnectionSession session;
 
-    private List<Endpoint> tried;
-    private int retryEpoch;
     private Connecting connecting;
-
-    /** Null unless this connection has had to wait for first health checks. */
-    private FirstCheckWait checkWait;
-
-    private long budgetStartNanos;
-
-    /** Null unless the connection waits for an endpoint to restart. */
-    private ConnectRetry retry;
 
     /** The endpoint that is being connected to, or that the relay goes to. */
     private Endpoint target;
@@ -145,7 +127,7 @@ public final class TcpDownstream extends ProtocolConnection
         this.settings = settings;
         this.failures = failures;
         this.acceptedNanos = worker.nowNanos();
-        this.budgetStartNanos = acceptedNanos;
+        this.search = new TcpSearch(worker);
         this.outcome = new ConnectionOutcome(outcomes, settings.route(), acceptedNanos);
     }
 
@@ -173,7 +155,8 @@ public final class TcpDownstream extends ProtocolConnection
         beginRecord();
         capture(false);
         beginSession();
-        connectNext();
+        search.reset(pool, acceptedNanos);
+        search.next(worker.nowNanos());
     }
 
     private void beginRecord() {
@@ -208,19 +191,13 @@ public final class TcpDownstream extends ProtocolConnection
     }
 
     private Phase phase() {
-        return relay != null ? Phase.DATA : queued ? Phase.QUEUE : Phase.CONNECT;
+        return relay != null ? Phase.DATA : search.queued() ? Phase.QUEUE : Phase.CONNECT;
     }
 
     @Override
     public void captureRunning() {
         if (pool != null && course.bytesOut() == 0) {
             capture(true);
-        }
-    }
-
-    private void tapWait(String kind) {
-        if (timeline != null) {
-            timeline.waitFor(kind, pool);
         }
     }
 
@@ -247,38 +224,75 @@ public final class TcpDownstream extends ProtocolConnection
         return client;
     }
 
-    private void connectNext() {
-        if (retryEpoch != pool.retryEpoch()) {
-            retryEpoch = pool.retryEpoch();
-            tried = null;
+    private final class TcpSearch extends EndpointSearch {
+
+        TcpSearch(Worker worker) {
+            super(worker);
         }
-        long nowNanos = worker.nowNanos();
-        long budgetNanos = pool.timeouts().connectBudget().toNanos() - (nowNanos - budgetStartNanos);
-        boolean awaitsChecks = budgetNanos > 0 && pool.awaitsChecks();
-        Endpoint endpoint = budgetNanos <= 0 ? null : acquireOrNull(nowNanos);
-        if (slot != null && slot.blocked()) {
-            awaitSlot();
-            return;
+
+        /** There is no idle connection that could be used without a budget. */
+        @Override
+        public void next(long nowNanos) {
+            if (leftNanos(nowNanos) > 0) {
+                super.next(nowNanos);
+            } else {
+                fail(Reason.NO_ENDPOINT);
+            }
         }
-        if (endpoint == null && budgetNanos > 0 && pool.latest() != pool) {
-            moveTo(pool.latest());
-            connectNext();
-            return;
+
+        @Override
+        protected Endpoint pick(List<Endpoint> tried, long nowNanos) {
+            long key = pool.keyRuleOrNull() == null ? 0 : client().sourceKey().hash();
+            return session == null
+                    ? pool.pickOrNull(worker, tried, key, nowNanos)
+                    : session.pickOrNull(tried, key, nowNanos);
         }
-        if (endpoint == null && awaitsChecks && tryAwaitChecks()) {
-            tapWait("first_check");
-            return;
+
+        @Override
+        protected void connect(Endpoint endpoint, long nowNanos) {
+            TcpDownstream.this.connect(endpoint, nowNanos, leftNanos(nowNanos));
         }
-        if (endpoint == null && tryWaitForRestart(budgetNanos)) {
-            tapWait("connect_retry");
-            return;
+
+        @Override
+        protected void fail(Reason reason) {
+            if (reason == Reason.NO_ENDPOINT) {
+                pool.counters().unavailable().increment();
+            }
+            TcpDownstream.this.reset(reason == Reason.QUEUE_TIMEOUT ? By.BACKEND_TIME : By.BACKEND);
         }
-        if (endpoint == null) {
-            pool.counters().unavailable().increment();
-            reset(By.BACKEND);
-            return;
+
+        @Override
+        protected void onWait(String kind) {
+            if (timeline != null) {
+                timeline.waitFor(kind, pool);
+            }
+            if (slot != null && slot.waiting()) {
+                readWhileQueued();
+            }
         }
-        connect(endpoint, nowNanos, budgetNanos);
+
+        @Override
+        protected void onPoolReplaced() {
+            endSession();
+            session = null;
+            pool = pool();
+            beginSession();
+        }
+
+        @Override
+        protected void onResumed() {
+            if (!queued() && relay == null && socket.open()) {
+                socket.reading(false);
+            }
+        }
+
+        @Override
+        protected EndpointSlot slotIfLimited() {
+            if (slot == null && pool.limited()) {
+                slot = new EndpointSlot(worker, pool, this);
+            }
+            return pool.limited() ? slot : null;
+        }
     }
 
     private void connect(Endpoint endpoint, long nowNanos, long budgetNanos) {
@@ -288,7 +302,7 @@ public final class TcpDownstream extends ProtocolConnection
         }
         target = endpoint;
         if (timeline != null) {
-            timeline.attempt(pool, endpoint);
+            timeline.attempt(pool, endpoint, false);
         }
         long timeoutNanos = Math.min(pool.timeouts().connect().toNanos(), budgetNanos);
         passage.begin(endpoint.traffic(), worker.index(), nowNanos);
@@ -305,26 +319,6 @@ public final class TcpDownstream extends ProtocolConnection
         connecting.start(settings.bufferBytes(), timeoutNanos, prelude);
     }
 
-    private Endpoint acquireOrNull(long nowNanos) {
-        if (!pool.limited()) {
-            return pickOrNull(nowNanos);
-        }
-        if (slot == null) {
-            slot = new EndpointSlot(worker, pool, this);
-        }
-        return slot.pick(pool, tried, () -> pickOrNull(nowNanos));
-    }
-
-    private void awaitSlot() {
-        queued = true;
-        tapWait("queue");
-        if (slot.waiting()) {
-            readWhileQueued();
-        } else {
-            reset(By.BACKEND);
-        }
-    }
-
     /* A FIN behind data may be a half-close that expects a response, so only a client that has sent nothing has left. */
     private void readWhileQueued() {
         if (inputEnded && early == null) {
@@ -334,94 +328,13 @@ public final class TcpDownstream extends ProtocolConnection
         }
     }
 
-    /** Time in the queue does not count against the connect budget. */
-    private void leaveQueue() {
-        queued = false;
-        socket.reading(false);
-        budgetStartNanos = worker.nowNanos();
-    }
-
-    @Override
-    public void onSlot(Endpoint endpoint) {
-        leaveQueue();
-        connect(endpoint, budgetStartNanos, pool.timeouts().connectBudget().toNanos());
-    }
-
-    @Override
-    public void onPickAgain(Pool current) {
-        leaveQueue();
-        if (current != pool) {
-            moveTo(current);
-        }
-        connectNext();
-    }
-
-    private void moveTo(Pool current) {
-        endSession();
-        session = null;
-        pool = current;
-        tried = current.stillTried(tried);
-        beginSession();
-    }
-
-    @Override
-    public void onQueueTimeout() {
-        reset(By.BACKEND_TIME);
-    }
-
-    private void releaseSlot() {
-        if (slot != null) {
-            slot.release();
-        }
-    }
-
-    /** The wait does not count against the connect budget. */
-    private boolean tryAwaitChecks() {
-        if (checkWait == null) {
-            checkWait = new FirstCheckWait(worker, pool, () -> {
-                budgetStartNanos = worker.nowNanos();
-                connectNext();
-            });
-        }
-        return checkWait.tryWait();
-    }
-
-    private boolean tryWaitForRestart(long budgetNanos) {
-        if (retry == null) {
-            retry = ConnectRetry.begin(worker, pool, tried, budgetNanos, () -> {
-                tried = null;
-                connectNext();
-            });
-        }
-        return retry != null && retry.trySchedule();
-    }
-
-    private void endRetry() {
-        if (retry != null) {
-            retry.end();
-            retry = null;
-        }
-    }
-
     /** Goes on with another endpoint. */
     private void leave(Endpoint endpoint) {
         if (timeline != null) {
             timeline.finish("endpoint_down");
         }
         passage.end();
-        releaseSlot();
-        if (tried == null) {
-            tried = new ArrayList<>(2);
-        }
-        tried.add(endpoint);
-        connectNext();
-    }
-
-    private Endpoint pickOrNull(long nowNanos) {
-        long key = pool.keyRuleOrNull() == null ? 0 : client().sourceKey().hash();
-        return session == null
-                ? pool.pickOrNull(worker, tried, key, nowNanos)
-                : session.pickOrNull(tried, key, nowNanos);
+        search.skip(endpoint);
     }
 
     private byte[] proxyHeaderOrNull(SendProxy version) {
@@ -436,7 +349,7 @@ public final class TcpDownstream extends ProtocolConnection
             leave(endpoint);
             return;
         }
-        endRetry();
+        search.stop();
         long nowNanos = worker.nowNanos();
         passage.answered(Answer.OK, nowNanos);
         course.found(endpoint.tally(), nowNanos);
@@ -490,7 +403,7 @@ public final class TcpDownstream extends ProtocolConnection
             passage.countError();
         }
         passage.end();
-        releaseSlot();
+        search.releaseSlot();
         endSession();
         reportEnd(relay.endedByOrNull(), Phase.DATA);
         ended();
@@ -509,7 +422,7 @@ public final class TcpDownstream extends ProtocolConnection
         StickySession sticky = session == null ? null : session.inUseOrNull();
         RelayTarget to = RelayTarget.of(settings.route().label(), pool, target, relay, affinity, sticky);
         passage.end();
-        releaseSlot();
+        search.releaseSlot();
         endSession();
         ended();
         return new Relayed(accepted, to, null, relay.detach());
@@ -558,7 +471,7 @@ public final class TcpDownstream extends ProtocolConnection
         if (course.totalNanos() < UsualTime.MIN_WAIT_NANOS) {
             return Cause.CANCELLED;
         }
-        return queued ? Cause.QUEUED : Cause.SLOW_CONNECT;
+        return search.queued() ? Cause.QUEUED : Cause.SLOW_CONNECT;
     }
 
     private void reset(By who) {
@@ -586,7 +499,7 @@ public final class TcpDownstream extends ProtocolConnection
         }
         early.writeBytes(in);
         onBytes(By.CLIENT);
-        if (queued) {
+        if (search.queued()) {
             readWhileQueued();
         }
     }
@@ -597,7 +510,7 @@ public final class TcpDownstream extends ProtocolConnection
     @Override
     public void onInputEnd() {
         inputEnded = true;
-        if (queued) {
+        if (search.queued()) {
             onClientEnd();
             readWhileQueued();
         }
@@ -625,12 +538,12 @@ public final class TcpDownstream extends ProtocolConnection
             reset(By.RESOURCES);
             return;
         }
-        if (retry == null && !excuses(failure)) {
+        if (!search.waitsForRestart() && !excuses(failure)) {
             passage.failed(worker.nowNanos());
         }
         course.retried();
-        pool.counters().connectFailovers().increment();
-        leave(endpoint);
+        passage.end();
+        search.failOver(endpoint);
     }
 
     @Override
@@ -663,18 +576,15 @@ public final class TcpDownstream extends ProtocolConnection
 
     @Override
     public void onClosed() {
-        endRetry();
-        if (checkWait != null) {
-            checkWait.cancel();
-        }
+        search.stop();
         if (connecting != null) {
             connecting.cancel();
             passage.end();
         }
         dropEarly();
-        releaseSlot();
+        search.releaseSlot();
         endSession();
-        reportEnd(endedBy == null ? By.CLIENT : endedBy, queued ? Phase.QUEUE : Phase.CONNECT);
+        reportEnd(endedBy == null ? By.CLIENT : endedBy, search.queued() ? Phase.QUEUE : Phase.CONNECT);
         ended();
     }
 

@@ -46,7 +46,10 @@ public final class Timeline {
             @JsonPropertyDescription(
                     "True for an attempt that tests another endpoint than the usual one; otherwise missing")
             @Nullable
-            Boolean trial) {}
+            Boolean trial,
+
+            @JsonPropertyDescription("Missing if the endpoint sent none") @Nullable
+            Integer grpcStatus) {}
 
     /** A step that may still change. */
     public final class Step {
@@ -57,10 +60,12 @@ public final class Timeline {
         private long connectNanos = -1;
         private long durationNanos = -1;
         private int status;
-        private boolean trial;
+        private int grpcStatus = -1;
+        private final boolean trial;
         private @Nullable String failure;
 
-        private Step(String kind, String pool, @Nullable Endpoint endpoint) {
+        private Step(String kind, String pool, @Nullable Endpoint endpoint, boolean trial) {
+            this.trial = trial;
             this.kind = kind;
             this.pool = pool;
             this.endpoint = endpoint;
@@ -86,7 +91,8 @@ public final class Timeline {
                     status == 0 ? null : status,
                     failure,
                     durationNanos >= 0,
-                    trial ? true : null);
+                    trial ? true : null,
+                    grpcStatus < 0 ? null : grpcStatus);
         }
     }
 
@@ -120,25 +126,19 @@ public final class Timeline {
         return new Timeline(worker, capture, sender);
     }
 
-    public void attempt(Pool pool, Endpoint endpoint) {
-        begin(new Step("attempt", pool.name(), endpoint));
-    }
-
-    public void markTrial(boolean trial) {
-        if (current != null) {
-            current.trial = trial;
-        }
+    public void attempt(Pool pool, Endpoint endpoint, boolean trial) {
+        begin(new Step("attempt", pool.name(), endpoint, trial));
     }
 
     /** A wait that is renewed, as by polling, stays one step. */
     public void waitFor(String kind, Pool pool) {
         if (current == null || !current.kind.equals(kind)) {
-            begin(new Step(kind, pool.name(), null));
+            begin(new Step(kind, pool.name(), null, false));
         }
     }
 
     private void begin(Step next) {
-        finish(current != null && current.endpoint != null ? "no_connection" : null);
+        finish(null);
         current = next;
         capture.add(next);
     }
@@ -149,9 +149,10 @@ public final class Timeline {
         }
     }
 
-    public void responded(int status) {
+    public void responded(int status, int grpcStatus) {
         if (current != null) {
             current.status = status;
+            current.grpcStatus = grpcStatus;
         }
     }
 

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Ranges are {@code from} inclusive to {@code to} exclusive.
  */
-final class Octets {
+public final class Octets {
     static final byte CR = '\r';
     static final byte LF = '\n';
     static final byte SP = ' ';
@@ -219,7 +219,7 @@ final class Octets {
     }
 
     /** Whether a range begins with a lower-case ASCII word in any case. */
-    static boolean startsAnyCase(byte[] lowerCase, byte[] bytes, int from, int to) {
+    public static boolean startsAnyCase(byte[] lowerCase, byte[] bytes, int from, int to) {
         if (to - from < lowerCase.length) {
             return false;
         }

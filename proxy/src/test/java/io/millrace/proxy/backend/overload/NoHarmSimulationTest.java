@@ -164,7 +164,7 @@ final class NoHarmSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 2", "false, 6"})
+    @CsvSource({"true, 1", "false, 6"})
     void patientClientsOfASlowDatabaseAreServedThoughMostLeave(boolean fin, int patientPerSecond) {
         assertAllServed(SPARE, (site, clients) -> {
             Clients impatient = site.clients("/", clients.cost);

@@ -244,6 +244,7 @@ final class SimulatedSite {
         private final long begunNanos = nowNanos;
         private final Clients clients;
         private EndpointSlot slot;
+        private LearnedLimit limit;
         private boolean ended;
 
         Request(Clients clients, Node node) {
@@ -275,6 +276,7 @@ final class SimulatedSite {
 
         @Override
         public void onSlot(Endpoint endpoint) {
+            limit = endpoint.learnedLimit();
             passage.begin(endpoint.traffic(), 0, nowNanos);
             if (node.pool.controlsOverload()) {
                 load.begin(node.pool, endpoint, slot, clients.kind, nowNanos);
@@ -308,8 +310,10 @@ final class SimulatedSite {
                 return;
             }
             ended = true;
+            boolean goesOn =
+                    clients.leavesWithFin && limit != null && limit.awaitsLateResponse(passage.sentNanos(), nowNanos);
             load.onUnanswered(passage.sentNanos(), nowNanos);
-            if (!clients.leavesWithFin) {
+            if (!goesOn) {
                 load.end();
             }
             passage.end();

@@ -78,10 +78,10 @@ class Http1RequiredIT {
     @Test
     void whatHasSentMoreOfItsBodyThanIsKeptIsNotSentAgainAndThoseThatFollowAreWhole() throws Exception {
         startNode("auto");
-        String body = "x".repeat(20_000);
-        String post = "POST /x HTTP/1.1\r\nHost: a\r\nContent-Length: 20000\r\n\r\n" + body;
+        String body = "x".repeat(1_000_000);
+        String post = "POST /x HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000\r\n\r\n" + body;
         assertThat(node.exchange(post).status()).isEqualTo(502);
-        assertThat(node.exchange(post).text()).isEqualTo("old" + body);
+        assertThat(node.exchange(request("POST")).text()).isEqualTo("old");
         assertThat(backend.calls()).hasSize(1);
         assertThat(backend.http1Requests()).hasSize(1);
     }

@@ -12,6 +12,7 @@ import io.millrace.proxy.testing.Http2Backend.Call;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.WireResponse;
 import io.netty.handler.codec.http2.Http2Settings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of requests when a backend ends their shared connection, goes down, or is taken out by the operator. */
 @ExtendWith(CleanState.class)
@@ -115,22 +119,35 @@ class Http2UpstreamEndsIT {
         assertThat(backend.connections()).hasSize(2);
     }
 
-    @Test
-    void aWholeRequestIsSentAgainWithItsEnd() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {16_384, 65_535, 1_000_000})
+    void aWholeFirstWindowIsSentAgainWithItsTrailers(int bytes) throws Exception {
+        backend.close();
+        backend = Http2Backend.start(Http2Settings.defaultSettings().initialWindowSize(bytes), waiting::add);
         node = TestNode.start(1, text(backend.address()));
-        try (RawClient client = held(upload(16_384) + "x".repeat(16_384))) {
-            backend.script(call -> call.ok("" + call.body().length));
+        String head = post("/one").replace("Content-Length: 0", "Transfer-Encoding: chunked");
+        String body = "0123456".repeat(bytes).substring(0, bytes);
+        try (RawClient client = held(head + Integer.toHexString(bytes) + "\r\n" + body + "\r\n0\r\nSum: 7\r\n\r\n")) {
+            backend.script(call -> call.ok(new String(call.body(), StandardCharsets.US_ASCII)
+                    + call.trailersOrNull().get("sum")));
             waiting.get(0).goAway(0);
-            assertThat(client.response().text()).isEqualTo("16384");
+
+            assertThat(client.response().text()).isEqualTo(body + "7");
         }
     }
 
-    @Test
-    void aRequestIsNotSentAgainWhenMoreOfItHasLeftThanIsKept() throws Exception {
-        node = TestNode.start(1, text(backend.address()));
-        try (RawClient client = held(upload(16_385) + "x".repeat(16_385))) {
+    @ParameterizedTest
+    @CsvSource({"65535, 1000000", "8000000, 6000000"})
+    void aRequestBeyondTheWindowOrTheBudgetIsNotSentAgain(int window, int bytes) throws Exception {
+        backend.close();
+        backend = Http2Backend.start(Http2Settings.defaultSettings().initialWindowSize(window), waiting::add);
+        node = TestNode.startWithBudget("16MiB", text(backend.address()));
+        try (RawClient client = held(upload(bytes) + "x".repeat(bytes))) {
             waiting.get(0).goAway(0);
-            assertThat(client.response().status()).isEqualTo(503);
+
+            WireResponse response = client.response();
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.text()).contains("closed the connection", "too large to retry");
         }
         assertThat(pathsAtBackend()).containsExactly("/one");
     }

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.tap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Answers;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -32,10 +34,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code millrace ctl tap} on a node without an access log. */
 @ExtendWith(CleanState.class)
-@ExpectedLog({"^ENDPOINT_", "^ZONE_", "^POOL_", "^PANIC_"})
+@ExpectedLog({"^ENDPOINT_", "^ZONE_", "^POOL_", "^PANIC_", "answer not passed on"})
 final class TapIT {
     @TempDir
     private Path directory;
@@ -94,6 +98,8 @@ final class TapIT {
                       - { match: { path: /cached }, pool: three, cache: on, retries: { statuses: [ 503 ] }, auth: { forward: { pool: app } } }
                       - { match: { path: /denied }, pool: app, access: { deny: [ 127.0.0.1 ] }, name: closed }
                       - { match: { path: /narrow }, pool: narrow }
+                      - { match: { path: /timed }, pool: narrow, timeouts: { response-head: 50ms } }
+                      - { match: { path: /idle }, pool: narrow, timeouts: { stream-idle: 200ms } }
                       - { match: { path: /dead }, pool: dead }
                       - { pool: app }
                   - { name: secure, bind: "127.0.0.1:0", protocol: https, http3: on, pool: app, tls: { certificates: [ { certificate: a.pem, key: a.key } ] } }
@@ -149,6 +155,39 @@ final class TapIT {
                         dead + " for cache -> connect_refused",
                         bad.address() + " for cache -> 503 retried_status",
                         app.address() + " for cache -> 200");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            # path; response; the tap's step; outcome; counts as an error; gateway failures
+            /narrow; 200 OK|Content-Length: 0||; 200; served; false; 0
+            /narrow; 404 No|Content-Length: 0||; 404; served; true; 0
+            /narrow; 503 No|Content-Length: 0||; 503; failed; true; 1
+            /narrow; 200 OK|Content-Length: x||; bad_answer; failed; true; 1
+            /narrow; 503 No|Transfer-Encoding: chunked||x|; 503 bad_answer; failed; true; 1
+            /narrow; 200 OK|grpc-status: 13|Content-Length: 0||; 200 grpc-status=13; failed; true; 0
+            /narrow; 200 OK|Transfer-Encoding: chunked||0|grpc-status: 14||; 200 grpc-status=14; failed; true; 0
+            /narrow; 200 OK|Transfer-Encoding: chunked||0|grpc-status: 0||; 200 grpc-status=0; served; false; 0
+            /timed; 200; head_too_late; failed; true; 1
+            /idle; 200 OK|Content-Length: 9||half; 200 stalled; failed; true; 0
+            /idle; 200 OK|Content-Type: text/event-stream||data|; 200 stalled; failed; false; 0
+            """)
+    void theTapTheOutcomeAndTheEndpointAgreeOnAnAttempt(
+            String path, String response, String step, String outcome, boolean error, int failures) throws Exception {
+        bad.script(BackendScript.onceAndHold("HTTP/1.1 " + response.replace("|", "\r\n")));
+        Run tap = new Run("tap --limit 1");
+        try (RawClient client = RawClient.connect(address("web"))) {
+            client.send(request(path));
+            assertThat(tap.output()).contains(" " + outcome).containsOnlyOnce(bad.address() + " -> " + step);
+        }
+
+        Traffic traffic =
+                node.node().inForce().pools().get(2).endpoints().get(0).traffic();
+        List<Boolean> errors = new CopyOnWriteArrayList<>();
+        node.node().context().workers().onEach(worker -> errors.add(traffic.latestWasError(worker.index())));
+        assertThat(errors.contains(true)).isEqualTo(error);
+        assertThat(traffic.gatewayFailures()).isEqualTo(failures);
+        assertThat(traffic.inFlight()).isZero();
     }
 
     @Test

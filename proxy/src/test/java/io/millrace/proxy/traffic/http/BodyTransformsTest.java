@@ -331,6 +331,7 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
                 64 * 1024,
                 0,
                 never,
+                0,
                 Http2Settings.DEFAULT,
                 null,
                 null,

@@ -12,6 +12,7 @@ import io.millrace.proxy.net.socket.SocketHandler;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.http.ClientClose;
 import io.millrace.proxy.traffic.http.DownstreamStream;
 import io.millrace.proxy.traffic.http.Exchange;
 import io.millrace.proxy.traffic.http.Failure;
@@ -104,6 +105,9 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     /** Whether the connection closes for a timeout or for memory, so that the rest of an upload gets no extra time. */
     private boolean evicted;
 
+    /** When the client last sent data, or was read again after a pause, by {@link #readingNanos}. */
+    private long lastInputNanos;
+
     private long arrivedNanos;
     private int answersAhead;
     private long unsentBytes;
@@ -170,6 +174,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
 
     @Override
     public void onData(ByteBuf in) {
+        lastInputNanos = readingNanos();
         if (pending != null) {
             pending.writeBytes(in);
             if (!consuming) {
@@ -202,6 +207,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
 
     @Override
     public void onSpliced(long bytes) {
+        lastInputNanos = readingNanos();
         stream.onSpliced(bytes);
     }
 
@@ -255,6 +261,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     private void resumeReading() {
         if (paused && socket.open()) {
             paused = false;
+            lastInputNanos = readingNanos();
             socket.reading(true);
         }
     }
@@ -401,8 +408,15 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     @Override
     public void onInputEnd() {
         inputEnded = true;
-        exchange.onClientInputEnded();
+        if (inExchange() && !exchange.respondsLocally()) {
+            ClientClose.onFin(exchange, readingNanos() - lastInputNanos);
+        }
         closeIfNothingCanFollow();
+    }
+
+    /** A clock that stands while the worker stalls or the connection waits for its bandwidth group. */
+    private long readingNanos() {
+        return worker.ranNanos() - socket.throttledNanos();
     }
 
     // ---- the answer -----------------------------------------------------------------------------------------------

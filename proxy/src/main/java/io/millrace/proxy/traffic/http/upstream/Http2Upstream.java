@@ -170,6 +170,10 @@ final class Http2Upstream extends SharedUpstream
         return true;
     }
 
+    int peerWindowBytes() {
+        return connection.settings().peerWindowBytes();
+    }
+
     /** Whether the endpoint takes a WebSocket. */
     boolean tunnels() {
         return connection.settings().peerTunnels();

@@ -138,6 +138,11 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     }
 
     @Override
+    public int firstWindowBytes() {
+        return connection.peerWindowBytes();
+    }
+
+    @Override
     public void requestData(ByteBuf source, int bytes) {
         if (open()) {
             sendData(source, bytes);
@@ -393,7 +398,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
         if (!byPeer) {
             exchange.receiver.onResponseRefused(Refusal.MALFORMED_HTTP2);
         } else if (connection.headRefused() && !answerBegun) {
-            exchange.onHeadRefused();
+            exchange.fail(Failure.HEAD_TOO_LONG);
         } else if (code == ErrorCode.REFUSED_STREAM && !answerBegun) {
             endpoint().sharedCounters().refused().increment();
             exchange.repeats.onUpstreamRefused();
@@ -414,7 +419,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
             return;
         }
         if (connection.headRefused() && !answerBegun) {
-            exchange.onHeadRefused();
+            exchange.fail(Failure.HEAD_TOO_LONG);
         } else {
             exchange.repeats.onUpstreamLost(answerBegun);
         }

@@ -105,7 +105,7 @@ function entry(request) {
       [el('dt', {}, label), el('dd', {class: failed ? 'failed' : null}, text)])));
 }
 
-function stepText({kind, by, pool, endpoint, startMs, durationMs, connectMs, status, failure, finished, trial}) {
+function stepText({kind, by, pool, endpoint, startMs, durationMs, connectMs, status, failure, finished, trial, grpcStatus}) {
   return join(' ', `+${millis(startMs)}`, endpoint ? `${pool}/${endpoint}` : `${pool} ${kind}`, named('for', by), trial && 'as a trial', '→',
-    join(' ', status, failure) || (finished ? 'done' : 'unfinished'), `after ${millis(durationMs)}`, connectMs >= 0 && `(connect ${millis(connectMs)})`);
+    join(' ', status, grpcStatus >= 0 && `grpc-status=${grpcStatus}`, failure) || (finished ? 'done' : 'unfinished'), `after ${millis(durationMs)}`, connectMs >= 0 && `(connect ${millis(connectMs)})`);
 }
