@@ -88,7 +88,7 @@ public class ExchangeHeadsBenchmark {
         int written = out.writerIndex() + pool.length();
         read(responseHead, response);
         out.clear();
-        ResponseHeadWriter.write(out, responseHead, responseHead.framing(false), Persistence.KEPT);
+        ResponseHeadWriter.write(out, responseHead, responseHead.framing(false), false, Persistence.KEPT);
         return written + out.writerIndex();
     }
 

@@ -103,7 +103,7 @@ public class HeadWriterBenchmark {
 
     private int response(ResponseHead head) {
         out.clear();
-        ResponseHeadWriter.write(out, head, BodyFraming.LENGTH, Persistence.KEPT);
+        ResponseHeadWriter.write(out, head, BodyFraming.LENGTH, false, Persistence.KEPT);
         return out.writerIndex();
     }
 

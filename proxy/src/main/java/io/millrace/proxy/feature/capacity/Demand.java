@@ -18,6 +18,4 @@ public record Demand(
         Map<String, Workload> pools,
         Map<String, Map<String, Double>> nodeZones,
         Map<String, Workload> addressPools,
-        Map<String, Workload> reported) {
-    public static final Demand NONE = new Demand(Map.of(), Map.of(), Map.of(), Map.of());
-}
+        Map<String, Workload> reported) {}

@@ -3,6 +3,10 @@ package io.millrace.proxy.stats.tally;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.stats.outcome.ReplyPattern;
 import io.millrace.proxy.stats.outcome.UsualTime;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * What has come of all that went one way: by one route of a listener, or through one endpoint.
@@ -142,5 +146,12 @@ public final class Tally {
         synchronized (GUARD) {
             latency(phase).addLastMinuteTo(sums, nowNanos);
         }
+    }
+
+    /** A counter for each constant of {@code type}. */
+    public static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
+        Map<E, LongAdder> adders = new EnumMap<>(type);
+        EnumSet.allOf(type).forEach(each -> adders.put(each, new LongAdder()));
+        return adders;
     }
 }

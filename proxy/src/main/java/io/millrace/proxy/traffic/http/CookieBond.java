@@ -9,6 +9,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.CookieConfig;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.Octets;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +58,7 @@ final class CookieBond {
         if (affinity.config().mode() != CookieConfig.Mode.PREFIX) {
             return to;
         }
-        int tilde = HeadPart.next(b, from, to, (byte) '~');
+        int tilde = Octets.indexOf('~', b, from, to);
         return tilde < to ? tilde : from;
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.balance.HashKey;
+import io.millrace.proxy.traffic.wire.Octets;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +23,7 @@ final class EndpointErrors {
 
     /** A hash of the path without its query and without parameters such as {@code ;jsessionid=}. */
     static int pathHash(RequestHead head) {
-        int end = indexOf(';', head.bytes(), head.pathStart(), head.pathEnd());
+        int end = Octets.indexOf(';', head.bytes(), head.pathStart(), head.pathEnd());
         return (int) HashKey.of(head.bytes(), head.pathStart(), end);
     }
 
@@ -43,8 +44,8 @@ final class EndpointErrors {
     static int grpcStatus(byte[] trailers, int length) {
         int line = 0;
         while (line < length) {
-            int end = indexOf('\n', trailers, line, length);
-            int colon = indexOf(':', trailers, line, end);
+            int end = Octets.indexOf('\n', trailers, line, length);
+            int colon = Octets.indexOf(':', trailers, line, end);
             if (FieldLines.sameName(GRPC_STATUS, trailers, line, colon)) {
                 return parseCode(trailers, colon + 1, end);
             }
@@ -66,14 +67,5 @@ final class EndpointErrors {
             }
         }
         return code;
-    }
-
-    /** The first position of {@code wanted}, or {@code to} if there is none. */
-    private static int indexOf(char wanted, byte[] bytes, int from, int to) {
-        int at = from;
-        while (at < to && bytes[at] != wanted) {
-            at++;
-        }
-        return at;
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.Octets;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,7 +29,8 @@ public final class ForwardedProto {
         int field = firstField(head, FieldName.X_FORWARDED_PROTO, asReceived);
         if (field >= 0) {
             int start = head.valueStart(field);
-            return isSecure(head.bytes(), start, next(head.bytes(), start, head.valueEnd(field), ','));
+            return isSecure(
+                    head.bytes(), start, Octets.indexOfUnquoted(',', head.bytes(), start, head.valueEnd(field)));
         }
         field = firstField(head, FieldName.FORWARDED, asReceived);
         return field < 0
@@ -46,11 +48,11 @@ public final class ForwardedProto {
     }
 
     private static boolean hasSecureProto(byte[] bytes, int from, int to, boolean otherwise) {
-        int elementEnd = next(bytes, from, to, ',');
+        int elementEnd = Octets.indexOfUnquoted(',', bytes, from, to);
         int at = from;
         while (at < elementEnd) {
             int start = HeadPart.afterSpaces(bytes, at, elementEnd);
-            int end = next(bytes, start, elementEnd, ';');
+            int end = Octets.indexOfUnquoted(';', bytes, start, elementEnd);
             if (FieldLines.sameName(PROTO, bytes, start, Math.min(end, start + PROTO.length))) {
                 return isSecure(bytes, start + PROTO.length, end);
             }
@@ -66,16 +68,5 @@ public final class ForwardedProto {
             end--;
         }
         return FieldLines.sameName(HTTPS, bytes, start, end) || FieldLines.sameName(WSS, bytes, start, end);
-    }
-
-    /** The offset of the next {@code separator} outside quotes, or {@code to}. */
-    private static int next(byte[] bytes, int from, int to, char separator) {
-        boolean quoted = false;
-        int at = from;
-        while (at < to && (quoted || bytes[at] != separator)) {
-            quoted ^= bytes[at] == '"';
-            at += quoted && bytes[at] == '\\' ? 2 : 1;
-        }
-        return Math.min(at, to);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.traffic.wire.Head;
+import io.millrace.proxy.traffic.wire.Octets;
 import io.millrace.proxy.traffic.wire.RequestHead;
 
 /**
@@ -73,8 +74,8 @@ final class HeadPart {
             return MISSING;
         }
         byte[] bytes = answer.bytes();
-        int end = next(bytes, answer.valueStart(field), answer.valueEnd(field), (byte) ';');
-        int equals = next(bytes, answer.valueStart(field), end, (byte) '=');
+        int end = Octets.indexOf(';', bytes, answer.valueStart(field), answer.valueEnd(field));
+        int equals = Octets.indexOf('=', bytes, answer.valueStart(field), end);
         int nameEnd = beforeSpaces(bytes, answer.valueStart(field), equals);
         int nameStart = nameEnd - name.length;
         boolean same = equals < end && nameStart == answer.valueStart(field) && begins(bytes, nameStart, name);
@@ -86,7 +87,7 @@ final class HeadPart {
         int at = start;
         while (at < end) {
             at = afterSpaces(bytes, at, end);
-            int next = next(bytes, at, end, separator);
+            int next = Octets.indexOf(separator, bytes, at, end);
             int valueStart = at + name.length + 1;
             if (valueStart < next && bytes[valueStart - 1] == '=' && begins(bytes, at, name)) {
                 return range(valueStart, next);
@@ -94,14 +95,6 @@ final class HeadPart {
             at = next + 1;
         }
         return MISSING;
-    }
-
-    static int next(byte[] bytes, int from, int end, byte wanted) {
-        int at = from;
-        while (at < end && bytes[at] != wanted) {
-            at++;
-        }
-        return at;
     }
 
     /** The first offset from {@code from} on that holds no space, at most {@code end}. */

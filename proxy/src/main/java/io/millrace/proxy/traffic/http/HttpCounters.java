@@ -3,11 +3,11 @@ package io.millrace.proxy.traffic.http;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
+import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.h2.ErrorCode;
 import io.millrace.proxy.traffic.h2.Flood;
 import io.millrace.proxy.traffic.wire.Refusal;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,22 +26,14 @@ public final class HttpCounters {
     private final LongAdder pipelinePauses = new LongAdder();
     private final LongAdder discardOverflows = new LongAdder();
     private final LongAdder upgrades = new LongAdder();
-    private final Map<Refusal, LongAdder> refusals = adders(Refusal.class);
-    private final Map<Refusal, LongAdder> badAnswers = adders(Refusal.class);
-    private final Map<Failure, LongAdder> failures = adders(Failure.class);
+    private final Map<Refusal, LongAdder> refusals = Tally.adders(Refusal.class);
+    private final Map<Refusal, LongAdder> badAnswers = Tally.adders(Refusal.class);
+    private final Map<Failure, LongAdder> failures = Tally.adders(Failure.class);
     private final LongAdder http2Connections = new LongAdder();
     private final LongAdder http2Malformed = new LongAdder();
-    private final Map<ErrorCode, LongAdder> http2Broken = adders(ErrorCode.class);
-    private final Map<Flood, LongAdder> floods = adders(Flood.class);
+    private final Map<ErrorCode, LongAdder> http2Broken = Tally.adders(ErrorCode.class);
+    private final Map<Flood, LongAdder> floods = Tally.adders(Flood.class);
     private final Http3Counters http3 = new Http3Counters();
-
-    private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
-        Map<E, LongAdder> adders = new EnumMap<>(type);
-        for (E each : type.getEnumConstants()) {
-            adders.put(each, new LongAdder());
-        }
-        return adders;
-    }
 
     /** The outcome of a request that is refused for its syntax or size. */
     public static Cause cause(Refusal refusal) {

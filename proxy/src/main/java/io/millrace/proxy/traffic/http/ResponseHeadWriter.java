@@ -33,11 +33,6 @@ public final class ResponseHeadWriter {
         return head.length() + head.fieldCount() + ADDITIONS;
     }
 
-    /** Writes the head of a final answer, whose body follows in {@code framing}. */
-    static void write(ByteBuf out, ResponseHead head, BodyFraming framing, Persistence persistence) {
-        write(out, head, framing, false, persistence);
-    }
-
     /**
      * Writes the head of a final answer, whose body follows in {@code framing}.
      *

@@ -16,6 +16,7 @@ import io.millrace.proxy.net.tls.Alpn;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending;
@@ -37,7 +38,6 @@ import io.millrace.proxy.traffic.l4.udp.UdpCounters;
 import io.millrace.proxy.traffic.tap.Capture;
 import io.millrace.proxy.traffic.tap.TapPoint;
 import java.net.InetSocketAddress;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,8 +72,8 @@ public final class Listener implements ConnectionOwner {
     private final LongAdder pauses = new LongAdder();
     private final LongAdder failedAccepts = new LongAdder();
     private final LongAdder failed = new LongAdder();
-    private final Map<EntranceFailure, LongAdder> entranceFailures = adders(EntranceFailure.class);
-    private final Map<ConnectionFailure, LongAdder> connectionFailures = adders(ConnectionFailure.class);
+    private final Map<EntranceFailure, LongAdder> entranceFailures = Tally.adders(EntranceFailure.class);
+    private final Map<ConnectionFailure, LongAdder> connectionFailures = Tally.adders(ConnectionFailure.class);
     private final HttpCounters httpCounters = new HttpCounters();
     private final TlsCounters tlsCounters = new TlsCounters();
     private final ConcurrentMap<Integer, HandshakeQueue> handshakes = new ConcurrentHashMap<>();
@@ -106,14 +106,6 @@ public final class Listener implements ConnectionOwner {
         this.outcomes = protocol == Protocol.UDP
                 ? udp.counters().outcomes()
                 : protocol.speaksHttp() ? httpCounters.outcomes() : new OutcomeCounts();
-    }
-
-    private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
-        Map<E, LongAdder> adders = new EnumMap<>(type);
-        for (E each : type.getEnumConstants()) {
-            adders.put(each, new LongAdder());
-        }
-        return adders;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.Octets;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +65,10 @@ public final class AcceptedEncodings {
             int end = request.valueEnd(field);
             int from = request.valueStart(field);
             while (from < end) {
-                int to = indexOf(bytes, from, end, ',');
-                int semicolon = indexOf(bytes, from, to, ';');
-                int slot = slot(bytes, skipSpaces(bytes, from, semicolon), trimSpaces(bytes, from, semicolon));
+                int to = Octets.indexOf(',', bytes, from, end);
+                int semicolon = Octets.indexOf(';', bytes, from, to);
+                int slot =
+                        slot(bytes, Octets.skipSpace(bytes, from, semicolon), Octets.trimSpace(bytes, from, semicolon));
                 if (slot != UNLISTED) {
                     long weight = semicolon == to ? FULL_WEIGHT : thousandths(bytes, semicolon + 1, to);
                     weights = (weights & ~(SLOT_MASK << (slot * SLOT_BITS))) | ((weight + 1) << (slot * SLOT_BITS));
@@ -102,8 +104,8 @@ public final class AcceptedEncodings {
 
     /** Reads {@code q=0.5}. Some clients leave out the zero or send more than three decimals. */
     private static int thousandths(byte[] bytes, int start, int end) {
-        int from = skipSpaces(bytes, start, end);
-        int to = trimSpaces(bytes, from, end);
+        int from = Octets.skipSpace(bytes, start, end);
+        int to = Octets.trimSpace(bytes, from, end);
         if (to - from < 3 || !is(bytes, from, from + 2, "q=")) {
             return 0;
         }
@@ -135,29 +137,5 @@ public final class AcceptedEncodings {
             }
         }
         return true;
-    }
-
-    private static int indexOf(byte[] bytes, int from, int to, char wanted) {
-        int at = from;
-        while (at < to && bytes[at] != wanted) {
-            at++;
-        }
-        return at;
-    }
-
-    private static int skipSpaces(byte[] bytes, int from, int to) {
-        int at = from;
-        while (at < to && (bytes[at] == ' ' || bytes[at] == '\t')) {
-            at++;
-        }
-        return at;
-    }
-
-    private static int trimSpaces(byte[] bytes, int from, int to) {
-        int at = to;
-        while (at > from && (bytes[at - 1] == ' ' || bytes[at - 1] == '\t')) {
-            at--;
-        }
-        return at;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.millrace.proxy.traffic.wire.Octets;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
@@ -12,7 +13,7 @@ public final class DotSegments {
     /** Whether the path has a dot segment (RFC 3986 section 5.2.4), also one written with {@code %2e}. */
     static boolean occur(byte[] path, int from, int to) {
         for (int at = from; at < to; at++) {
-            if (path[at] == '/' && dots(path, at + 1, segmentEnd(path, at + 1, to)) > 0) {
+            if (path[at] == '/' && dots(path, at + 1, Octets.indexOf('/', path, at + 1, to)) > 0) {
                 return true;
             }
         }
@@ -25,7 +26,7 @@ public final class DotSegments {
         int length = 0;
         int at = from;
         while (at < to) {
-            int end = segmentEnd(path, at + 1, to);
+            int end = Octets.indexOf('/', path, at + 1, to);
             int dots = dots(path, at + 1, end);
             if (dots == 0) {
                 System.arraycopy(path, at, out, length, end - at);
@@ -73,14 +74,6 @@ public final class DotSegments {
             }
         }
         return dots;
-    }
-
-    static int segmentEnd(byte[] path, int from, int to) {
-        int at = from;
-        while (at < to && path[at] != '/') {
-            at++;
-        }
-        return at;
     }
 
     /** The length of the character or escape at this offset. */

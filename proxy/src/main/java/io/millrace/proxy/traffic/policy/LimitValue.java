@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.traffic.policy.LimitKey.By;
 import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.Octets;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.Arrays;
 import java.util.List;
@@ -55,8 +56,8 @@ final class LimitValue {
                 continue;
             }
             for (int start = head.valueStart(field); start < fieldEnd; ) {
-                int end = QueryParameters.indexOf(';', bytes, start, fieldEnd);
-                int equals = QueryParameters.indexOf('=', bytes, start, end);
+                int end = Octets.indexOf(';', bytes, start, fieldEnd);
+                int equals = Octets.indexOf('=', bytes, start, end);
                 int nameStart = skipPadding(bytes, start, equals);
                 if (Arrays.equals(
                         bytes, nameStart, trimPadding(bytes, nameStart, equals), nameBytes, 0, nameBytes.length)) {
@@ -76,8 +77,7 @@ final class LimitValue {
     private static long cookieHash(byte[] bytes, int from, int to) {
         int start = skipPadding(bytes, from, to);
         int end = trimPadding(bytes, start, to);
-        boolean encoded = QueryParameters.indexOf('%', bytes, start, end) < end
-                || QueryParameters.indexOf('+', bytes, start, end) < end;
+        boolean encoded = Octets.indexOf('%', bytes, start, end) < end || Octets.indexOf('+', bytes, start, end) < end;
         // Backends disagree on whether + is a space here.
         return encoded ? hash(QueryParameters.decode(bytes, start, end).replace('+', ' ')) : hash(bytes, start, end);
     }

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.traffic.route.PathView;
+import io.millrace.proxy.traffic.wire.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -84,7 +85,7 @@ public final class PrefixChange implements PathChange {
             while (at < to && path[at] == '/') {
                 at++;
             }
-            int end = DotSegments.segmentEnd(path, at, to);
+            int end = Octets.indexOf('/', path, at, to);
             if (endOfText(segment, path, at, end) != end) {
                 return -1;
             }

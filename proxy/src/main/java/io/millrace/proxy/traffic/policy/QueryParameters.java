@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.millrace.proxy.traffic.wire.Octets;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,23 +20,14 @@ public final class QueryParameters {
         List<String> values = new ArrayList<>();
         int queryEnd = head.targetEnd();
         for (int start = head.pathEnd() + 1; start < queryEnd; ) {
-            int end = indexOf('&', bytes, start, queryEnd);
-            int equals = indexOf('=', bytes, start, end);
+            int end = Octets.indexOf('&', bytes, start, queryEnd);
+            int equals = Octets.indexOf('=', bytes, start, end);
             if (equals - start >= name.length() && decode(bytes, start, equals).equals(name)) {
                 values.add(decode(bytes, Math.min(equals + 1, end), end));
             }
             start = end + 1;
         }
         return values;
-    }
-
-    /** The first offset of {@code wanted} in {@code bytes[start, end)}, or {@code end}. */
-    public static int indexOf(char wanted, byte[] bytes, int start, int end) {
-        int at = start;
-        while (at < end && bytes[at] != wanted) {
-            at++;
-        }
-        return at;
     }
 
     /** A malformed escape stays as it is. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.re2j.Pattern;
 import io.millrace.proxy.config.policy.ValueMatch;
+import io.millrace.proxy.traffic.wire.Octets;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ final class ValueCondition {
         }
         int from = start;
         while (from <= end) {
-            int comma = itemEnd(bytes, from, end);
+            int comma = Octets.indexOfUnquoted(',', bytes, from, end);
             int to = comma;
             while (from < to && isSpace(bytes[from])) {
                 from++;
@@ -46,17 +47,6 @@ final class ValueCondition {
             from = comma + 1;
         }
         return false;
-    }
-
-    /** A comma in a quoted string does not end an item (RFC 9110 section 5.6.1). */
-    private static int itemEnd(byte[] bytes, int from, int end) {
-        boolean quoted = false;
-        int at = from;
-        while (at < end && (quoted || bytes[at] != ',')) {
-            quoted ^= bytes[at] == '"';
-            at += quoted && bytes[at] == '\\' ? 2 : 1;
-        }
-        return Math.min(at, end);
     }
 
     private static boolean isSpace(byte octet) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.route;
 
+import io.millrace.proxy.traffic.wire.Octets;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 
@@ -61,10 +62,7 @@ final class NormalPath {
     static int removeDotSegments(byte[] path, int length) {
         int written = 0;
         for (int slash = 0; slash < length; ) {
-            int next = slash + 1;
-            while (next < length && path[next] != '/') {
-                next++;
-            }
+            int next = Octets.indexOf('/', path, slash + 1, length);
             int dots = dots(path, slash + 1, next);
             if (dots == 0) {
                 System.arraycopy(path, slash, path, written, next - slash);

@@ -21,9 +21,7 @@ final class AuthSchemes {
     static boolean connectionBased(byte[] b, int from, int to) {
         int p = from;
         while (p < to) {
-            while (p < to && Octets.space(b[p])) {
-                p++;
-            }
+            p = Octets.skipSpace(b, p, to);
             for (byte[] scheme : CONNECTION_BASED) {
                 if (Octets.startsAnyCase(scheme, b, p, to)) {
                     return true;
@@ -33,19 +31,8 @@ final class AuthSchemes {
                 // The usual case is one long token, which is not worth reading byte by byte.
                 return false;
             }
-            p = elementEnd(b, p, to) + 1;
+            p = Octets.indexOfUnquoted(',', b, p, to) + 1;
         }
         return false;
-    }
-
-    /** The offset of the next comma outside quotes, or {@code to}. */
-    private static int elementEnd(byte[] b, int from, int to) {
-        boolean quoted = false;
-        int p = from;
-        while (p < to && (quoted || b[p] != ',')) {
-            quoted ^= b[p] == '"';
-            p += quoted && b[p] == '\\' ? 2 : 1;
-        }
-        return Math.min(p, to);
     }
 }

@@ -30,10 +30,7 @@ final class Authority {
     }
 
     private static int literalEnd(byte[] b, int from, int to) {
-        int p = from + 1;
-        while (p < to && b[p] != ']') {
-            p++;
-        }
+        int p = Octets.indexOf(']', b, from + 1, to);
         return p < to && Ipv6Text.valid(b, from + 1, p) ? p + 1 : -1;
     }
 

@@ -40,10 +40,7 @@ final class Ipv6Text {
         int groups = 0;
         int start = from;
         while (start <= to) {
-            int end = start;
-            while (end < to && b[end] != ':') {
-                end++;
-            }
+            int end = Octets.indexOf(':', b, start, to);
             if (hexGroup(b, start, end)) {
                 groups++;
             } else if (ipv4Allowed && end == to && ipv4(b, start, end)) {
@@ -69,10 +66,7 @@ final class Ipv6Text {
         int parts = 0;
         int start = from;
         while (start <= to) {
-            int end = start;
-            while (end < to && b[end] != '.') {
-                end++;
-            }
+            int end = Octets.indexOf('.', b, start, to);
             if (!decimalOctet(b, start, end)) {
                 return false;
             }

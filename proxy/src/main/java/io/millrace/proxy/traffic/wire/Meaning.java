@@ -159,11 +159,8 @@ final class Meaning {
             return;
         }
         while (from < end && options <= head.rules().maxFields()) {
-            int comma = from;
-            while (comma < end && b[comma] != ',') {
-                comma++;
-            }
-            readOption(b, skipSpace(b, from, comma), trimSpace(b, from, comma));
+            int comma = Octets.indexOf(',', b, from, end);
+            readOption(b, Octets.skipSpace(b, from, comma), Octets.trimSpace(b, from, comma));
             from = comma + 1;
         }
     }
@@ -192,21 +189,5 @@ final class Meaning {
                 head.drop(i);
             }
         }
-    }
-
-    private static int skipSpace(byte[] b, int from, int to) {
-        int p = from;
-        while (p < to && Octets.space(b[p])) {
-            p++;
-        }
-        return p;
-    }
-
-    private static int trimSpace(byte[] b, int from, int to) {
-        int p = to;
-        while (p > from && Octets.space(b[p - 1])) {
-            p--;
-        }
-        return p;
     }
 }

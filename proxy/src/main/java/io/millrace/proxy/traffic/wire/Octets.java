@@ -252,6 +252,42 @@ public final class Octets {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
+    /** The first position of {@code wanted}, or {@code to} if there is none. */
+    public static int indexOf(int wanted, byte[] bytes, int from, int to) {
+        int at = from;
+        while (at < to && bytes[at] != wanted) {
+            at++;
+        }
+        return at;
+    }
+
+    /** As {@link #indexOf}, outside quoted strings. */
+    public static int indexOfUnquoted(char wanted, byte[] bytes, int from, int to) {
+        boolean quoted = false;
+        int at = from;
+        while (at < to && (quoted || bytes[at] != wanted)) {
+            quoted ^= bytes[at] == '"';
+            at += quoted && bytes[at] == '\\' ? 2 : 1;
+        }
+        return Math.min(at, to);
+    }
+
+    public static int skipSpace(byte[] bytes, int from, int to) {
+        int at = from;
+        while (at < to && space(bytes[at])) {
+            at++;
+        }
+        return at;
+    }
+
+    public static int trimSpace(byte[] bytes, int from, int to) {
+        int at = to;
+        while (at > from && space(bytes[at - 1])) {
+            at--;
+        }
+        return at;
+    }
+
     private static boolean is(int kind, byte octet) {
         return (CLASSES[octet & 0xff] & kind) != 0;
     }

@@ -19,17 +19,12 @@ final class Protocols {
     static boolean tunnelled(byte[] b, int from, int to) {
         int start = from;
         while (start < to) {
-            int end = start;
-            while (end < to && b[end] != ',') {
-                end++;
-            }
-            if (!tunnelledProtocol(b, start, trimmed(b, start, end))) {
+            int end = Octets.indexOf(',', b, start, to);
+            if (!tunnelledProtocol(b, start, Octets.trimSpace(b, start, end))) {
                 return false;
             }
             start = end + 1;
-            while (start < to && Octets.space(b[start])) {
-                start++;
-            }
+            start = Octets.skipSpace(b, start, to);
         }
         return from < to && b[to - 1] != ',';
     }
@@ -48,13 +43,5 @@ final class Protocols {
             }
         }
         return true;
-    }
-
-    private static int trimmed(byte[] b, int from, int to) {
-        int p = to;
-        while (p > from && Octets.space(b[p - 1])) {
-            p--;
-        }
-        return p;
     }
 }

@@ -29,9 +29,7 @@ final class RequestTarget {
             return false;
         }
         pathEnd = pathStart;
-        while (pathEnd < to && b[pathEnd] != '?') {
-            pathEnd++;
-        }
+        pathEnd = Octets.indexOf('?', b, pathEnd, to);
         return true;
     }
 

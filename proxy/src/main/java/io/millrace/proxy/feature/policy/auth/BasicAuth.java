@@ -10,11 +10,11 @@ import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.Pause;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
-import io.millrace.proxy.traffic.policy.QueryParameters;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RequestFilter;
 import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.Octets;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.Arrays;
 import java.util.Base64;
@@ -65,7 +65,7 @@ final class BasicAuth implements RequestFilter {
 
     private Decision verify(Request request) {
         byte[] credentials = credentials(request.head());
-        int colon = credentials == null ? 0 : QueryParameters.indexOf(':', credentials, 0, credentials.length);
+        int colon = credentials == null ? 0 : Octets.indexOf(':', credentials, 0, credentials.length);
         UsersFile file = users.current();
         if (credentials == null || colon == credentials.length || file.size() == 0) {
             return decide(request, Result.INVALID, null);

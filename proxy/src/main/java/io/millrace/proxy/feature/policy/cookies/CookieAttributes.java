@@ -7,6 +7,7 @@ import io.millrace.proxy.traffic.policy.Response;
 import io.millrace.proxy.traffic.policy.ResponseFilter;
 import io.millrace.proxy.traffic.policy.TextBuffer;
 import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.Octets;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,12 +70,12 @@ final class CookieAttributes implements ResponseFilter {
 
     /** Every semicolon ends a part, even between quotes (RFC 6265 section 5.2). The first part is the cookie itself. */
     void write(byte[] value, int from, int to, TextBuffer out) {
-        int end = indexOf(';', value, from, to);
+        int end = Octets.indexOf(';', value, from, to);
         out.add(value, from, end);
         while (end < to) {
             int start = end;
-            end = indexOf(';', value, start + 1, to);
-            if (keeps(value, start + 1, indexOf('=', value, start + 1, end))) {
+            end = Octets.indexOf(';', value, start + 1, to);
+            if (keeps(value, start + 1, Octets.indexOf('=', value, start + 1, end))) {
                 out.add(value, start, end);
             }
         }
@@ -108,14 +109,5 @@ final class CookieAttributes implements ResponseFilter {
             equal = (value[at] | 0x20) == letters.charAt(at - from);
         }
         return equal;
-    }
-
-    /** Returns {@code to} if there is none. */
-    private static int indexOf(char wanted, byte[] value, int from, int to) {
-        int at = from;
-        while (at < to && value[at] != wanted) {
-            at++;
-        }
-        return at;
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.proxy.traffic.l4.udp;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
-import java.util.EnumMap;
+import io.millrace.proxy.stats.tally.Tally;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -23,21 +23,13 @@ public record UdpCounters(
         this(
                 new LongAdder(),
                 new LongAdder(),
-                adders(FlowEnd.class),
+                Tally.adders(FlowEnd.class),
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
                 new LongAdder(),
-                adders(Drop.class),
+                Tally.adders(Drop.class),
                 new OutcomeCounts());
-    }
-
-    private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
-        Map<E, LongAdder> adders = new EnumMap<>(type);
-        for (E constant : type.getEnumConstants()) {
-            adders.put(constant, new LongAdder());
-        }
-        return adders;
     }
 
     void drop(Drop reason) {
