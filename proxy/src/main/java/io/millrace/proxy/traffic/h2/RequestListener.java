@@ -17,9 +17,8 @@ public interface RequestListener {
     /** The client has broken a rule of the protocol on this stream. The listener resets it. */
     void onMalformed();
 
+    /** The loss of the connection counts as a reset by the peer. */
     void onReset(boolean byPeer);
-
-    void onLost();
 
     void onWritable();
 

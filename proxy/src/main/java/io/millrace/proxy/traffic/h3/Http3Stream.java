@@ -203,12 +203,11 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     }
 
     private void onCancelled() {
-        RequestListener request = listener;
-        if (request != null && !connection.open()) {
-            onLost();
-        } else if (request != null) {
+        if (connection.open()) {
             responding = false;
-            reset(ErrorCode.CANCEL, true, () -> request.onReset(true));
+            reset(ErrorCode.CANCEL, true, true);
+        } else {
+            onLost();
         }
     }
 
@@ -219,10 +218,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     }
 
     void onLost() {
-        RequestListener request = listener;
-        if (request != null) {
-            end(request::onLost);
-        }
+        end(true);
     }
 
     @Override
@@ -301,7 +297,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         }
         if (wire.endSent() && remoteEnded) {
             connection.onServed();
-            end(() -> {});
+            end(false);
         } else if (wire.endSent() && !endReported && listener != null) {
             endReported = true;
             request.onEndSent();
@@ -371,10 +367,10 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
 
     @Override
     public void reset(ErrorCode code, boolean provoked) {
-        reset(code, provoked, () -> {});
+        reset(code, provoked, false);
     }
 
-    private void reset(ErrorCode code, boolean provoked, Runnable report) {
+    private void reset(ErrorCode code, boolean provoked, boolean byPeer) {
         if (listener == null) {
             return;
         }
@@ -390,7 +386,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         } else {
             channel.close();
         }
-        end(report);
+        end(byPeer);
         connection.onReset(provoked, remoteEnded);
     }
 
@@ -404,8 +400,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         };
     }
 
-    /** {@code report} tells the listener why, when it can no longer send. */
-    private void end(Runnable report) {
+    private void end(boolean byPeer) {
         RequestListener request = listener;
         if (request != null) {
             listener = null;
@@ -413,7 +408,9 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
             frames.stop();
             wire.discard();
             worker.cancelDeadline(deadline);
-            report.run();
+            if (byPeer) {
+                request.onReset(true);
+            }
             connection.onEnded(channel.streamId(), request);
         }
     }

@@ -7,7 +7,6 @@ import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.http.BodyReader;
 import io.millrace.proxy.traffic.http.BodyWriter;
 import io.millrace.proxy.traffic.http.Failure;
-import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.Outgoing;
 import io.millrace.proxy.traffic.http.ResponseHeadWriter;
@@ -41,14 +40,13 @@ final class Http1ServerStream extends ServerStream<Http1Downstream> {
     private Spoken spoken = Spoken.HTTP_1_1;
     private Persistence persistence = Persistence.CLOSING;
     private boolean clientEnds;
-    private boolean chunkedUnderstood;
     private boolean expectsContinue;
     private int discardedBytes;
     private boolean answerHeadWritten;
     private int writesBeforeAnswer;
 
     Http1ServerStream(Http1Downstream connection) {
-        super(connection);
+        super(connection, connection.socket);
         this.socket = connection.socket;
         this.out = new Outgoing(socket, worker.spareBuffers());
         this.answer = new BodyWriter(out);
@@ -56,20 +54,21 @@ final class Http1ServerStream extends ServerStream<Http1Downstream> {
 
     /** Ownership: takes {@code head}. */
     void begin(RequestHead head) {
+        settings = connection.settings;
         boolean keepAlive = head.keepAlive();
-        chunkedUnderstood = head.minorVersion() > 0;
-        persistence = !keepAlive ? Persistence.CLOSING : chunkedUnderstood ? Persistence.KEPT : Persistence.KEPT_SAID;
+        boolean http11 = head.minorVersion() > 0;
+        persistence = !keepAlive ? Persistence.CLOSING : http11 ? Persistence.KEPT : Persistence.KEPT_SAID;
         expectsContinue = head.expectContinue();
         discardedBytes = 0;
         answerHeadWritten = false;
-        body.begin(head.framing(), head.contentLength(), connection.settings.rules());
+        body.begin(head.framing(), head.contentLength(), settings.rules());
         clientEnds = !keepAlive && body.complete();
         bodyClock.reset();
         if (!expectsContinue) {
             startBodyClock();
         }
-        spoken = chunkedUnderstood ? Spoken.HTTP_1_1 : Spoken.HTTP_1_0;
-        exchange.begin(head, connection.settings, connection.trusted, connection.client);
+        spoken = http11 ? Spoken.HTTP_1_1 : Spoken.HTTP_1_0;
+        exchange.begin(head, settings, connection.trusted, connection.client);
     }
 
     /** Whether nothing follows the request: it says so, and has no body, after which old clients send a CRLF. */
@@ -228,7 +227,7 @@ final class Http1ServerStream extends ServerStream<Http1Downstream> {
     private BodyFraming framingFor(BodyFraming received) {
         return switch (received) {
             case NONE, LENGTH -> received;
-            case CHUNKED, UNTIL_CLOSE -> chunkedUnderstood ? BodyFraming.CHUNKED : BodyFraming.UNTIL_CLOSE;
+            case CHUNKED, UNTIL_CLOSE -> spoken == Spoken.HTTP_1_1 ? BodyFraming.CHUNKED : BodyFraming.UNTIL_CLOSE;
         };
     }
 
@@ -269,11 +268,6 @@ final class Http1ServerStream extends ServerStream<Http1Downstream> {
     @Override
     public boolean writable() {
         return socket.writable();
-    }
-
-    @Override
-    public int pieceBytes() {
-        return Math.min(super.pieceBytes(), connection.settings.bufferBytes());
     }
 
     @Override
@@ -332,18 +326,6 @@ final class Http1ServerStream extends ServerStream<Http1Downstream> {
         ResponseHeadWriter.writeInterim(out.room(ResponseHeadWriter.bound(response)), response);
         out.flush();
         connection.becomeTunnel(backend, backendEnded, early, idleNanos);
-    }
-
-    // ---- time
-
-    @Override
-    long clientNanos() {
-        return worker.coarseNanos() - socket.throttledNanos();
-    }
-
-    @Override
-    HttpSettings settings() {
-        return connection.settings;
     }
 
     @Override

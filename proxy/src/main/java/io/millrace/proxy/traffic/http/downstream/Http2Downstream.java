@@ -168,7 +168,7 @@ public final class Http2Downstream extends MultiplexedDownstream implements Http
         if (stream.request.reusable() && spare.size() < MOST_SPARE) {
             spare.addLast(stream);
         } else {
-            stream.request.dispose();
+            stream.request.exchange.dispose();
         }
         if (connection.streamCount() == 0) {
             idleSinceNanos = worker.coarseNanos();
@@ -240,7 +240,7 @@ public final class Http2Downstream extends MultiplexedDownstream implements Http
     }
 
     private void dropSpare() {
-        spare.forEach(stream -> stream.request.dispose());
+        spare.forEach(stream -> stream.request.exchange.dispose());
         spare.clear();
     }
 

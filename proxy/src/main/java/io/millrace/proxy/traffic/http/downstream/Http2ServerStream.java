@@ -47,7 +47,7 @@ final class Http2ServerStream extends Http2Stream implements ResponseStream {
 
     @Override
     protected void onLost() {
-        request.onLost();
+        request.onReset(true);
     }
 
     @Override

@@ -182,7 +182,7 @@ public final class Http3Downstream extends MultiplexedDownstream implements Http
     public void onRequestEnded(RequestListener ended) {
         MultiplexedRequest request = (MultiplexedRequest) ended;
         request.over();
-        request.dispose();
+        request.exchange.dispose();
         idleSinceNanos = worker.coarseNanos();
     }
 

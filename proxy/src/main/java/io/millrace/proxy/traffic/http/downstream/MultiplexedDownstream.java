@@ -145,7 +145,7 @@ abstract class MultiplexedDownstream extends HttpDownstream {
     /** Ends all requests, or those that were measured in this state. */
     final void shedRequests(boolean all, HolderState held) {
         forEachRequest(request -> {
-            if (all || request.measured() == held) {
+            if (all || request.measured == held) {
                 request.shed();
             }
         });
@@ -153,13 +153,13 @@ abstract class MultiplexedDownstream extends HttpDownstream {
 
     @Override
     public final void captureRunning() {
-        forEachRequest(MultiplexedRequest::captureRunning);
+        forEachRequest(request -> request.exchange.captureRunning());
     }
 
     @Override
     public final long bufferedBytesSent() {
         long[] sum = {0};
-        forEachRequest(request -> sum[0] += request.bufferedBytesSent());
+        forEachRequest(request -> sum[0] += request.sender.bufferedBytesSent());
         return sum[0];
     }
 }

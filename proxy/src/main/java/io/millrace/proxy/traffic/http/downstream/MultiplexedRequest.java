@@ -22,7 +22,6 @@ import io.millrace.proxy.traffic.http.Exchange;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.FieldLines;
 import io.millrace.proxy.traffic.http.HttpSettings;
-import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.wire.BodyFraming;
@@ -94,11 +93,9 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
     /** The heap of a stream with its exchange. */
     static final int OBJECT_BYTES = 1280;
 
-    private final HttpWorker http;
     private final ResponseStream stream;
     private final Deadline deadline = new ClientDeadline();
 
-    private HttpSettings settings;
     private Input input = Input.HEAD;
     private Output output = Output.NONE;
     /** The head of an HTTP/3 request in AWAITING_END, whose exchange has not begun. */
@@ -118,13 +115,12 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
     /** Whether it is in the connection's list of streams to flush, which must not grow with every frame. */
     private boolean flushDue;
     /** Its state when it was last measured for the memory budget. */
-    private @Nullable HolderState measured;
+    @Nullable
+    HolderState measured;
 
     MultiplexedRequest(MultiplexedDownstream connection, ResponseStream stream) {
-        super(connection);
+        super(connection, connection.carrier());
         this.stream = stream;
-        this.settings = connection.settings;
-        this.http = connection.http;
     }
 
     /** Makes ready for the next request. */
@@ -145,24 +141,18 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         return relay == null;
     }
 
-    /** Takes what it has out of the worker's wheel. */
-    void dispose() {
-        worker.cancelDeadline(deadline);
-        exchange.dispose();
-    }
-
     // ---- the request ----------------------------------------------------------------------------------------------
 
     @Override
     public FieldReceiver fieldReceiver() {
         HeadRules rules = settings.rules();
         if (input != Input.HEAD) {
-            TrailerText text = http.requestTrailers();
+            TrailerText text = connection.http.requestTrailers();
             text.begin(rules.maxHeadBytes(), rules.maxFields());
             return text;
         }
-        RequestText text = http.requestText();
-        text.begin(http.takeRequestHead(connection.headRules()), rules.maxHeadBytes(), rules.maxFields());
+        RequestText text = connection.http.requestText();
+        text.begin(connection.http.takeRequestHead(connection.headRules()), rules.maxHeadBytes(), rules.maxFields());
         return text;
     }
 
@@ -173,13 +163,13 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
             return;
         }
         input = endStream ? Input.FORWARDED : Input.BODY;
-        RequestText text = http.requestText();
+        RequestText text = connection.http.requestText();
         grpc = text.grpc();
         callNanos = text.callNanos();
         toHead = text.head();
         RequestText.Verdict verdict = text.verdict(endStream);
         if (verdict != RequestText.Verdict.SOUND) {
-            http.giveBack(text.takeHead());
+            connection.http.giveBack(text.takeHead());
         }
         switch (verdict) {
             case SOUND -> onText(text, endStream);
@@ -195,31 +185,25 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         RequestHead head = text.takeHead();
         Progress progress = head.advance();
         worker.memory().noteGrowth(OBJECT_BYTES + head.heldBytes());
-        if (progress == Progress.COMPLETE) {
-            onHead(head, endStream);
-            return;
-        }
-        Refusal refusal = head.refusal();
-        http.giveBack(head);
-        refuse(refusal);
-    }
-
-    private byte[] websocketKey() {
-        byte[] key = new byte[16];
-        worker.random().nextBytes(key);
-        return Base64.getEncoder().encode(key);
-    }
-
-    private void onHead(RequestHead head, boolean endStream) {
-        lengthLeft = head.contentLength();
-        if (endStream && lengthLeft > 0) {
-            http.giveBack(head);
+        lengthLeft = progress == Progress.COMPLETE ? head.contentLength() : -1;
+        if (progress != Progress.COMPLETE) {
+            Refusal refusal = head.refusal();
+            connection.http.giveBack(head);
+            refuse(refusal);
+        } else if (endStream && lengthLeft > 0) {
+            connection.http.giveBack(head);
             refuseMalformed();
         } else if (spoken() == Spoken.HTTP_3 && tryAwaitEnd(head, HTTP3_END_NANOS)) {
             heldHead = head;
         } else {
             begin(head);
         }
+    }
+
+    private byte[] websocketKey() {
+        byte[] key = new byte[16];
+        worker.random().nextBytes(key);
+        return Base64.getEncoder().encode(key);
     }
 
     private void begin(RequestHead head) {
@@ -371,7 +355,7 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
     }
 
     private void onTrailers(boolean endStream) {
-        TrailerText text = http.requestTrailers();
+        TrailerText text = connection.http.requestTrailers();
         if (!endStream || !text.end() || input == Input.TUNNEL) {
             breakOff();
             return;
@@ -488,8 +472,7 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
 
     @Override
     public int pieceBytes() {
-        int most = Math.min(super.pieceBytes(), settings.bufferBytes());
-        return Math.min(most, Math.max(MIN_PIECE_BYTES, stream.sendWindowBytes()));
+        return Math.min(super.pieceBytes(), Math.max(MIN_PIECE_BYTES, stream.sendWindowBytes()));
     }
 
     @Override
@@ -563,7 +546,7 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         output = Output.BEGUN;
         worker.cancelDeadline(deadline);
         Http2Answer.tunnel(stream, head);
-        tunnel = new TunnelSocket(worker, connection.carrier(), stream);
+        tunnel = new TunnelSocket(worker, carrier, stream);
         relay = new Relay(worker, tunnel, backend, idleNanos, exchange.course(), this::tunnelEnded);
         exchange.course().sent(early.readableBytes());
         tunnel.write(early, early.readableBytes());
@@ -593,14 +576,6 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         exchange.backend().disconnectFrom(down, relay);
     }
 
-    void captureRunning() {
-        exchange.captureRunning();
-    }
-
-    long bufferedBytesSent() {
-        return sender.bufferedBytesSent();
-    }
-
     private void tunnelEnded() {
         exchange.tunnelEnded(Objects.requireNonNull(relay));
     }
@@ -616,17 +591,9 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         finish();
     }
 
-    @Override
-    public void onLost() {
-        exchange.abandon(Failure.CLIENT_GONE);
-        finish();
-    }
-
     /** Nothing more is sent or taken. */
     private void finish() {
-        output = Output.CLOSED;
-        dropHeld();
-        worker.cancelDeadline(deadline);
+        close();
         if (tunnel != null) {
             tunnel.onStreamLost();
         }
@@ -634,20 +601,24 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
 
     /** The stream is over, on both sides or by a reset. */
     void over() {
-        output = Output.CLOSED;
-        trailers = null;
-        dropHeld();
-        worker.cancelDeadline(deadline);
+        close();
         if (tunnel != null) {
             tunnel.onStreamComplete();
         }
     }
 
-    private void dropHeld() {
+    private void close() {
+        output = Output.CLOSED;
+        trailers = null;
+        dropHeld();
+        worker.cancelDeadline(deadline);
         if (heldHead != null) {
-            http.giveBack(heldHead);
+            connection.http.giveBack(heldHead);
             heldHead = null;
         }
+    }
+
+    private void dropHeld() {
         if (held != null) {
             dropped += held.readableBytes();
             held.release();
@@ -672,11 +643,6 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         return measured;
     }
 
-    @Nullable
-    HolderState measured() {
-        return measured;
-    }
-
     /** Sends 503 if no response has begun, and resets the stream if that does not end it. */
     void shed() {
         if (!stream.open()) {
@@ -697,26 +663,16 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
 
     // ---- time -----------------------------------------------------------------------------------------------------
 
-    @Override
-    long clientNanos() {
-        return worker.coarseNanos() - connection.carrier().throttledNanos();
-    }
-
     /** A stream that only waits for its backend is not delayed by the other streams of its connection. */
     @Override
     public boolean throttled() {
-        return connection.carrier().throttled() && (!stream.remoteEnded() || stream.waitsToSend());
+        return carrier.throttled() && (!stream.remoteEnded() || stream.waitsToSend());
     }
 
     /** Only a stream that waits for the socket moves with it. Other traffic does not keep one with a closed window. */
     @Override
     public long sendIdleNanos() {
-        return stream.waitsForSocket() ? connection.carrier().sendIdleNanos() : Long.MAX_VALUE;
-    }
-
-    @Override
-    HttpSettings settings() {
-        return settings;
+        return stream.waitsForSocket() ? carrier.sendIdleNanos() : Long.MAX_VALUE;
     }
 
     @Override

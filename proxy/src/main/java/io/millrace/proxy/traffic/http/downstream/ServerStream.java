@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.socket.Carrier;
 import io.millrace.proxy.traffic.http.DownstreamStream;
 import io.millrace.proxy.traffic.http.Exchange;
 import io.millrace.proxy.traffic.http.Failure;
@@ -14,21 +15,26 @@ import org.jspecify.annotations.NullMarked;
 abstract class ServerStream<C extends HttpDownstream> implements DownstreamStream {
     final C connection;
     final Worker worker;
+    final Carrier carrier;
     final Exchange exchange;
     final RequestSender sender;
     final BodyClock bodyClock = new BodyClock();
+    /** Those of the current request. */
+    HttpSettings settings;
 
-    ServerStream(C connection) {
+    ServerStream(C connection, Carrier carrier) {
+        this.carrier = carrier;
+        this.settings = connection.settings;
         this.connection = connection;
         this.worker = connection.http.worker();
         this.exchange = new Exchange(connection.http, this, connection.counters);
         this.sender = exchange.sender();
     }
 
-    abstract HttpSettings settings();
-
     /** A clock that stands while the connection waits for its bandwidth group. */
-    abstract long clientNanos();
+    final long clientNanos() {
+        return worker.coarseNanos() - carrier.throttledNanos();
+    }
 
     /** Sets the client's deadline, which leads to {@link #checkBodyClock} while the body is arriving. */
     abstract void arm(long delayNanos);
@@ -43,10 +49,15 @@ abstract class ServerStream<C extends HttpDownstream> implements DownstreamStrea
         return connection.privateUpstreams();
     }
 
+    @Override
+    public int pieceBytes() {
+        return Math.min(DownstreamStream.super.pieceBytes(), settings.bufferBytes());
+    }
+
     /** The client may send its body from now on, or has begun without waiting for 100 (Continue). */
     final void startBodyClock() {
-        if (!requestComplete() && settings().minBodyRate() > 0 && bodyClock.start(clientNanos())) {
-            arm(settings().requestBodyNanos());
+        if (!requestComplete() && settings.minBodyRate() > 0 && bodyClock.start(clientNanos())) {
+            arm(settings.requestBodyNanos());
         }
     }
 
@@ -54,10 +65,10 @@ abstract class ServerStream<C extends HttpDownstream> implements DownstreamStrea
         if (!bodyClock.running() || requestComplete()) {
             return;
         }
-        long graceNanos = settings().requestBodyNanos();
+        long graceNanos = settings.requestBodyNanos();
         long leftNanos = exchange.backend().exemptFromBodyRate()
                 ? graceNanos
-                : bodyClock.leftNanos(clientNanos(), graceNanos, settings().minBodyRate());
+                : bodyClock.leftNanos(clientNanos(), graceNanos, settings.minBodyRate());
         if (leftNanos > 0) {
             arm(leftNanos);
         } else {
