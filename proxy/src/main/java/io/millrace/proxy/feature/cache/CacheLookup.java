@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.cache;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.feature.cache.FillMachine.Role;
 import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.Fetch;
@@ -12,7 +13,6 @@ import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * a fill of its own.
  *
  * <p>Threading: the worker of the client's connection. Limits: it waits for the results of {@value #MAX_JOINS} fills of
- * others at most, and in all for {@link Fill#MAX_WAIT_NANOS}.
+ * others at most, and in all for {@link FillMachine#MAX_WAIT_NANOS}.
  */
 @NullMarked
-final class CacheLookup implements Interception.Handler, Fill.Owner {
+final class CacheLookup implements Interception.Handler {
 
     /** The first response may turn out to vary, or to be for another kind of user. */
     private static final int MAX_JOINS = 2;
@@ -40,9 +40,9 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     private final Interception client;
     private final CacheRequest request;
 
-    private @Nullable Fill fill;
+    private @Nullable FillMachine fill;
     /** Its callback at another request's fill. */
-    private @Nullable Consumer<FillEvent> waiter;
+    private @Nullable Waiter waiter;
 
     private @Nullable Fetch relayed;
     private @Nullable StoredSender sender;
@@ -55,10 +55,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     private int joins;
     /** When it stops waiting for other requests; set at the first join. */
     private long waitEndNanos;
-    /** Whether the last fill that it followed was too slow. */
-    private boolean retrying;
-    /** Whether it waits for no further fill. */
-    private boolean impatient;
+    /** That of its own fill, after the last one that it followed. With UNSTORED it waits for no further fill. */
+    private Role role = Role.FIRST;
     /** Whether the pool cannot refresh the stored response at present. */
     private boolean refreshFails;
 
@@ -128,7 +126,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
             return false;
         }
         if (store.fills.find(key(true)) == null && breaker.tryRefresh(stored, poolFails, nowNanos)) {
-            new Fill(route, request, key(true), client.worker()).startInBackground(client, stored);
+            new Fill(route, request, key(true), Role.FIRST, client.worker()).startInBackground(client, stored);
         }
         return onError
                 ? tryServe(stored, CacheOutcome.STALE_ON_ERROR, HIT, IF_ERROR)
@@ -143,24 +141,18 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         // The bytes of a later range may be the last to arrive.
         boolean seeks = Conditions.seeks(client.forwarded());
         boolean collapses = !seeks
-                && !impatient
+                && role != Role.UNSTORED
                 && joins < MAX_JOINS
                 && !request.control().has("no-cache")
                 && !store.fills.isUnshared(request, nowNanos);
-        Fill other = collapses ? store.fills.find(key) : null;
+        FillMachine other = collapses ? store.fills.find(key) : null;
         if (other != null) {
             return tryFollow(other, stored, nowNanos);
         }
-        Fill own = new Fill(route, request, key, client.worker());
-        if (collapses
-                && isGet()
-                && !store.fills.tryOffer(key, own, () -> seen.equals(store.variants(request.url(), nowNanos)))) {
+        boolean copy = seeks && store.fills.find(key) != null;
+        Fill own = new Fill(route, request, key, copy ? Role.UNSTORED : role, client.worker());
+        if (collapses && isGet() && !own.tryOffer(seen)) {
             return false;
-        }
-        if (impatient || (seeks && store.fills.find(key) != null)) {
-            own.storeNothing();
-        } else if (retrying) {
-            own.markRetry();
         }
         start(own, stored);
         return true;
@@ -172,13 +164,13 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         own.start(client, this, stored);
     }
 
-    private boolean tryFollow(Fill other, @Nullable StoredResponse stored, long nowNanos) {
+    private boolean tryFollow(FillMachine other, @Nullable StoredResponse stored, long nowNanos) {
         Waiter callback = new Waiter(nowNanos);
         if (!other.join(callback, nowNanos)) {
             return false;
         }
-        if (joins == 0 && !retrying) {
-            waitEndNanos = nowNanos + Fill.MAX_WAIT_NANOS + (stored == null ? 0 : stored.timing.latencyNanos());
+        if (joins == 0 && role == Role.FIRST) {
+            waitEndNanos = nowNanos + FillMachine.MAX_WAIT_NANOS + (stored == null ? 0 : stored.timing.latencyNanos());
         }
         fill = other;
         waiter = callback;
@@ -187,7 +179,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
     }
 
     /** Brings the events of another request's fill to this worker. */
-    private final class Waiter implements Consumer<FillEvent> {
+    private final class Waiter implements FillMachine.Follower {
 
         final long sinceNanos;
 
@@ -196,33 +188,16 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         }
 
         @Override
-        public void accept(FillEvent event) {
-            StoredResponse response = event.response();
-            if (response != null) {
-                // A newer response may replace it in the store before this worker opens it.
-                response.body.retain();
-            }
-            if (!client.worker().tryExecute(() -> handle(event))) {
-                releaseBody(event);
-            }
+        public boolean tryExecute(Runnable task) {
+            return client.worker().tryExecute(task);
         }
 
-        private void handle(FillEvent event) {
-            try {
-                if (equals(waiter) && sender == null && !tryUse(event, sinceNanos)) {
-                    retrying = event instanceof FillEvent.Delayed;
-                    joins += retrying ? 0 : 1;
-                    stopFollowing(event == FillEvent.Delayed.STREAMING);
-                }
-            } finally {
-                releaseBody(event);
-            }
-        }
-
-        private static void releaseBody(FillEvent event) {
-            StoredResponse response = event.response();
-            if (response != null) {
-                response.body.release();
+        @Override
+        public void onEvent(FillEvent event) {
+            if (equals(waiter) && sender == null && !tryUse(event, sinceNanos)) {
+                boolean delayed = event instanceof FillEvent.Delayed;
+                joins += delayed ? 0 : 1;
+                stopFollowing(event == FillEvent.Delayed.STREAMING ? Role.UNSTORED : delayed ? Role.RETRY : Role.FIRST);
             }
         }
     }
@@ -265,30 +240,30 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         return tryServe(response, CacheOutcome.COLLAPSED, forwarded(backendStatus), "; collapsed");
     }
 
-    private void stopFollowing(boolean forGood) {
-        impatient = forGood;
+    private void stopFollowing(Role next) {
+        role = next;
         leaveFill();
         lookUp();
     }
 
     // ---- its own fill
 
-    @Override
-    public void onWholeWanted() {
+    /** The response has only a range or no body, and the whole one could be stored. */
+    void onWholeWanted() {
         if (fill != null) {
-            new Fill(route, request, key(true), client.worker()).startInBackground(client, null);
+            new Fill(route, request, key(true), Role.FIRST, client.worker()).startInBackground(client, null);
         }
     }
 
-    @Override
-    public void onOverdue() {
+    /** See {@link FillEvent.Delayed#OVERDUE}. A result still follows. */
+    void onOverdue() {
         if (fill != null) {
             tryCoverError(FillEvent.Delayed.OVERDUE);
         }
     }
 
-    @Override
-    public boolean tryRelay(Fetch fetch, ResponseHead head, BodyFraming framing) {
+    /** Offers a response that is not stored. Returns whether it is relayed; if not, {@link #onOwnResult} follows. */
+    boolean tryRelay(Fetch fetch, ResponseHead head, BodyFraming framing) {
         if (fill == null || (Fill.isError(head.status()) && fallback() != null)) {
             return false;
         }
@@ -300,9 +275,8 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         return true;
     }
 
-    @Override
-    public void onOwnResult(FillEvent result) {
-        Fill own = fill;
+    void onOwnResult(FillEvent result) {
+        FillMachine own = fill;
         if (own == null) {
             return;
         }
@@ -330,7 +304,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
         } else {
             // The stale response that was to replace the error has just been removed.
             leaveFill();
-            start(new Fill(route, request, key(false), client.worker()), null);
+            start(new Fill(route, request, key(false), Role.FIRST, client.worker()), null);
         }
     }
 
@@ -340,7 +314,7 @@ final class CacheLookup implements Interception.Handler, Fill.Owner {
             return false;
         }
         if (waiter != null) {
-            stopFollowing(true);
+            stopFollowing(Role.UNSTORED);
             return true;
         }
         return tryCoverError(FillEvent.Delayed.OVERDUE);

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,6 +59,7 @@ final class CacheStore {
     private final AtomicBoolean resizeQueued = new AtomicBoolean();
     private final AtomicLong wantedBytes = new AtomicLong();
     private final AtomicLong purges = new AtomicLong();
+    private final List<Predicate<String>> runningPurges = new CopyOnWriteArrayList<>();
     private final AtomicLongArray invalidations = new AtomicLongArray(VERSION_STRIPES);
 
     CacheStore(long sizeBytes, Executor maintenance) {
@@ -202,8 +204,17 @@ final class CacheStore {
     /** Removes all variants of some URLs, also those that are being fetched, and returns how many. Not on a worker. */
     long purge(Predicate<String> urls) {
         purges.incrementAndGet();
-        fills.outdateAll(urls);
-        return removeAll((url, response) -> urls.test(url));
+        runningPurges.add(urls);
+        try {
+            fills.outdateAll(urls);
+            return removeAll((url, response) -> urls.test(url));
+        } finally {
+            runningPurges.remove(urls);
+        }
+    }
+
+    boolean isPurging(String url) {
+        return !runningPurges.isEmpty() && runningPurges.stream().anyMatch(urls -> urls.test(url));
     }
 
     /** Returns how many responses it removed. Threading: not on a worker. */

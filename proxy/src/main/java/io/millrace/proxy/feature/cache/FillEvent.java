@@ -13,6 +13,26 @@ sealed interface FillEvent {
         return null;
     }
 
+    /** Keeps the body until the follower has run, since the store may free it at any time. */
+    default void sendTo(FillMachine.Follower follower) {
+        StoredResponse response = response();
+        if (response == null) {
+            follower.tryExecute(() -> follower.onEvent(this));
+            return;
+        }
+        response.body.retain();
+        Runnable task = () -> {
+            try {
+                follower.onEvent(this);
+            } finally {
+                response.body.release();
+            }
+        };
+        if (!follower.tryExecute(task)) {
+            response.body.release();
+        }
+    }
+
     /** The head of a response that is being stored. Followers cannot rely on its body yet. */
     record Begun(StoredResponse response) implements FillEvent {}
 

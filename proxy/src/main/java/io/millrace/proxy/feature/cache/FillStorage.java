@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.cache;
 
 import io.millrace.proxy.feature.cache.FillEvent.Arrived;
 import io.millrace.proxy.net.loop.WallClock;
-import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.http.HttpDate;
 import io.millrace.proxy.traffic.policy.InternalRedirect;
 import io.millrace.proxy.traffic.wire.BodyFraming;
@@ -12,6 +11,7 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,28 +28,32 @@ final class FillStorage {
 
     private static final int MAX_HEADERS = 120;
 
-    private final CacheConfig config;
-    private final CacheStore store;
+    final CacheConfig config;
+    final CacheStore store;
     private final CacheRequest request;
-    private final Worker worker;
+    private final LongSupplier clock;
     private final long sentNanos;
 
     private volatile Fills.@Nullable Watch watch;
     /** The stored response that is being refreshed, with a reference to its body. */
     private @Nullable StoredResponse old;
 
-    FillStorage(RouteCache route, CacheRequest request, Worker worker) {
-        this.config = route.config;
-        this.store = route.store;
+    FillStorage(CacheConfig config, CacheStore store, CacheRequest request, LongSupplier clock) {
+        this.config = config;
+        this.store = store;
         this.request = request;
-        this.worker = worker;
-        this.sentNanos = worker.nowNanos();
+        this.clock = clock;
+        this.sentNanos = clock.getAsLong();
     }
 
     /** Gives the request the validators of the response that it refreshes, if any. {@link #close} must follow. */
     void open(RequestHead sent, @Nullable StoredResponse refreshed) {
         watch = store.fills.watch(request.url());
-        if (refreshed != null && refreshed.body.tryRetain()) {
+        // The watch misses a purge that began earlier, and a 304 would undo that purge.
+        if (refreshed != null
+                && !store.isPurging(request.url())
+                && variants().contains(refreshed)
+                && refreshed.body.tryRetain()) {
             old = refreshed;
             Conditions.removeValidators(sent);
             addValidator(sent, Conditions.IF_NONE_MATCH, refreshed.etag);
@@ -68,23 +72,27 @@ final class FillStorage {
         return old;
     }
 
+    List<StoredResponse> variants() {
+        return store.variants(request.url(), sentNanos);
+    }
+
     long elapsedNanos() {
-        return worker.nowNanos() - sentNanos;
+        return clock.getAsLong() - sentNanos;
     }
 
     /** The old response if it may take the place of an error. */
     @Nullable
     StoredResponse fallback() {
-        return old != null && old.coversError(config, worker.nowNanos()) ? old : null;
+        return old != null && old.coversError(config, clock.getAsLong()) ? old : null;
     }
 
     /** Whether the URL has been invalidated or purged since the request was sent. */
     boolean outdated() {
         Fills.Watch current = watch;
-        return current != null && current.outdated();
+        return current != null && current.outdated;
     }
 
-    /** Updates the old response with the headers of a 304 (RFC 9111 section 4.3.4). Null for any other response. */
+    /** Returns the old response with the headers of a 304 (RFC 9111 section 4.3.4). Null for any other response. */
     @Nullable
     Arrived tryConfirm(RequestHead sent, ResponseHead head) {
         StoredResponse confirmed = old;
@@ -104,14 +112,12 @@ final class FillStorage {
                 freshness,
                 variant == null ? confirmed.variant : variant,
                 confirmed.body,
-                confirmed.timing.revalidated(sentNanos, worker.nowNanos()));
+                confirmed.timing.revalidated(sentNanos, clock.getAsLong()));
         boolean stored = variant != null
                 && bounded(head)
                 && updated.headers.length <= MAX_HEADER_BYTES
                 && headers.lines().size() <= MAX_HEADERS;
-        if (stored) {
-            keep(updated);
-        } else {
+        if (!stored) {
             onUnshared(304);
         }
         return new Arrived(updated, 304, headers.value("Age"), stored);
@@ -141,7 +147,7 @@ final class FillStorage {
         if (variant == null || body == null) {
             return null;
         }
-        Timing timing = Timing.of(sentNanos, worker.nowNanos());
+        Timing timing = Timing.of(sentNanos, clock.getAsLong());
         return new Arrived(
                 new StoredResponse(status, headers, freshness, variant, body, timing),
                 head.status(),
@@ -171,7 +177,7 @@ final class FillStorage {
         } else {
             removeOld(status);
         }
-        return wholeWanted && !store.fills.isUnshared(request, worker.nowNanos());
+        return wholeWanted && !store.fills.isUnshared(request, clock.getAsLong());
     }
 
     private boolean isWholeReusable(RequestHead sent, ResponseHead partial) {
@@ -184,7 +190,7 @@ final class FillStorage {
 
     /** The backend's current response for the URL cannot be stored. */
     void onUnshared(int status) {
-        store.fills.markUnshared(request, worker.nowNanos());
+        store.fills.markUnshared(request, clock.getAsLong());
         removeOld(status);
     }
 
@@ -194,7 +200,7 @@ final class FillStorage {
                 && status < 500
                 && status != 400
                 && status != 429
-                && old.leftNanos(config, worker.nowNanos()) <= 0) {
+                && old.leftNanos(config, clock.getAsLong()) <= 0) {
             store.remove(request.url(), old::equals);
         }
     }
@@ -239,7 +245,7 @@ final class FillStorage {
         }
         if (config.lifetimeNanos(status, freshness) == 0) {
             // Each client has to validate it.
-            store.fills.markUnshared(request, worker.nowNanos());
+            store.fills.markUnshared(request, clock.getAsLong());
         }
         return Variant.of(request, vary, sent);
     }

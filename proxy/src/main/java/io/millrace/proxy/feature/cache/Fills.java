@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -36,41 +35,23 @@ final class Fills {
 
     /** Tells the fills of a URL whether it has been invalidated or purged since they were sent. */
     static final class Watch {
-
-        private volatile boolean outdated;
+        volatile boolean outdated;
         /** Guarded by its place in the map. */
         private int fills;
-
-        boolean outdated() {
-            return outdated;
-        }
     }
 
     final Semaphore background = new Semaphore(MAX_BACKGROUND);
+    /** Each fill adds and removes itself. */
+    final Map<Key, FillMachine> joinable = new ConcurrentHashMap<>();
 
-    private final Map<Key, Fill> joinable = new ConcurrentHashMap<>();
     private final Map<String, Watch> watches = new ConcurrentHashMap<>();
     private final Map<String, PoolBreaker> breakers = new ConcurrentHashMap<>();
 
     /** Each has a request's hash above the second at which it was set. A wrong or lost mark only changes who waits. */
     private final AtomicLongArray marks = new AtomicLongArray(MARKS);
 
-    /**
-     * Offers a fill to later requests. Returns false if its key already has a fill, or if it is no longer needed.
-     *
-     * @param needed checks the store again, since a fill on another worker may have completed after the caller's lookup. It
-     *     runs while the key is locked, and a fill stores its response before it is withdrawn, so no response is missed.
-     */
-    boolean tryOffer(Key key, Fill fill, BooleanSupplier needed) {
-        return fill.equals(joinable.computeIfAbsent(key, unused -> needed.getAsBoolean() ? fill : null));
-    }
-
-    void withdraw(Key key, Fill fill) {
-        joinable.remove(key, fill);
-    }
-
     @Nullable
-    Fill find(Key key) {
+    FillMachine find(Key key) {
         return joinable.get(key);
     }
 
