@@ -141,22 +141,40 @@ final class ClientCloseIT {
     }
 
     @Test
-    void aQueuedClientThatLeavesRightAfterItsTurnLetsNoOtherInAtOnce() throws Exception {
-        start();
-        try (RawClient first = node.connect().send(GET);
-                RawClient second = node.connect()) {
+    void aPostIsNotRetriedAfterACloseThatMayBeAHalfClose() throws Exception {
+        start(NEVER_LATE, "retries: { statuses: [ 503 ], methods: [ POST ] }");
+        try (RawClient client = node.connect().send(POST).halfClose()) {
             BackendConnection connection = arrival(0);
-            long begunNanos = System.nanoTime();
-            second.send(POST);
-            Await.until("queued", () -> node.meter("millrace.pool.queue.waiting") == 1);
-            pass(500);
-            connection.send(Answers.ok("slow"));
-            assertThat(first.response().status()).isEqualTo(200);
-            Await.until("its turn", () -> connection.received().endsWith("x"));
-            second.halfClose();
+            pass(0);
+            connection.send("HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n");
+            assertThat(client.response().status()).isEqualTo(503);
+        }
+    }
 
-            assertCancelled();
-            assertThat(Duration.ofNanos(System.nanoTime() - begunNanos)).isGreaterThan(Duration.ofMillis(900));
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBackendThatWorksOnKeepsItsSlotUntilItRespondsOrTimesOut(boolean responds) throws Exception {
+        start("concurrency-limit: { max: 1 }", "timeouts: { abort-on-close: on }");
+        CountDownLatch done = new CountDownLatch(1);
+        backend.script(BackendScript.http(request -> {
+            if (request.method().equals("POST")) {
+                Await.holdsWithin(Duration.ofMinutes(1), () -> done.getCount() == 0);
+            }
+            return Answers.ok(request.method());
+        }));
+        try (RawClient first = node.connect().send(POST);
+                RawClient second = node.connect()) {
+            arrival(0);
+            pass(500);
+            first.halfClose().ending();
+            second.send(GET);
+            Await.until("queued", () -> node.meter("millrace.pool.queue.waiting") == 1);
+            if (responds) {
+                done.countDown();
+            }
+            assertThat(second.response().text()).isEqualTo("GET");
+        } finally {
+            done.countDown();
         }
     }
 }

@@ -205,18 +205,6 @@ public final class EndpointSlot extends Deadline {
         granted = false;
     }
 
-    /**
-     * Keeps the slot while the endpoint may still work for a client that has left, but no longer than that client was
-     * queued. Otherwise a queue whose clients give up just after their turn would pass all its load to the endpoint.
-     */
-    public void releaseAfter(long workNanos) {
-        if (Math.min(workNanos, waitedNanos) > 0) {
-            worker.setDeadline(this, Math.min(workNanos, waitedNanos));
-        } else {
-            release();
-        }
-    }
-
     /** Called within a pick. The timeout covers all waits of the client together. */
     void onEnqueued(long queueTimeoutNanos) {
         timeoutNanos = queueTimeoutNanos;
@@ -258,9 +246,7 @@ public final class EndpointSlot extends Deadline {
     @Override
     protected void onDeadline() {
         long totalWaitNanos = waitedNanos + worker.nowNanos() - waitBeganNanos;
-        if (!waiting) {
-            release();
-        } else if (limiter.tryExpire(this, !isRequest() || totalWaitNanos >= timeoutNanos)) {
+        if (limiter.tryExpire(this, !isRequest() || totalWaitNanos >= timeoutNanos)) {
             waiting = false;
             Objects.requireNonNull(waiter).onQueueTimeout();
         } else {

@@ -73,6 +73,13 @@ public final class Scalars {
                 text -> Keywords.is(text, "off") ? null : duration(text, min, max, expected));
     }
 
+    /** As {@link #offOrDuration}, where on stands for the duration {@code on}. */
+    public static ScalarType<Duration> onOffOrDuration(String on, String min, String max) {
+        ScalarType<Duration> type = offOrDuration(min, max);
+        ScalarType.Parse<Duration> parse = text -> type.parse().value(Keywords.is(text, "on") ? on : text);
+        return new ScalarType<>("on, " + type.expected(), type.tags(), wordOr("on", type.form()), parse);
+    }
+
     private static Duration duration(String text, String min, String max, String expected) throws Refused {
         long millis = Quantities.millis(text, expected);
         return Duration.ofMillis(

@@ -49,7 +49,7 @@ final class HttpSpec {
                     + " node.shutdown-grace");
     private static final Key<Duration> ABORT_ON_CLOSE = Key.withDefault(
             "abort-on-close",
-            Scalars.offOrDuration("250ms", MAX_WAIT),
+            Scalars.onOffOrDuration("500ms", "250ms", MAX_WAIT),
             "500ms",
             "An HTTP/1 client that closes this long after its request cancels it. An earlier close is a half-close");
 

@@ -108,7 +108,6 @@ record Explanation(String cause, String advice) {
                 of(
                         "the cache serves stale responses in place of errors",
                         "restore the backends before cache.stale-if-error ends");
-            case "too_large_to_retry" -> of("the backends refuse large requests", "raise node.memory-budget");
             case "no_tunnel", "http1_required" -> of("the backends need HTTP/1.1", "check upstream-protocol");
             default ->
                 of("the backends fail (" + cause.word() + ")", "see their logs, and make health-check detect it");

@@ -150,9 +150,8 @@ final class Attempt {
         }
     }
 
-    /** Whether it goes on without its client, and without retries, because overload control needs its response time. */
-    boolean tryOutliveClient() {
-        call.repeats.forbidden = true;
+    /** Whether it goes on without its client because overload control needs its response time. */
+    boolean outlivesClient() {
         return state == State.WAITING
                 && endpoint().learnedLimit().awaitsLateResponse(passage.sentNanos(), call.worker.nowNanos());
     }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -43,6 +44,9 @@ public final class BackendCall {
         SENT,
         ANSWERING
     }
+
+    /** How long an abandoned request may keep its slot, in multiples of the time that its client waited. */
+    private static final int ABANDONED_WAITS = 4;
 
     final Worker worker;
     final Attempt attempt;
@@ -299,7 +303,7 @@ public final class BackendCall {
         exchange.armIdle();
     }
 
-    /** Gives the connection to the caller, for a tunnel. */
+    /** Gives the connection to the caller. */
     UpstreamStream takeUpstream() {
         UpstreamStream taken = upstream();
         upstream = null;
@@ -430,6 +434,14 @@ public final class BackendCall {
         attempt.end(failure);
         if (!tryDiscardTrial(failure.word())) {
             exchange.fail(failure);
+        }
+    }
+
+    /** The client has left. Many backends work on, so a configured limit counts the request until they stop. */
+    void abandon() {
+        EndpointSlot slot = awaitsHead() && pool().limited() ? search.takeSlot() : null;
+        if (slot != null) {
+            takeUpstream().cancel(Math.min(ABANDONED_WAITS * exchange.ageNanos(), idleNanos()), slot::release);
         }
     }
 

@@ -28,9 +28,10 @@ public final class ClientClose extends Deadline {
     /** The FIN has come during a request, {@code delayNanos} after the client's last byte. */
     public static void onFin(Exchange exchange, long delayNanos) {
         long windowNanos = exchange.settings().abortOnCloseNanos();
+        exchange.backend().repeats.clientClosed = windowNanos > 0;
         boolean answering = exchange.answering();
         boolean left = delayNanos >= windowNanos || (answering && exchange.body() == ResponseBody.STREAM);
-        if (windowNanos > 0 && left && !exchange.backend().attempt.tryOutliveClient()) {
+        if (windowNanos > 0 && left && !exchange.backend().attempt.outlivesClient()) {
             exchange.fail(Failure.CLIENT_GONE);
         } else if (!answering) {
             exchange.recorder.outcome.inputEnded(

@@ -233,6 +233,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         movedNanos = begunNanos;
         state = State.FILTERING;
         wait = Wait.NOTHING;
+        backend.repeats.clientClosed = false;
         responder.begin(head.method() == Method.HEAD);
     }
 
@@ -635,14 +636,14 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (state != State.IDLE) {
             reportClientGone();
             backend.attempt.end(failure);
-            if (failure == Failure.CLIENT_GONE && backend.awaitsHead()) {
-                backend.search.abandonSlot();
-            }
             boolean held = responder.inReview();
             if (held) {
                 recorder.outcome.leavePool();
             }
             recorder.failed(failure, phase(), !held && (answering() || respondsLocally()));
+            if (failure == Failure.CLIENT_GONE) {
+                backend.abandon();
+            }
             end(false);
         }
     }

@@ -34,6 +34,7 @@ public enum Failure {
     OVERLOADED(Side.UPSTREAM, By.BACKEND, 503, "the service is overloaded", 1),
     NO_TUNNEL(Side.UPSTREAM, By.BACKEND, 502, "the backend does not support WebSocket over HTTP/2"),
     HTTP1_REQUIRED(Side.UPSTREAM, By.BACKEND, 502, "the backend requires HTTP/1.1 for this request"),
+    STREAM_REFUSED(Side.UPSTREAM, By.BACKEND, 503, "the backend refused the request"),
     TOO_LARGE_TO_RETRY(
             Side.UPSTREAM,
             By.BACKEND,

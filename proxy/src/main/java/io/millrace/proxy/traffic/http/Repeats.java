@@ -43,8 +43,8 @@ public final class Repeats implements Load.Waiter {
 
     private boolean waiting;
 
-    /** Whether the client has left. */
-    boolean forbidden;
+    /** Whether the client has sent FIN, and so may have left. Nothing is then retried that could run twice. */
+    boolean clientClosed;
 
     Repeats(BackendCall call, Exchange exchange, Search search) {
         this.worker = call.worker;
@@ -57,7 +57,6 @@ public final class Repeats implements Load.Waiter {
 
     void begin(Pool replayed) {
         pool = replayed;
-        forbidden = false;
         replays = 0;
         moves = 0;
         refusals = 0;
@@ -101,12 +100,12 @@ public final class Repeats implements Load.Waiter {
 
     /** The endpoint has refused to begin with the request: that may go elsewhere, whatever its method, as long as all of it is here. */
     public void onUpstreamRefused() {
-        call.attempt.end(Attempt.End.REFUSED, "stream_refused");
+        call.attempt.end(Attempt.End.REFUSED, Failure.STREAM_REFUSED.word());
         if (tryRefusal()) {
             pool.counters().connectFailovers().increment();
             call.retryElsewhere();
         } else {
-            call.fail(call.sentBody.whole() ? Failure.UNAVAILABLE : Failure.TOO_LARGE_TO_RETRY);
+            call.fail(call.sentBody.whole() ? Failure.STREAM_REFUSED : Failure.TOO_LARGE_TO_RETRY);
         }
     }
 
@@ -130,7 +129,7 @@ public final class Repeats implements Load.Waiter {
 
     /** Costs nothing of the budget, since the endpoint has done no work. */
     private boolean tryRefusal() {
-        return !forbidden && call.sentBody.whole() && !call.receiver.sawInterim() && ++refusals <= MAX_REFUSALS;
+        return call.sentBody.whole() && !call.receiver.sawInterim() && ++refusals <= MAX_REFUSALS;
     }
 
     /**
@@ -179,10 +178,12 @@ public final class Repeats implements Load.Waiter {
     }
 
     private boolean idempotent() {
-        if (forbidden || !request.hasHead()) {
+        if (!request.hasHead()) {
             return false;
         }
-        return policy() == null ? request.head().method().idempotent() : policy().idempotent(request.head());
+        return policy() == null || clientClosed
+                ? request.head().method().idempotent()
+                : policy().idempotent(request.head());
     }
 
     // ---- limits

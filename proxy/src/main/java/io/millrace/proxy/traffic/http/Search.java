@@ -200,12 +200,11 @@ final class Search extends EndpointSearch {
         onResumed();
     }
 
-    /** The client has left a request that its endpoint may still work on. A learned limit has its own rule for that. */
-    void abandonSlot() {
-        if (slot != null && kind == 0) {
-            slot.releaseAfter(2 * owner.request.plan().tally().usualTime().nanos() - owner.quietNanos());
-            slot = null;
-        }
+    /** Gives the slot to the caller; null if there is none. */
+    EndpointSlot takeSlot() {
+        EndpointSlot taken = slot;
+        slot = null;
+        return taken;
     }
 
     /**

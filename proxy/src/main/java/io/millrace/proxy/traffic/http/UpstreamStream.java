@@ -67,6 +67,12 @@ public interface UpstreamStream {
     /** The exchange no longer wants its answer. */
     void cancel();
 
+    /** Cancels, and runs {@code stopped} once the endpoint has dropped or answered the request, or after the timeout. */
+    default void cancel(long timeoutNanos, Runnable stopped) {
+        cancel();
+        stopped.run();
+    }
+
     /** Lets go of the exchange after a switch of protocols. Returns what goes on as one end of a tunnel, and is the caller's. */
     TcpSocket detach();
 

@@ -42,6 +42,12 @@ final class ConnectionSettings {
                                 .min(Comparator.naturalOrder())
                                 .orElse(null))
                 .put("client-idle", values.timeout(first.find("keepalive_timeout"), 75));
+        if (servers.stream()
+                .flatMap(NginxScope::reachable)
+                .anyMatch(each -> each.name().equals("proxy_ignore_client_abort")
+                        && each.args().contains("on"))) {
+            listener.child("timeouts").put("abort-on-close", "off");
+        }
         all("http2_max_concurrent_streams")
                 .mapToInt(each -> values.number(each, each.arg(0), 1, Integer.MAX_VALUE))
                 .min()

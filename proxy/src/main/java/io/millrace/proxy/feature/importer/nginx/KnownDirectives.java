@@ -39,7 +39,7 @@ final class KnownDirectives {
             ssl_(?:session_cache|session_ticket_key|dhparam|ecdh_curve|prefer_server_ciphers|certificate_cache)
             ssl_(?:stapling_verify|stapling_responder|dyn_rec_(?:enable|size_lo|size_hi|threshold|timeout)) preread_timeout
             (?:fastcgi|uwsgi|scgi)_(?!pass$)\\w+ proxy_cache_path proxy_protocol_timeout proxy_half_close ntlm
-            recursive_error_pages chunked_transfer_encoding proxy_force_ranges proxy_ignore_client_abort
+            recursive_error_pages chunked_transfer_encoding proxy_force_ranges
             autoindex_(?:exact_size|format|localtime) sub_filter_(?:last_modified|once|types) charset_(?:map|types) source_charset override_charset
             ssi_(?:last_modified|min_file_chunk|silent_errors|types|value_length)
             worker_aio_requests worker_rlimit_sigpending google_perftools_profiles ssl_(?:certificate_compression|ocsp_cache|ocsp_responder)
@@ -55,7 +55,7 @@ final class KnownDirectives {
             client_header_buffer_size http2_max_concurrent_streams ssl_session_timeout ssl_handshake_timeout
             (?:proxy_)?limit_rate limit_rate_after client_max_body_size client_header_timeout keepalive_timeout underscores_in_headers
             ignore_invalid_headers large_client_header_buffers set_real_ip_from real_ip_header real_ip_recursive access_log
-            add_header add_header_inherit expires more_set_headers more_clear_headers http2 ssl valid_referers
+            add_header add_header_inherit expires more_set_headers more_clear_headers http2 ssl valid_referers proxy_ignore_client_abort
             (?:gzip|brotli|zstd)(?:_types|_static)? gzip_comp_level gzip_min_length
             (?:proxy|grpc)_(?:pass|set_header|hide_header|pass_header|connect_timeout|read_timeout|next_upstream(?:_tries)?)
             (?:proxy|grpc)_ssl_(?:verify|verify_depth|name|server_name|certificate|certificate_key|trusted_certificate)

@@ -76,6 +76,7 @@ final class Http1Upstream extends LoneUpstream
     private boolean untidy;
 
     private Pool releasedTo;
+    private Runnable onStopped;
     private int skippedBytes;
 
     /** Whether a turn has ended since the final head was read, so that the client may have it. */
@@ -266,6 +267,15 @@ final class Http1Upstream extends LoneUpstream
         close();
     }
 
+    /** Half-closes. As on an idle connection, any input then closes it. */
+    @Override
+    public void cancel(long timeoutNanos, Runnable stopped) {
+        leaveExchange();
+        onStopped = stopped;
+        worker.setDeadline(idleEnd, timeoutNanos);
+        socket.endOutput();
+    }
+
     private void leaveExchange() {
         exchange = null;
         leaveBusy();
@@ -311,6 +321,10 @@ final class Http1Upstream extends LoneUpstream
         if (held != null) {
             held.release();
             held = null;
+        }
+        if (onStopped != null) {
+            onStopped.run();
+            onStopped = null;
         }
         LinkLease.close(socket);
     }

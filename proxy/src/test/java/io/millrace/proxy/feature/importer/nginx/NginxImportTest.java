@@ -29,6 +29,15 @@ class NginxImportTest {
     Path directory;
 
     @Test
+    void aLocationThatIgnoresClientAbortsKeepsItsRequestsRunning() throws Exception {
+        String source =
+                "server { listen 80; location / { proxy_pass http://10.0.0.1; proxy_ignore_client_abort on; } }";
+
+        assertThat(valid(source)).containsPattern("abort-on-close: '?off");
+        assertThat(valid(source.replace(" on;", " off;"))).doesNotContain("abort-on-close");
+    }
+
+    @Test
     void theIdiomsOfAReverseProxyLeaveNothing() throws Exception {
         assertThat(valid("""
                 map $http_upgrade $connection { default upgrade; "" close; }
