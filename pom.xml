@@ -83,6 +83,8 @@
     <!-- The newest Error Prone that runs on JDK 17. -->
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <spotless.version>2.46.1</spotless.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
@@ -486,6 +488,78 @@
                     <ant antfile="${maven.multiModuleProjectDirectory}/.mvn/lint.xml" target="check" inheritRefs="true"/>
                   </target>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- PIT over the decision code: see docs/internals/MUTATION-TESTS.md. -->
+      <id>mutation</id>
+      <properties>
+        <!-- PIT runs the tests itself. -->
+        <test.phase>none</test.phase>
+        <mutation.verdicts>*.healthcheck.verdict.*,*.healthcheck.Availability,*.healthcheck.PassOver</mutation.verdicts>
+        <mutation.tiers>*.healthcheck.tier.*</mutation.tiers>
+        <mutation.routing>*.traffic.route.*,*.policy.RequestConditions*,*.policy.TargetConditions,*.policy.ValueCondition</mutation.routing>
+        <mutation.access>*.client.Networks*,*.policy.RealClient,*.auth.TokenRules*,*.auth.Claims,*.cors.OriginPattern,*.admin.Access</mutation.access>
+        <mutation.cache>*.cache.CacheRequest,*.cache.Directives,*.cache.Freshness,*.cache.Variant,*.wire.Credential*</mutation.cache>
+        <mutation.framing>*.wire.ChunkReader,*.wire.HeadParser,*.wire.Meaning,*.wire.RequestHead,*.wire.ResponseHead,*.wire.Trailer*,*.h2.RequestText,*.h2.ResponseText,*.h2.TrailerText,*.h3.RequestFrames</mutation.framing>
+        <mutation.classes>${mutation.verdicts},${mutation.tiers},${mutation.routing},${mutation.access},${mutation.cache},${mutation.framing}</mutation.classes>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest.version}</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest-junit5.version}</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <targetClasses>${mutation.classes}</targetClasses>
+              <targetTests>
+                <test>*.healthcheck.verdict.*Test</test>
+                <test>*.healthcheck.tier.*Test</test>
+                <test>*.healthcheck.AvailabilityTest</test>
+                <test>*.healthcheck.PassOverTest</test>
+                <test>*.healthcheck.pool.FailoverCasesTest</test>
+                <test>*.healthcheck.pool.ImposedHoldsTest</test>
+                <test>*.healthcheck.pool.PoolDrillTest</test>
+                <test>*.traffic.route.*Test</test>
+                <test>*.policy.RealClientTest</test>
+                <test>*.policy.RequestConditionsTest</test>
+                <test>*.traffic.wire.*Test</test>
+                <test>*.client.NetworksTest</test>
+                <test>*.auth.TokenRulesTest</test>
+                <test>*.cors.CorsSpecTest</test>
+                <test>*.admin.AccessTest</test>
+                <test>*.cache.FreshnessTest</test>
+                <test>*.cache.CacheRequestTest</test>
+                <test>*.h2.*TextTest</test>
+                <test>*.h3.RequestFramesTest</test>
+              </targetTests>
+              <!-- These take seconds, and would run again for each surviving mutant. -->
+              <excludedTestClasses>*FuzzTest,*PropertyTest,*SimulationTest</excludedTestClasses>
+              <excludedGroups>soak</excludedGroups>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <argLine>${jvm.opens} ${jvm.unsafe} ${jvm.short} -Xmx256m</argLine>
+              <!-- Most modules have none of the classes. -->
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <outputFormats>HTML,XML</outputFormats>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>test</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
               </execution>
             </executions>
           </plugin>
