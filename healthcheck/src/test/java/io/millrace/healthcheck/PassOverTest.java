@@ -261,4 +261,20 @@ class PassOverTest {
         assertThat(passOver.passedOver(100 + FIRST_MOMENT_NANOS)).isTrue();
         assertThat(passOver.answered(100 + FIRST_MOMENT_NANOS)).isTrue();
     }
+
+    @Test
+    void aTrialCountsNeitherAsARecentFailureNorAsInUse() {
+        assertThat(passOver.inUse()).isTrue();
+        assertThat(passOver.failedLately(7)).isFalse();
+
+        passOver.failed(7);
+        long due = 7 + FIRST_MOMENT_NANOS;
+        assertThat(passOver.failedLately(due - 1)).isTrue();
+        assertThat(passOver.failedLately(due)).isFalse();
+        assertThat(passOver.failedNanosOr(-1)).isEqualTo(7);
+
+        passOver.tryPass(due, TRIAL_NANOS);
+        assertThat(passOver.failedLately(due)).isFalse();
+        assertThat(passOver.inUse()).isFalse();
+    }
 }

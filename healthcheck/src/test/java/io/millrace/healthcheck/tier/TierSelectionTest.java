@@ -2,12 +2,16 @@ package io.millrace.healthcheck.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.Availability;
+import io.millrace.healthcheck.Health;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Selections one after the other, on a clock that the test moves. */
 class TierSelectionTest {
@@ -398,6 +402,71 @@ class TierSelectionTest {
 
         use(Policies.panic(Policies.DEFAULT, 0));
         assertThat(select(supply(0)).mode()).isEqualTo(Mode.NONE);
+    }
+
+    @Test
+    void aTallyCountsEachKindOfMember() {
+        Supply.Tally tally = new Supply.Tally();
+        tally.add(Availability.AVAILABLE, Health.UP, 2, 25);
+        tally.add(Availability.RESERVE, Health.DEGRADED, 4, 100);
+        tally.add(Availability.RESERVE, Health.UNKNOWN, 8, 100);
+        tally.add(Availability.UNAVAILABLE, Health.DOWN, 16, 100);
+        tally.add(Availability.CLOSED, Health.UP, 32, 100);
+
+        assertThat(tally.supply()).isEqualTo(new Supply(5, 2 + 4 + 16, 2, 1, 1.5, 4, 8, 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0, 12", "false, 100, 12", "false, 100, 43", "true, 100, 43"})
+    void anAdoptedFailbackContinuesAsTheOriginalDoes(boolean manual, int available, int seconds) {
+        TierPolicy policy = Policies.manual(Policies.DEFAULT, manual);
+        use(policy);
+        shares(100, 100);
+        shares(0, 100);
+        history(seconds, available, 100);
+        List<FailbackProgress> progress = tiers.progress(now);
+        List<String> original = history(200, 100, 100);
+
+        use(policy);
+        tiers.adopt(FailbackProgress.of(0, progress), now);
+
+        assertThat(history(200, 100, 100)).isEqualTo(original);
+        assertThat(FailbackProgress.of(1, progress)).isNull();
+    }
+
+    @Test
+    void aHoldStopsARampUntilItIsLifted() {
+        use(Policies.manual(Policies.DEFAULT, true));
+        shares(0, 100);
+        history(35, 100, 100);
+
+        tiers.hold(0, 0);
+        assertThat(history(60, 100, 100)).containsExactly("0s 0.0/1.0");
+
+        tiers.lift(0, now);
+        assertThat(shares(100, 100)).containsExactly(0.1, 0.9);
+    }
+
+    @Test
+    void aNewFailureCancelsAPendingFailback() {
+        use(Policies.manual(Policies.DEFAULT, true));
+        shares(100, 100);
+        shares(50, 100);
+        tiers.lift(0, now);
+        shares(0, 100);
+
+        assertThat(history(60, 100, 100)).containsExactly("0s 0.0/1.0");
+    }
+
+    @Test
+    void aRealFailureDuringADrillCancelsAPendingFailback() {
+        use(Policies.manual(Policies.DEFAULT, true));
+        shares(100, 100);
+        tiers.select(List.of(supply(0), supply(100)), List.of(supply(100), supply(100)), now);
+        tiers.lift(0, now);
+        shares(0, 100);
+
+        assertThat(history(60, 100, 100)).containsExactly("0s 0.0/1.0");
     }
 
     private void use(TierPolicy policy) {

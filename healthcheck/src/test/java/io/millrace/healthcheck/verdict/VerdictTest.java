@@ -251,6 +251,18 @@ class VerdictTest {
         assertThat(verdict.health()).isEqualTo(Health.DEGRADED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"FAIL, REFUSED, true", "FAIL, TIMED_OUT, true", "FAIL, STATUS, false", "INCONCLUSIVE, TIMED_OUT, false"
+    })
+    void onlyAFailureWithoutAResponseIsUnanswered(Outcome outcome, Reason reason, boolean unanswered) {
+        assertThat(new ProbeResult(outcome, Layer.L4, reason, "").unanswered()).isEqualTo(unanswered);
+    }
+
+    @Test
+    void aBackendsTextCannotStartALogLine() {
+        assertThat(ProbeResult.failed(Layer.L7, Reason.BODY, "a\r\nb")).hasToString("L7 body a??b");
+    }
+
     static CheckTiming timing(int rise, int fall) {
         return new CheckTiming(
                 Duration.ofSeconds(2),

@@ -117,4 +117,33 @@ final class FreshnessTest {
     void aLocationInvalidatesOnlyOnItsOwnHost(String reference, String expected) {
         assertThat(RouteCache.sameHostUrl("a:81/dir/page?q=|", reference)).isEqualTo(expected);
     }
+
+    /** The present is at 1577836860. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ETag: "1"                                          | true  | 2147483648
+            Set-Cookie: a=1                                    | false | 2147483648
+            Set-Cookie2: a=1                                   | false | 2147483648
+            X-Accel-Expires: 0                                 | false | 0
+            X-Accel-Expires: 1                                 | true  | 1
+            X-Accel-Expires: @1577836860                       | false | 0
+            X-Accel-Expires: @1577836861~Date: AT 00:00:30 GMT | true  | 31
+            """)
+    void cookiesAndXAccelExpiresRestrictSharing(String lines, boolean shareable, long limit) {
+        assertThat(of(lines)).extracting(Freshness::shareable, Freshness::limit).containsExactly(shareable, limit);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "max-age=1, 9, -1",
+        "s-maxage=1, 9, 0",
+        "no-cache, 0, 0",
+        "must-revalidate, 0, 0",
+        "proxy-revalidate, 0, 0"
+    })
+    void revalidationForbidsStaleResponses(String directive, long ifError, long whileRevalidate) {
+        assertThat(of("Cache-Control: stale-if-error=9, " + directive))
+                .extracting(Freshness::ifError, Freshness::whileRevalidate)
+                .containsExactly(ifError, whileRevalidate);
+    }
 }

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.config.AccessConfig;
 import io.millrace.proxy.config.value.Cidr;
 import io.millrace.proxy.config.value.IpLiteral;
 import java.math.BigInteger;
@@ -160,6 +161,17 @@ class NetworksTest {
         for (int i = 0; i < 2 * MANY; i++) {
             assertThat(networks.contains(network(i))).as("network %d", i).isEqualTo(i % 2 == 1);
         }
+    }
+
+    @Test
+    void anAllowListRefusesOthersAndADenyListAdmitsThem() {
+        List<Cidr> block = List.of(Cidr.parse("10.0.0.0/8"));
+        Networks allowing = Networks.allowedBy(new AccessConfig(block, List.of()));
+        Networks denying = Networks.allowedBy(new AccessConfig(List.of(), block));
+        byte[] other = {11, 0, 0, 1};
+
+        assertThat(allowing.contains(other)).isFalse();
+        assertThat(denying.contains(other)).isTrue();
     }
 
     private static InetAddress network(int number) {

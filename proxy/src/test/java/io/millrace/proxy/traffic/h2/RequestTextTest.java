@@ -284,6 +284,7 @@ class RequestTextTest {
         assertThat(verdictOf(":method", "CONNECT")).isEqualTo(Verdict.MALFORMED);
         assertThat(verdict(true, WEBSOCKET)).isEqualTo(Verdict.CONNECT);
         assertThat(verdict(false, WEBSOCKET, "content-length", "0")).isEqualTo(Verdict.CONNECT);
+        assertThat(verdictOf(":method", "CONNECT", ":protocol", "websocket")).isEqualTo(Verdict.MALFORMED);
         String[] other = WEBSOCKET.clone();
         other[3] = "connect-udp";
         assertThat(verdict(false, other)).isEqualTo(Verdict.CONNECT);
@@ -302,7 +303,7 @@ class RequestTextTest {
     @Test
     void allCrumbsCountAsOneField() {
         assertThat(verdict(true, GET, repeated("cookie", MOST_FIELDS))).isEqualTo(Verdict.SOUND);
-        assertThat(verdict(true, GET, repeated("cookie", MOST_FIELDS + 1))).isEqualTo(Verdict.SOUND);
+        assertThat(verdict(true, GET, repeated("cookie", MOST_FIELDS + 2))).isEqualTo(Verdict.SOUND);
         assertThat(verdict(true, GET, repeated("cookie", MOST_BYTES / 32))).isEqualTo(Verdict.TOO_LARGE);
         assertThat(verdict(true, GET, repeated("x", MOST_FIELDS))).isEqualTo(Verdict.SOUND);
         assertThat(verdict(true, GET, repeated("x", MOST_FIELDS + 1))).isEqualTo(Verdict.TOO_LARGE);

@@ -119,4 +119,13 @@ class ResponseTextTest {
         assertThat(refusalOf(":status", "204")).isNull();
         assertThat(written()).isEqualTo("HTTP/1.1 204 No Content\r\n\r\n");
     }
+
+    @Test
+    void onlyA2xxStatusOpensATunnel() {
+        assertThat(refusalOf(ACCEPT, ":status", "299")).isNull();
+        assertThat(written()).startsWith("HTTP/1.1 101 ");
+
+        assertThat(refusalOf(ACCEPT, ":status", "2x0")).isNull();
+        assertThat(head.advance()).isEqualTo(Progress.REFUSED);
+    }
 }

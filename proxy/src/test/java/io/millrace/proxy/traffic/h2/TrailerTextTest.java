@@ -2,7 +2,11 @@ package io.millrace.proxy.traffic.h2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.traffic.wire.DecodedHeader;
 import io.millrace.proxy.traffic.wire.TrailerRule;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,5 +101,24 @@ class TrailerTextTest {
         assertThat(sound("a", "v".repeat(MOST_BYTES - 32))).isFalse();
         assertThat(sound("a", "1")).isTrue();
         assertThat(lines()).isEqualTo("a: 1\r\n");
+    }
+
+    @Test
+    void aNeverIndexedTrailerIsMarkedInHttp2AndPlainInHttp1() {
+        DecodedHeader secret = RequestTextTest.line("b", "2");
+        secret.markNeverIndexed();
+        text.begin(MOST_BYTES, MOST_FIELDS);
+        text.field(RequestTextTest.line("a", "1"));
+        text.field(secret);
+        assertThat(text.end()).isTrue();
+        ByteBuf plain = Unpooled.buffer();
+        ByteBuf encoded = Unpooled.buffer(0, TrailerText.bound(text.length()));
+
+        TrailerText.writePlain(plain, text.linesOrNull(), text.length());
+        TrailerText.encode(encoded, text.linesOrNull(), text.length());
+
+        assertThat(plain.toString(StandardCharsets.ISO_8859_1)).isEqualTo("a: 1\r\nb: 2\r\n");
+        // Two literals: RFC 7541 sections 6.2.2 and 6.2.3.
+        assertThat(ByteBufUtil.hexDump(encoded)).isEqualTo("0001610131" + "1001620132");
     }
 }

@@ -90,6 +90,12 @@ class RequestFramesTest implements RequestFrames.Handler {
         assertThat(frames.heldBytes()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"016710", "40405000", "010000c00000007fffffff"})
+    void awaitsThePayloadOfAFrameAtItsLimit(String hex) throws Exception {
+        assertThat(read(hex).betweenFrames()).isFalse();
+    }
+
     private void assertRefused(String hex, Http3ErrorCode code) {
         assertThatThrownBy(() -> read(hex))
                 .isInstanceOfSatisfying(

@@ -42,7 +42,7 @@ final class RealClientTest {
     @CsvSource({
         "'198.51.100.9, 192.0.2.1', 192.0.2.1",
         "'198.51.100.9|192.0.2.1, 10.1.1.1||,fd00::1 ,', 192.0.2.1",
-        "'192.0.2.1:443', 192.0.2.1",
+        "'192.0.2.1:9000', 192.0.2.1",
         "'[2001:DB8:0::1]:443', 2001:db8::1",
         "'[2001:db8::1]', 2001:db8::1",
         "'2001:db8::1:80', 2001:db8::1:80",
@@ -80,5 +80,21 @@ final class RealClientTest {
             assertThat(client(request(garbage.toString()))).matches("[0-9a-f:.]+");
             assertThat(client(request(garbage + ", 192.0.2.1, 10.2.2.2"))).isEqualTo("192.0.2.1");
         }
+    }
+
+    @Test
+    void readsTheFirstHeaderOfAReusedHead() {
+        RequestHead head = request("198.51.100.9");
+        byte[] next = "GET / HTTP/1.0\r\nX-Forwarded-For:192.0.2.1\r\n\r\n".getBytes(US_ASCII);
+        head.reset();
+        head.feed(next, 0, next.length);
+        head.advance();
+
+        assertThat(client(head)).isEqualTo("192.0.2.1");
+    }
+
+    @Test
+    void followsAtMost64Hops() {
+        assertThat(client(request("192.0.2.1" + ",10.2.2.2".repeat(64)))).isEqualTo("10.2.2.2");
     }
 }

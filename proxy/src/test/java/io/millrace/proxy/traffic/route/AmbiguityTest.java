@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** No spelling of a host or path leads around a guarded route. */
 final class AmbiguityTest {
     private static final String REFUSED = "400";
-    private static final RouteTable<String> TABLE = new RouteTable<>(List.of(
+    private final RouteTable<String> site = new RouteTable<>(List.of(
             guarded(null, "/admin", "admin"),
             new Route<>(null, "/admin/open", "open"),
             guarded(null, "=/x/secret", "secret"),
@@ -44,7 +44,7 @@ final class AmbiguityTest {
         return new Route<>(null, path, null, null, null, 0, true, Set.of(), Set.of(), target);
     }
 
-    private static String outcome(RouteTable<String> table, String host, String path) {
+    static String outcome(RouteTable<String> table, String host, String path) {
         RouteRequest request = new RouteRequest().set(RequestHeads.of("GET " + path, host));
         OtherReadings<String> readings = table.otherReadingsOrNull(request);
         if (readings == null) {
@@ -88,12 +88,13 @@ final class AmbiguityTest {
                 "http://a//admin"
             })
     void refusesPathsThatABackendMayReadAsAnotherRoute(String path) {
-        assertThat(outcome(TABLE, "a", path)).isEqualTo(REFUSED);
+        assertThat(outcome(site, "a", path)).isEqualTo(REFUSED);
     }
 
     @ParameterizedTest
     @CsvSource({
         "/%61dmin, admin",
+        "/admi%6e, admin",
         "/admin/a%2Fb;c//d, admin",
         "/admin/x/../y, admin",
         "/a%40b/c, escaped",
@@ -113,7 +114,7 @@ final class AmbiguityTest {
         "/.well-known/x, rest"
     })
     void routesOtherPathsAsUsual(String path, String target) {
-        assertThat(outcome(TABLE, "a", path)).isEqualTo(target);
+        assertThat(outcome(site, "a", path)).isEqualTo(target);
     }
 
     @ParameterizedTest
@@ -124,6 +125,8 @@ final class AmbiguityTest {
         "inner.test;x, 400",
         "127.0.0.1, v4",
         "127.1, 400",
+        "127.9, 400",
+        "[0:0:0:0:0:0:0:1], 400",
         "0x7f000001, 400",
         "127.0.0.01, 400",
         "[::1]:80, v6",
@@ -135,7 +138,7 @@ final class AmbiguityTest {
         "'', rest"
     })
     void treatsSpellingsOfAHostAlike(String host, String outcome) {
-        assertThat(outcome(TABLE, host, "/")).isEqualTo(outcome);
+        assertThat(outcome(site, host, "/")).isEqualTo(outcome);
     }
 
     @Test
@@ -185,7 +188,7 @@ final class AmbiguityTest {
 
     @Test
     void refusesAPathWithTooManyReadings() {
-        assertThat(outcome(TABLE, "a", "/%" + "25".repeat(4000))).isEqualTo(REFUSED);
+        assertThat(outcome(site, "a", "/%" + "25".repeat(4000))).isEqualTo(REFUSED);
     }
 
     /** The model is a backend that applies a random selection of clean-up steps in a random order. */
@@ -229,6 +232,21 @@ final class AmbiguityTest {
         }
         assertThat(served).isGreaterThan(500);
         assertThat(refused).isGreaterThan(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/a/b.c, true", "/%61, false", "/a;, false", "/a\\, false", "//a, false", "/., false"})
+    void onlyAPathWithOneReadingSkipsTheCheck(String path, boolean plain) {
+        assertThat(PathReadings.isPlain(path.getBytes(US_ASCII), 0, path.length()))
+                .isEqualTo(plain);
+    }
+
+    @Test
+    void refusesAPathWhoseReadingsAreTooLongTogether() {
+        String path = "/%" + "25".repeat(20);
+
+        assertThat(outcome(site, "a", path)).isEqualTo("rest");
+        assertThat(outcome(site, "a", path + "x".repeat(10_000))).isEqualTo(REFUSED);
     }
 
     private static String decoded(String path) {

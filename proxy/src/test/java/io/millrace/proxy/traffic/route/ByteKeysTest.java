@@ -42,6 +42,23 @@ class ByteKeysTest {
         entries.forEach((key, value) -> assertThat(find(keys, key)).isEqualTo(value));
     }
 
+    @Test
+    void anEqualHashIsNotAMatch() {
+        ByteKeys<String> keys = ByteKeys.forward(Map.of("Aa", "value"));
+
+        assertThat(find(keys, "BB")).isNull();
+        assertThat(find(keys, "\0Aa")).isNull();
+    }
+
+    /** A lookup in a full table would never end. */
+    @Test
+    void editsFillAtMostHalfOfTheTable() {
+        ByteKeys<Integer> keys = ByteKeys.backwardIgnoringCase(Map.of("a", 1)).withBackward(Map.of("a", 2));
+
+        assertThat(keys.hasRoomFor(1)).isTrue();
+        assertThat(keys.withBackward(Map.of("b", 3)).hasRoomFor(1)).isFalse();
+    }
+
     private static String collidingInTheHashOfStrings(int bits) {
         StringBuilder key = new StringBuilder();
         for (int bit = 0; bit < 12; bit++) {

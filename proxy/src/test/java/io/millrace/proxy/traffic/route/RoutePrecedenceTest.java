@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The place of regular expressions and conditions in the order of routes. */
 final class RoutePrecedenceTest {
-    private static final RouteTable<String> TABLE = new RouteTable<>(List.of(
+    private final RouteTable<String> site = new RouteTable<>(List.of(
             route(null, "/", null, null, "root"),
             route(null, null, null, Method.PUT, "any put"),
             route(null, "/v1/long/prefix", null, null, "prefix"),
@@ -59,7 +59,7 @@ final class RoutePrecedenceTest {
         "POST /files, h, first post"
     })
     void choosesHostThenExactPathThenRegexThenPrefix(String request, String host, String target) {
-        assertThat(TABLE.match(new RouteRequest().set(RequestHeads.of(request, host))))
+        assertThat(site.match(new RouteRequest().set(RequestHeads.of(request, host))))
                 .isEqualTo(target);
     }
 }

@@ -261,6 +261,35 @@ class RouteTableTest {
                 .hasMessageContaining("path: \"" + path + "\" (expected: ");
     }
 
+    @Test
+    void decodesEachUnreservedCharacterAndNoCutEscape() {
+        RouteTable<String> table = table(route(null, "=/azAZ09", "letters"), route(null, "=/a", "a"));
+
+        assertThat(match(table, "h", "/%61%7a%41%5a%30%39")).isEqualTo("letters");
+        assertThat(table.match(REQUEST.set("/%61".getBytes(ISO_8859_1), 0, 0, 0, 3)))
+                .isNull();
+    }
+
+    @Test
+    void aLowerRankWinsOverHostAndPath() {
+        RouteTable<String> table = table(
+                route("h", "/a", "host").withRank(1),
+                route(null, "/a/b", "path").withRank(1),
+                route(null, "/a/c", "ranked"));
+
+        assertThat(match(table, "h", "/a/b")).isEqualTo("host");
+        assertThat(match(table, "h", "/a/c")).isEqualTo("ranked");
+    }
+
+    @Test
+    void aDecodedTableDecodesItsOwnPaths() {
+        RouteRules rules = new RouteRules(false, PathView.DECODED, false, false);
+        RouteTable<String> table = new RouteTable<>(List.of(route(null, "=/a%40b", "t")), rules);
+
+        assertThat(match(table, "h", "/a@b")).isEqualTo("t");
+        assertThat(match(table, "h", "")).isNull();
+    }
+
     static <T> T match(RouteTable<T> table, String host, String path) {
         byte[] bytes = ("<" + host + "|" + path + ">").getBytes(ISO_8859_1);
         int hostEnd = 1 + host.length();

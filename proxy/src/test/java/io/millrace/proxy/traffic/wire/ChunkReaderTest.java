@@ -250,4 +250,26 @@ class ChunkReaderTest {
         ChunkText.stepAll(reader, "xx\r\n0\r\n\r\n");
         assertThatThrownBy(() -> reader.step((byte) '0')).isInstanceOf(IllegalStateException.class);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {";", ";a=\"", ";a=\"\\"})
+    void refusesTheFirstExtensionByteOverTheLimit(String end) {
+        assertThat(ChunkText.of("1;" + "a".repeat(4095 - end.length()) + end + "a"))
+                .isEqualTo("refused CHUNK_EXTENSIONS_TOO_LARGE");
+    }
+
+    @Test
+    void paddedSizesDoNotUseUpTheExtensionLimit() {
+        ChunkReader reader = ChunkText.newReader();
+
+        ChunkText.stepAll(reader, "1   \r\nx\r\n".repeat(2000) + LAST);
+
+        assertThat(reader.complete()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"A", "AB", "A:b"})
+    void refusesATrailerOverTheLimitBeforeItsLineEnds(String line) {
+        assertThat(ChunkText.of("0\r\n" + line, line.length() - 1, 1)).isEqualTo("refused TRAILERS_TOO_LARGE");
+    }
 }

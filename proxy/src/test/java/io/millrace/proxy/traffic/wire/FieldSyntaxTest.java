@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FieldSyntaxTest {
@@ -117,6 +118,16 @@ class FieldSyntaxTest {
         assertThat(head.fieldCount()).isEqualTo(3);
         assertThat(head.lineEnd(0)).isEqualTo(head.nameStart(1));
         assertThat(head.lineEnd(2)).isEqualTo(head.length() - 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"X_A, UNDERSCORE_IN_NAME", "X.A,"})
+    void refusingUnderscoresSparesOtherPunctuation(String name, Refusal expected) {
+        HeadRules rules = new HeadRules(1024, 1024, 10, HeadRules.UnderscoreNames.REFUSE);
+
+        assertThat(Reading.request("GET / HTTP/1.0\r\n" + name + ": 1\r\n\r\n", rules)
+                        .refusal())
+                .isEqualTo(expected);
     }
 
     private static String withLine(String line) {

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.testing.RequestHeads;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -40,5 +41,50 @@ class HeadEditTest {
                 assertThat(again.lineEnd(field)).isEqualTo(head.lineEnd(field));
             }
         }
+    }
+
+    @Test
+    void aCopyKeepsARewrittenTargetAndHost() {
+        RequestHead head = RequestHeads.of("GET /old?q", "a");
+        assertThat(head.forwardedPath()).isEqualTo("/old");
+        head.rewriteTarget(Reading.bytes("/new?q"), 4, 6);
+        head.rewriteHost(Reading.bytes("b"), 1);
+        head.rewriteHost(Reading.bytes("c d"), 3);
+
+        RequestHead copy = head.copy();
+
+        assertThat(copy.keepsRequestLine()).isFalse();
+        assertThat(copy.forwardedPath()).isEqualTo("/new");
+        assertThat(HeadText.forwardedLines(copy)).isEqualToIgnoringCase("Host: b\r\n");
+        assertThat(HeadText.between(copy, copy.forwardedAuthorityStart(), copy.forwardedAuthorityEnd()))
+                .isEqualTo("b");
+        assertThat(RequestHead.isAuthority(Reading.bytes("b:1"))).isTrue();
+        assertThat(RequestHead.isAuthority(Reading.bytes("c d"))).isFalse();
+    }
+
+    @Test
+    void aBufferedBodyIsFramedOnlyByItsLength() {
+        RequestHead head = RequestHeads.of("POST /", "a", "Transfer-Encoding: chunked", "Expect: 100-continue");
+        RequestHead empty = head.copy();
+
+        head.dropExpect();
+        head.replaceChunked(5);
+        empty.dropChunked();
+
+        assertThat(head.keepsRequestLine()).isTrue();
+        assertThat(head.framing()).isEqualTo(BodyFraming.LENGTH);
+        assertThat(HeadText.forwardedLines(head)).isEqualToIgnoringCase("Host: a\r\nContent-Length: 5\r\n");
+        assertThat(empty.framing()).isEqualTo(BodyFraming.NONE);
+    }
+
+    @Test
+    void suppressesOnlyTheNamedHeader() {
+        RequestHead head = RequestHeads.of("GET /", "a");
+        assertThat(head.suppressesAny()).isFalse();
+
+        head.suppress(FieldName.X_FORWARDED_FOR);
+
+        assertThat(head.suppressesAny()).isTrue();
+        assertThat(FieldName.values()).filteredOn(head::suppressed).containsExactly(FieldName.X_FORWARDED_FOR);
     }
 }

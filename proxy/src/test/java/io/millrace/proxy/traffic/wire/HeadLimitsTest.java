@@ -110,6 +110,15 @@ class HeadLimitsTest {
                 .hasMessage("maxHeadBytes: 0 (expected: at least 1)");
     }
 
+    @Test
+    void countsEachConnectionOptionButNoEmptyOne() {
+        HeadRules rules = new HeadRules(1024, 1024, 3, HeadRules.UnderscoreNames.DROP);
+        String start = "GET / HTTP/1.0\r\nConnection: keep-alive\r\nConnection: a,,b";
+
+        assertThat(Reading.request(start + "\r\n\r\n", rules).refusal()).isNull();
+        assertThat(Reading.request(start + ",c\r\n\r\n", rules).refusal()).isEqualTo(Refusal.TOO_MANY_FIELDS);
+    }
+
     private static HeadRules rules(int headBytes, int fields) {
         return new HeadRules(headBytes, 16 * 1024, fields, HeadRules.UnderscoreNames.DROP);
     }

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.testing.RequestHeads;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -179,6 +180,14 @@ class RequestFramingTest {
 
         assertThat(head.length()).isEqualTo(message.length());
         assertThat(head.filled()).isEqualTo(message.length() + 8);
+    }
+
+    @Test
+    void anEmptyBodyOrExpectationCountsAsNone() {
+        RequestHead head = RequestHeads.of("POST /", "a", "Content-Length: 0", "Expect:");
+
+        assertThat(head.hasBody()).isFalse();
+        assertThat(HeadText.forwardedLines(head)).doesNotContain("Expect");
     }
 
     private static RequestHead post(String fields) {

@@ -151,4 +151,14 @@ class RequestHostTest {
                 .isEqualTo("b:81");
         assertThat(HeadText.forwardedLines(head)).isEqualTo("X: y\r\n");
     }
+
+    @ParameterizedTest
+    @CsvSource({"/,", "http://A/,", "http://b/, BAD_HOST"})
+    void aStrictHostMustAgreeWithTheTarget(String target, Refusal expected) {
+        HeadRules strict = new HeadRules(1024, 1024, 10, HeadRules.UnderscoreNames.DROP, true);
+
+        assertThat(Reading.request("GET " + target + " HTTP/1.1\r\nHost: a\r\n\r\n", strict)
+                        .refusal())
+                .isEqualTo(expected);
+    }
 }

@@ -131,6 +131,12 @@ class RequestTargetTest {
         assertThat(Reading.request("GET /1234567", rules).refusal()).isNull();
     }
 
+    @Test
+    void acceptsALonePercentSignInAQueryThatArrivesInParts() {
+        assertThat(Reading.request("GET /?a=5% HTTP/1.1\r\nHost: a\r\n\r\n").refusal())
+                .isNull();
+    }
+
     private static Refusal request(String target, HeadRules rules) {
         return Reading.request("GET " + target + " HTTP/1.1\r\nHost: a\r\n\r\n", rules)
                 .refusal();

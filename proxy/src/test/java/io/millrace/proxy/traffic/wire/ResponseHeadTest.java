@@ -141,4 +141,51 @@ class ResponseHeadTest {
         assertThat(Reading.feedWhole(new ResponseHead(Reading.RULES), Reading.bytes(start + "b".repeat(64 * 1024))))
                 .isEqualTo(Progress.REFUSED);
     }
+
+    private static ResponseHead withHeader(int status, String header) {
+        return Reading.response("HTTP/1.1 " + status + " X\r\n" + header + "\r\n\r\n")
+                .copy();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, Content-Length: 1, true",
+        "204, Content-Length: 0, true",
+        "204, Content-Length: 1, false",
+        "204, Transfer-Encoding: chunked, false"
+    })
+    void a204ThatAnnouncesABodyEndsItsConnection(int status, String header, boolean reusable) {
+        assertThat(withHeader(status, header).reusable()).isEqualTo(reusable);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "401, WWW-Authenticate: NTLM, true",
+        "401, WWW-Authenticate: Basic, false",
+        "200, WWW-Authenticate: NTLM, false"
+    })
+    void findsAChallengeThatAuthenticatesTheConnection(int status, String header, boolean expected) {
+        assertThat(withHeader(status, header).challengesConnection()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Upgrade: websocket, true, false", "Keep-Alive: timeout=1, false, true"})
+    void findsUpgradeAndKeepAlive(String header, boolean upgrade, boolean keepAlive) {
+        assertThat(withHeader(101, header))
+                .extracting(ResponseHead::hasUpgradeHeader, ResponseHead::hasKeepAliveHeader)
+                .containsExactly(upgrade, keepAlive);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'HTTP/1.1 200 OK\r\n', true",
+        "'HTTP/1.1 200 OK\n', false",
+        "'HTTP/1.1 200\r\n', false",
+        "'HTTP/1.0 200 OK\r\n', false"
+    })
+    void acceptsAnIrregularStatusLineButDoesNotForwardIt(String line, boolean kept) {
+        assertThat(Reading.response(line + "\r\n"))
+                .extracting(ResponseHead::refusal, ResponseHead::keepsStatusLine)
+                .containsExactly(null, kept);
+    }
 }

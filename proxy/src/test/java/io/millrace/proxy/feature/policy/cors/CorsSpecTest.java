@@ -33,6 +33,7 @@ final class CorsSpecTest {
             https://a.test,     http://a.test,       false
             https://*,          https://a.test,      true
             https://*,          https://a.test:8443, false
+            https://*.a.test,   https://az09.a.test, true
             *,                  http://[::1]:81,     true
             *,                  'http://a, http://b', false
             """)
