@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,6 +21,7 @@ record Backend(String name, Outages outages) {
     /** The backend that joins and leaves the registry. */
     static final String SPARE = "b2";
 
+    static final String ANONYMOUS = "anonymous";
     static final int PORT = 8000;
 
     /** An upload of this size is echoed. */
@@ -59,7 +61,10 @@ record Backend(String name, Outages outages) {
             respond(
                     exchange,
                     "public, max-age=0",
-                    privateBody(headers.getFirst("X-User"), headers.getFirst("X-Nonce"), upload));
+                    privateBody(
+                            Objects.toString(headers.getFirst("X-User"), ANONYMOUS),
+                            headers.getFirst(StampFilter.NONCE),
+                            upload));
         }
         exchange.close();
     }

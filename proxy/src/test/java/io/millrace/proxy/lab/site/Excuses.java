@@ -1,11 +1,19 @@
 package io.millrace.proxy.lab.site;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** Decides whether an event justifies a failed request or a moved session. */
+/** Decides whether an event justifies a failed request, a moved session or a remaining problem. */
 record Excuses(History history) {
     /** The time that health checks and ejections take to notice that a backend has recovered. */
     private static final long RECOVERY_MILLIS = 6_000;
+
+    /** The time that health checks take to mark a backend DOWN: at most 4.2 s in HEALTH.md. */
+    private static final long CHECKS_MILLIS = 4_200;
+
+    /** The time that {@code overload} takes to eject a slow backend: at most 15 s in SLOW-ZONES.md. */
+    private static final long SLOW_EJECTION_MILLIS = 15_000;
 
     /** The longest pause between a node's attempts to reach the registry or the identity provider. */
     private static final long BACKOFF_MILLIS = 15_000;
@@ -14,6 +22,7 @@ record Excuses(History history) {
     private static final long CLOSE_MILLIS = 1_000;
 
     private static final Kind[] OUTAGES = {Kind.DEAD, Kind.SLOW, Kind.FAILING};
+    private static final Kind[] UNAVAILABLE = {Kind.DEAD, Kind.SLOW, Kind.FAILING, Kind.DRILL};
     private static final Kind[] WRONG_PORTS = {Kind.WRONG_PORT, Kind.GUARDED_WRONG_PORT};
     private static final Kind[] NEW_CACHE_KEYS = {Kind.NEW_HEADERS, Kind.WRONG_PORT, Kind.GUARDED_WRONG_PORT};
 
@@ -36,6 +45,42 @@ record Excuses(History history) {
         };
     }
 
+    /** A forged token gets 401, unless the node has no keys or waits for new ones. */
+    boolean justifies(History.Forgery forgery) {
+        long fromMillis = forgery.startMillis() - BACKOFF_MILLIS;
+        return switch (forgery.status()) {
+            case 401 -> true;
+            case 503 ->
+                history.had(forgery.node(), forgery.startMillis(), forgery.endMillis(), Kind.WRONG_KEYS)
+                        || history.had(Site.IDENTITY, fromMillis, forgery.endMillis(), OUTAGES);
+            case 0 -> history.had(Site.IDENTITY, fromMillis, forgery.endMillis(), Kind.SLOW);
+            default -> false;
+        };
+    }
+
+    /**
+     * The problems of a node that must end once the events have. Without anonymous requests, a backend that was slow
+     * stays ejected for 5 minutes.
+     */
+    List<String> mustEnd(List<String> problems) {
+        List<String> left = new ArrayList<>(problems);
+        for (Service service : List.of(Service.PAGES, Service.ACCOUNT, Service.CART)) {
+            for (String backend : Backend.ALL) {
+                if (history.of(backend, Kind.SLOW).findAny().isPresent()
+                        && left.removeIf(text -> text.contains(ejectedAsSlow(service, backend)))) {
+                    String effects = "\\w+: (pool %s: \\d+ %% on backups|zone %s: no available endpoint).*"
+                            .formatted(service.label(), backend.charAt(0));
+                    left.removeIf(text -> text.matches(effects));
+                }
+            }
+        }
+        return left;
+    }
+
+    private static String ejectedAsSlow(Service service, String backend) {
+        return "%s/%s:%d: ejected: slow".formatted(service.label(), Backend.host(backend), Backend.PORT);
+    }
+
     private boolean met(Call call, Kind... kinds) {
         return history.had(call.node(), call.startMillis(), call.endMillis(), kinds);
     }
@@ -46,7 +91,7 @@ record Excuses(History history) {
 
     /** A stopping node cannot ask a TCP client to reconnect, so it cuts the connection when the grace period ends. */
     private boolean outlastedShutdownGrace(Call call) {
-        boolean stalled = call.endMillis() - call.startMillis() > Outages.DELAY.toMillis();
+        boolean stalled = call.endMillis() - call.startMillis() > Outages.DELAY.toMillis() + CLOSE_MILLIS;
         return !stalled
                 && history.of(call.node(), Kind.RESTART)
                         .anyMatch(stop -> stop.overlaps(call.startMillis(), call.endMillis())
@@ -68,14 +113,66 @@ record Excuses(History history) {
     /** A dead backend justifies only the requests that it had, as long as another one lives. */
     private boolean poolFails(Call call) {
         long fromMillis = call.startMillis() - RECOVERY_MILLIS;
-        return met(call, WRONG_PORTS)
-                || cannotRelearn(call, Site.REGISTRY, WRONG_PORTS)
+        boolean usesRegistry = call.service() != Service.STOCK;
+        return (usesRegistry && (met(call, WRONG_PORTS) || cannotRelearn(call, Site.REGISTRY, WRONG_PORTS)))
                 || backendDied(call)
-                || Backend.ALL.stream()
-                        .anyMatch(name -> history.had(name, fromMillis, call.endMillis(), Kind.SLOW, Kind.FAILING))
-                || Backend.ALL.stream()
-                        .allMatch(name -> name.equals(Backend.SPARE)
-                                || history.had(name, fromMillis, call.endMillis(), Kind.DEAD));
+                || allHad(fromMillis, call.endMillis(), Kind.DEAD)
+                || mayMeetFailingBackend(call)
+                || mayMeetSlowBackend(call);
+    }
+
+    /** While another backend can serve, a failing one gets requests only until its health checks have failed. */
+    private boolean mayMeetFailingBackend(Call call) {
+        long fromMillis = call.startMillis() - RECOVERY_MILLIS;
+        long uncheckedMillis = call.startMillis() - CHECKS_MILLIS;
+        return ofBackends(fromMillis, call.endMillis(), Kind.FAILING)
+                .anyMatch(failure -> failure.fromMillis() >= uncheckedMillis
+                        // A rollback restores the health results from before the reload.
+                        || history.had(call.node(), uncheckedMillis, call.endMillis(), WRONG_PORTS)
+                        || allHad(fromMillis, call.endMillis(), Kind.DEAD, Kind.FAILING, Kind.DRILL));
+    }
+
+    /** The relay has no response timeout, and a session on a healthy backend stays there. */
+    private boolean mayMeetSlowBackend(Call call) {
+        return slowdowns(call).findAny().isPresent()
+                && switch (call.service()) {
+                    case PAGES, STOCK -> true;
+                    case RELAY, LIMITED -> false;
+                    case ACCOUNT, CART ->
+                        mayBeTrial(call)
+                                || servedSince(call, 0)
+                                        .filter(earlier -> earlier.user().equals(call.user()))
+                                        .reduce((earlier, later) -> later)
+                                        .map(last -> justifiesMove(last, call))
+                                        .orElse(true);
+                };
+    }
+
+    /** Whether the node has had the time to eject the slow backends, with a healthy one to compare them with. */
+    boolean mustAvoid(History.Period slowdown, Call call) {
+        long fromMillis = call.startMillis() - SLOW_EJECTION_MILLIS;
+        return slowdown.fromMillis() <= fromMillis
+                && call.startMillis() <= slowdown.untilMillis()
+                && !history.had(call.node(), fromMillis, call.endMillis(), Kind.DOWN, Kind.UPGRADE)
+                && !slowdown.targets().equals(Backend.ALL)
+                && ofBackends(fromMillis - RECOVERY_MILLIS, call.endMillis(), UNAVAILABLE)
+                        .allMatch(slowdown::equals);
+    }
+
+    private Stream<History.Period> slowdowns(Call call) {
+        return ofBackends(call.startMillis() - RECOVERY_MILLIS, call.endMillis(), Kind.SLOW);
+    }
+
+    private Stream<History.Period> ofBackends(long fromMillis, long untilMillis, Kind... kinds) {
+        return Backend.ALL.stream()
+                .flatMap(name -> history.of(name, kinds))
+                .filter(period -> period.overlaps(fromMillis, untilMillis));
+    }
+
+    /** The spare backend does not count, because a node may not know it. */
+    private boolean allHad(long fromMillis, long untilMillis, Kind... kinds) {
+        return Backend.ALL.stream()
+                .allMatch(name -> name.equals(Backend.SPARE) || history.had(name, fromMillis, untilMillis, kinds));
     }
 
     private boolean backendDied(Call call) {
@@ -153,25 +250,29 @@ record Excuses(History history) {
         String backend = before.detail();
         long fromMillis = before.startMillis() - RECOVERY_MILLIS;
         long untilMillis = after.endMillis();
-        boolean unavailable = history.of(backend, Kind.DEAD, Kind.SLOW, Kind.FAILING, Kind.DRILL)
+        boolean unavailable = history.of(backend, UNAVAILABLE)
                 .filter(period -> !isCommonOutage(period))
                 .anyMatch(period -> period.overlaps(fromMillis, untilMillis));
         // A node hears of a change in the registry only when it next reaches it.
         boolean removed = history.had(backend, 0, untilMillis, Kind.DEREGISTERED);
         boolean tableLost = after.service() == Service.ACCOUNT
                 && Site.NODES.stream().allMatch(node -> history.had(node, fromMillis, untilMillis, Kind.DOWN));
-        return unavailable || removed || tableLost || mayBeTrial(fromMillis, untilMillis);
+        boolean stillEjected = history.had(backend, 0, untilMillis, Kind.SLOW)
+                && Site.NODES.stream()
+                        .anyMatch(node ->
+                                history.listed(node, ejectedAsSlow(after.service(), backend), fromMillis, untilMillis));
+        return unavailable || removed || tableLost || stillEjected;
     }
 
-    /** With {@code overload}, single requests are diverted while a backend is slow, or is ejected for that. */
-    private boolean mayBeTrial(long fromMillis, long untilMillis) {
-        return anySlow(fromMillis, untilMillis)
-                || (anySlow(0, untilMillis)
-                        && Site.NODES.stream()
-                                .anyMatch(node -> history.listed(node, "slow: ", fromMillis, untilMillis)));
-    }
-
-    private boolean anySlow(long fromMillis, long untilMillis) {
-        return Backend.ALL.stream().anyMatch(name -> history.had(name, fromMillis, untilMillis, Kind.SLOW));
+    /** A sticky request can be a trial only once its pool has lost a client to a slow backend. */
+    boolean mayBeTrial(Call call) {
+        return slowdowns(call)
+                .anyMatch(slowdown -> history.calls.stream()
+                        .anyMatch(lost -> lost.failed()
+                                && lost.service() == call.service()
+                                && lost.node().equals(call.node())
+                                && lost.startMillis() < call.startMillis()
+                                && lost.endMillis() - CLOSE_MILLIS <= call.endMillis()
+                                && slowdown.overlaps(lost.startMillis(), lost.endMillis())));
     }
 }

@@ -28,6 +28,9 @@ final class History {
     /** The critical problems and warnings that a node listed. */
     record Status(String node, long atMillis, String problems) {}
 
+    /** A request with a forged token. Its status is 0 if it got no response. */
+    record Forgery(String node, long startMillis, long endMillis, int status) {}
+
     interface Step {
         void run() throws Exception;
     }
@@ -36,6 +39,7 @@ final class History {
     final List<Period> periods = new CopyOnWriteArrayList<>();
     final ConcurrentLinkedQueue<Call> calls = new ConcurrentLinkedQueue<>();
     final ConcurrentLinkedQueue<Status> statuses = new ConcurrentLinkedQueue<>();
+    final List<Forgery> forgeries = new CopyOnWriteArrayList<>();
     private final long startNanos = System.nanoTime();
 
     long nowMillis() {

@@ -13,6 +13,15 @@ final class Judge {
     /** A failure that lasts this long must be in the status. */
     private static final long REPORT_MILLIS = 15_000;
 
+    /** The share of requests that must be served once slow backends should be ejected. */
+    private static final int MIN_SERVED_PERCENT = 90;
+
+    /** Fewer requests give no meaningful share. */
+    private static final int MIN_REQUESTS = 10;
+
+    /** The most trials of one round, from SLOW-ZONES.md. */
+    private static final int MAX_TRIALS = 48;
+
     private final History history;
     private final Excuses excuses;
     private final Map<String, List<String>> findings = new TreeMap<>();
@@ -30,6 +39,7 @@ final class Judge {
         judge.groups(call -> List.of(call.node(), call.service(), call.user())).forEach(judge::checkSession);
         judge.groups(call -> List.of(call.service(), call.user())).forEach(judge::checkRateLimit);
         Site.NODES.forEach(judge::checkFullDisks);
+        Site.NODES.forEach(judge::checkSlowdowns);
         return judge.findings.entrySet().stream()
                 .map(each -> describe(each.getKey(), each.getValue()))
                 .toList();
@@ -57,6 +67,30 @@ final class Judge {
                         call);
             }
         }
+        history.forgeries.stream()
+                .filter(forgery -> !excuses.justifies(forgery))
+                .forEach(forgery -> add("a forged token did not get 401", forgery));
+    }
+
+    /** Only the service of the {@link Visitors} has enough anonymous requests for the documented detection time. */
+    private void checkSlowdowns(String node) {
+        Backend.ALL.stream()
+                .flatMap(name -> history.of(name, Kind.SLOW))
+                .distinct()
+                .forEach(slowdown -> {
+                    List<Call> calls = history.calls.stream()
+                            .filter(call -> call.service() == Service.STOCK
+                                    && call.node().equals(node))
+                            .filter(call -> excuses.mustAvoid(slowdown, call))
+                            .toList();
+                    long served = calls.stream().filter(call -> !call.failed()).count();
+                    if (calls.size() >= MIN_REQUESTS && 100 * served < (long) MIN_SERVED_PERCENT * calls.size()) {
+                        add(
+                                "slow backends kept their traffic at " + node,
+                                "%s: %d of %d served (expected: %d %%)"
+                                        .formatted(slowdown, served, calls.size(), MIN_SERVED_PERCENT));
+                    }
+                });
     }
 
     /** A service that keeps failing within one process must have a problem that names it. */
@@ -88,15 +122,30 @@ final class Judge {
                 .forEach(full -> add("the status lists no problem for a full disk", full));
     }
 
+    /** A trial looks like a move, but leaves the session where it was. So several backends can be possible. */
     private void checkSession(List<Call> calls) {
         List<Call> served = calls.stream()
                 .filter(call -> !call.failed() && (call.service() == Service.ACCOUNT || call.service() == Service.CART))
                 .toList();
-        for (int i = 1; i < served.size(); i++) {
-            Call before = served.get(i - 1);
-            Call after = served.get(i);
-            if (!before.detail().equals(after.detail()) && !excuses.justifiesMove(before, after)) {
-                add("a session of " + after.service().label() + " moved without cause", before + ", then " + after);
+        Map<String, Call> possible = new TreeMap<>();
+        int trials = 0;
+        for (Call call : served) {
+            boolean explained = possible.isEmpty()
+                    || possible.containsKey(call.detail())
+                    || possible.values().stream().anyMatch(before -> excuses.justifiesMove(before, call));
+            if (!excuses.mayBeTrial(call)) {
+                if (!explained) {
+                    add(
+                            "a session of " + call.service().label() + " moved without cause",
+                            possible.values() + ", then " + call);
+                }
+                possible.clear();
+                possible.put(call.detail(), call);
+                trials = 0;
+            } else if (explained) {
+                possible.put(call.detail(), call);
+            } else if (++trials > MAX_TRIALS) {
+                add("a session of " + call.service().label() + " had too many trials", call);
             }
         }
     }

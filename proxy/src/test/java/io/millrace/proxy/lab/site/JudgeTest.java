@@ -98,14 +98,127 @@ class JudgeTest {
     }
 
     @Test
-    void trialsMustEndWithTheSlowdown() {
-        event(1, 10, Kind.SLOW, "a1");
-        call(8, Service.CART, Call.Result.SERVED, "b1");
-        call(9, Service.CART, Call.Result.SERVED, "b2");
-        call(20, Service.CART, Call.Result.SERVED, "a1");
+    void aFailingZoneJustifiesErrorsUntilItsChecksHaveFailed() {
+        event(1, 60, Kind.FAILING, "a1", "a2");
+        call(5, Service.CART, Call.Result.ERROR, "503");
+        call(6, Service.CART, Call.Result.ERROR, "503");
+        assertFinds("(1)\n    6000..");
+        event(3, 9, Kind.DEAD, "b1");
         assertThat(Judge.findings(history)).isEmpty();
-        call(21, Service.CART, Call.Result.SERVED, "b1");
+    }
+
+    @Test
+    void aRollbackNeedsNewHealthChecks() {
+        event(0, 20, Kind.WRONG_PORT, "lb-1");
+        event(1, 60, Kind.FAILING, "a1");
+        call(24, Service.CART, Call.Result.ERROR, "503");
+        call(25, Service.CART, Call.Result.ERROR, "503");
+        assertFinds("(1)\n    25000..");
+    }
+
+    @Test
+    void aWrongPortInTheFileJustifiesNothingForAnIngress() {
+        event(0, 20, Kind.WRONG_PORT, "lb-1");
+        call(5, Service.STOCK, Call.Result.ERROR, "503");
+        assertFinds("ERROR for stock");
+    }
+
+    @Test
+    void aSlowZoneMustLoseItsTrafficAfterTheDetectionTime() {
+        event(0, 60, Kind.SLOW, "a1", "a2");
+        IntStream.range(4, 16).forEach(second -> call(second, Service.STOCK, Call.Result.ERROR, "504"));
+        IntStream.range(16, 25).forEach(second -> call(second, Service.STOCK, Call.Result.SERVED, "b1"));
+        assertThat(Judge.findings(history)).isEmpty();
+        call(25, Service.STOCK, Call.Result.ERROR, "504");
+        assertFinds("9 of 11 served");
+        event(12, 14, Kind.DOWN, "lb-1");
+        assertThat(Judge.findings(history)).isEmpty();
+    }
+
+    @Test
+    void aSlowZoneKeepsItsTrafficWithoutAHealthyBackup() {
+        event(0, 60, Kind.SLOW, "a1", "a2");
+        IntStream.range(20, 30).forEach(second -> call(second, Service.STOCK, Call.Result.ERROR, "504"));
+        assertFinds("0 of 10 served");
+        event(0, 60, Kind.DEAD, "b1");
+        assertThat(Judge.findings(history)).isEmpty();
+    }
+
+    @Test
+    void aSlowBackendFailsNeitherTheRelayNorTheSessionsOfOthers() {
+        event(1, 60, Kind.SLOW, "a1");
+        call(0, Service.ACCOUNT, Call.Result.SERVED, "a1");
+        call(2, Service.ACCOUNT, Call.Result.ERROR, "504");
+        call(0, Service.CART, Call.Result.SERVED, "a2");
+        call(2, Service.CART, Call.Result.ERROR, "504");
+        assertFinds("ERROR for cart");
+        history.calls.clear();
+        call(2, Service.RELAY, Call.Result.BROKEN, "");
+        assertFinds("BROKEN for relay");
+    }
+
+    private void loseAnotherClient() {
+        history.calls.add(new Call("bob", "lb-1", Service.CART, "/cart", 1000, 1000, 5000, Call.Result.ERROR, "504"));
+    }
+
+    @Test
+    void aStickyRequestIsATrialOnlyOnceClientsAreLost() {
+        event(1, 10, Kind.SLOW, "a1");
+        call(0, Service.CART, Call.Result.SERVED, "a2");
+        call(8, Service.CART, Call.Result.SERVED, "b1");
         assertFinds("moved without cause");
+        loseAnotherClient();
+        call(20, Service.CART, Call.Result.SERVED, "a2");
+        assertThat(Judge.findings(history)).isEmpty();
+    }
+
+    @Test
+    void trialsAreFewAndMoveNoSession() {
+        event(1, 60, Kind.SLOW, "a1");
+        call(0, Service.CART, Call.Result.SERVED, "a2");
+        loseAnotherClient();
+        IntStream.range(0, 48).forEach(trial -> call(10 + trial, Service.CART, Call.Result.SERVED, "b1"));
+        assertThat(Judge.findings(history)).isEmpty();
+        call(70, Service.CART, Call.Result.SERVED, "b1");
+        assertFinds("moved without cause");
+        event(60, 80, Kind.SLOW, "a1");
+        history.calls.add(new Call("bob", "lb-1", Service.CART, "/cart", 0, 61_000, 65_000, Call.Result.ERROR, "504"));
+        assertFinds("too many trials");
+    }
+
+    @Test
+    void aSessionMayLeaveABackendThatIsStillEjectedAsSlow() {
+        event(1, 10, Kind.SLOW, "a1");
+        call(30, Service.ACCOUNT, Call.Result.SERVED, "a1");
+        call(31, Service.ACCOUNT, Call.Result.SERVED, "b1");
+        history.statuses.add(new History.Status("lb-2", 30_000, "account/127.0.1.2:8000: ejected: slow"));
+        assertFinds("moved without cause");
+        history.statuses.add(new History.Status("lb-2", 30_000, "account/127.0.1.1:8000: ejected: slow"));
+        assertThat(Judge.findings(history)).isEmpty();
+    }
+
+    @Test
+    void onlyASlowEjectionThatNoRequestCanTestMayRemain() {
+        event(1, 10, Kind.SLOW, "a1");
+        List<String> problems = List.of(
+                "critical: cart/127.0.1.1:8000: ejected: slow",
+                "critical: pool cart: 30 % on backups",
+                "critical: pool pages: 30 % on backups",
+                "critical: cart/127.0.1.2:8000: ejected: slow",
+                "critical: shop.stock.80/127.0.1.1:8000: ejected: slow");
+        assertThat(new Excuses(history).mustEnd(problems)).isEqualTo(problems.subList(2, 5));
+    }
+
+    @Test
+    void aForgedTokenGets401WhileTheProviderIsHealthyAndIsNeverServed() {
+        IntStream.of(401, 503, 0, 200)
+                .forEach(status -> history.forgeries.add(new History.Forgery("lb-1", 1, 2, status)));
+        assertFinds("a forged token did not get 401 (3)");
+        event(0, 9, Kind.WRONG_KEYS, "lb-1");
+        assertFinds("(2)");
+        event(0, 9, Kind.SLOW, Site.IDENTITY);
+        assertFinds("(1)");
+        assertFinds("status=200");
     }
 
     @Test

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.control.store.SmallDisk;
+import io.millrace.proxy.feature.policy.auth.TestSigner;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.testing.Pace;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 
 /** Carries out events, and records how long they lasted. A node gets one command at a time. */
@@ -93,6 +95,7 @@ record Operator(Site site, History history) {
 
     private void reloadAndRollBack(Event event, SiteNode node) throws Exception {
         boolean guarded = event.kind() == Kind.GUARDED_WRONG_PORT;
+        long dueMillis = history.nowMillis();
         long fromMillis;
         synchronized (node) {
             fromMillis = history.nowMillis();
@@ -102,7 +105,7 @@ record Operator(Site site, History history) {
                 probe(node, event.kind());
             }
         }
-        pause(event);
+        pause(event.lateBy(history.nowMillis() - dueMillis));
         synchronized (node) {
             try {
                 node.write(Kind.GOOD_RELOAD);
@@ -119,9 +122,8 @@ record Operator(Site site, History history) {
         }
     }
 
-    /** Checks that the node serves the file of this kind, and that it refuses an expired token. */
+    /** Checks that the node serves the file of this kind, and that it refuses bad tokens. */
     private void probe(SiteNode node, Kind file) throws Exception {
-        // A forged signature would wait for a slow identity provider, which may have replaced the key.
         String expired = site.signer.token("{'iss':'me','aud':'shop','sub':'alice','exp':1}");
         try (Connection connection = Connection.open(site.ca(), node.address, "http/1.1")) {
             assertThat(connection.exchange("/revision", "").body())
@@ -133,6 +135,25 @@ record Operator(Site site, History history) {
                     .as("an expired token at %s", node.name)
                     .isEqualTo(401);
         }
+        // The node would wait for the provider, which may have replaced the key.
+        if (!site.outages.has(Site.IDENTITY, Kind.SLOW)) {
+            sendForgedToken(node);
+        }
+    }
+
+    /** The token has valid claims and the ID of the provider's key, but another key has signed it. */
+    void sendForgedToken(SiteNode node) throws Exception {
+        String forged = TestSigner.of("ES256", "site").token(TestSigner.claims("'sub':'alice'"));
+        long startMillis = history.nowMillis();
+        int status;
+        try (Connection connection = Connection.open(site.ca(), node.address, "http/1.1")) {
+            status = connection
+                    .exchange("/account", "", "authorization", "Bearer " + forged)
+                    .status();
+        } catch (SocketTimeoutException e) {
+            status = 0;
+        }
+        history.forgeries.add(new History.Forgery(node.name, startMillis, history.nowMillis(), status));
     }
 
     /** The drill ends by itself. The node refuses it while the backup zone is down, or the last drill has not ended. */

@@ -10,7 +10,7 @@ enum Service {
     ACCOUNT,
     /** Uploads, with a cookie for affinity. */
     CART,
-    /** An Ingress on the same listener. */
+    /** An Ingress on the same listener. Its requests are anonymous, so they can be trials. */
     STOCK,
     /** HTTP through the TCP listener. */
     RELAY,

@@ -47,6 +47,8 @@ final class Site implements Closeable {
     private ForwardedClients forwarded;
 
     void start(Path directory) throws Exception {
+        // Tests run without C2, where the JDK's AES-GCM takes seconds for a large upload. This JVM runs only the site.
+        System.setProperty("jdk.tls.client.cipherSuites", "TLS_CHACHA20_POLY1305_SHA256");
         started.push(threads::close);
         ca = new Pebble(directory, CERTIFICATE_SECONDS, false);
         started.push(ca::close);

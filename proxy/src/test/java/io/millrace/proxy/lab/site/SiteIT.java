@@ -30,9 +30,19 @@ class SiteIT {
     @Test
     void freshSeeds(@TempDir Path directory) throws Exception {
         long first = Long.getLong("millrace.test.seed", new SplittableRandom().nextInt(1_000_000_000));
+        Duration length = Duration.ofSeconds(Long.getLong("millrace.test.seconds", 120));
         for (long seed = first; seed < first + Integer.getInteger("millrace.test.seeds", 20); seed++) {
-            SiteRun.check(directory, "seed-" + seed, Schedule.draw(seed, Duration.ofMinutes(2)));
+            SiteRun.check(directory, "seed-" + seed, Schedule.draw(seed, length));
         }
+    }
+
+    /** Few seeds leave a zone slow for long enough without another event. */
+    @Test
+    void aFailingOrSlowZoneLosesItsTraffic(@TempDir Path directory) throws Exception {
+        SiteRun.check(
+                directory,
+                "zone",
+                List.of(List.of(Event.of(3, 25, Kind.SLOW, "a1", "a2"), Event.of(45, 10, Kind.FAILING, "a1", "a2"))));
     }
 
     @Test

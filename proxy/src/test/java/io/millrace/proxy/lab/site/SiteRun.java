@@ -31,6 +31,7 @@ final class SiteRun {
     private final Site site;
     private final History history = new History();
     private final List<User> users = new ArrayList<>();
+    private final List<Visitors> visitors = new ArrayList<>();
     private final List<String> findings = new CopyOnWriteArrayList<>();
     private volatile boolean browsing;
 
@@ -64,12 +65,16 @@ final class SiteRun {
             withTraffic(this::awaitServed);
         }
         Resources base = idleResources().stream().reduce(Resources::max).orElseThrow();
+        site.nodes.forEach(node -> visitors.add(new Visitors(site, history, node, random.split())));
         withTraffic(() -> {
             long startMillis = history.nowMillis();
             join(lanes.stream()
                     .map(lane -> site.threads.start(() -> runLane(lane, startMillis)))
                     .toList());
             await("no problem remains", this::troubles);
+            for (SiteNode node : site.nodes) {
+                new Operator(site, history).sendForgedToken(node);
+            }
             awaitServed();
         });
         await(
@@ -84,8 +89,9 @@ final class SiteRun {
 
     private Void runLane(List<Event> lane, long startMillis) throws Exception {
         for (Event event : lane) {
-            Pace.pause(Duration.ofMillis(startMillis + event.startMillis() - history.nowMillis()));
-            new Operator(site, history).run(event);
+            long dueMillis = startMillis + event.startMillis();
+            Pace.pause(Duration.ofMillis(dueMillis - history.nowMillis()));
+            new Operator(site, history).run(event.lateBy(history.nowMillis() - dueMillis));
         }
         return null;
     }
@@ -95,6 +101,7 @@ final class SiteRun {
         List<Future<Void>> running = new ArrayList<>();
         running.add(site.threads.start(() -> site.ingresses().change(() -> browsing)));
         users.forEach(user -> running.add(site.threads.start(() -> user.browse(() -> browsing))));
+        visitors.forEach(each -> running.add(site.threads.start(() -> each.arrive(() -> browsing))));
         site.nodes.forEach(node -> running.add(site.threads.start(() -> watchStatus(node))));
         site.nodes.forEach(node ->
                 running.add(site.threads.start(() -> site.forwarded().use(node.forwardedAddress(), () -> browsing))));
@@ -140,6 +147,7 @@ final class SiteRun {
             Map<List<Object>, Call> last = new HashMap<>();
             history.calls.stream()
                     .filter(call -> call.startMillis() >= fromMillis && !call.failed())
+                    .filter(call -> User.PROTOCOLS.containsKey(call.user()))
                     .forEach(call -> last.put(List.of(call.user(), call.node(), call.service()), call));
             long sessions = last.values().stream()
                     .filter(call -> call.service() == Service.ACCOUNT)
@@ -156,7 +164,7 @@ final class SiteRun {
         List<String> troubles = new ArrayList<>();
         Set<List<String>> certificates = new HashSet<>();
         for (SiteNode node : site.nodes) {
-            node.problems().forEach(problem -> troubles.add(node.name + ": " + problem));
+            new Excuses(history).mustEnd(node.problems()).forEach(problem -> troubles.add(node.name + ": " + problem));
             certificates.add(node.get("/certificates").findValuesAsText("fingerprint"));
             String pool = node.get("/pools/cart").toString();
             Backend.ALL.stream()

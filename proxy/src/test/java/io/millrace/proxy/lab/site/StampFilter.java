@@ -10,6 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /** The site's plug-in: a blocking filter that stamps each request and its response with the request's nonce. */
 public final class StampFilter implements FilterFactory {
+    /** Millrace knows this header, so it leaves a request anonymous. */
+    static final String NONCE = "x-correlation-id";
+
     /** Backends echo it. */
     static final String REQUEST_STAMP = "x-request-stamp";
 
@@ -44,7 +47,7 @@ public final class StampFilter implements FilterFactory {
 
         private String stamp(FilterRequest request) {
             LockSupport.parkNanos(BLOCK_NANOS);
-            return closed ? "closed" : request.headers().get("x-nonce").orElse("no nonce");
+            return closed ? "closed" : request.headers().get(NONCE).orElse("no nonce");
         }
 
         /** The cache must still tell the public routes from those with JWT by itself. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One user's checked requests for one service at one node. Threading: one thread at a time. */
 final class User {
-    /** The users, with the protocol of each. */
+    /** The users, with the protocol of each. {@link Visitors} use HTTP/1.1. */
     static final Map<String, String> PROTOCOLS = Map.of("alice", "http/1.1", "bob", "h2", "carol", "h3");
 
     static final int PAGES = 4;
@@ -26,7 +26,7 @@ final class User {
     private final String name;
     private final SiteNode node;
     private final Service service;
-    private final String token;
+    private final List<String> credentials;
     private final SplittableRandom random;
     private @Nullable Connection connection;
     private String cookie = "";
@@ -40,7 +40,16 @@ final class User {
         this.node = node;
         this.service = service;
         this.random = random;
-        token = site.signer.token(TestSigner.claims("'sub':'" + name + "'"));
+        credentials = switch (service) {
+            case ACCOUNT ->
+                List.of(
+                        "authorization",
+                        "Bearer " + site.signer.token(TestSigner.claims("'sub':'" + name + "'")),
+                        "x-session",
+                        name);
+            case PAGES, CART, RELAY, LIMITED -> List.of("x-user", name);
+            case STOCK -> List.of();
+        };
     }
 
     Void browse(BooleanSupplier goOn) throws IOException, GeneralSecurityException {
@@ -52,7 +61,7 @@ final class User {
         return null;
     }
 
-    private Call call() throws IOException, GeneralSecurityException {
+    Call call() throws IOException, GeneralSecurityException {
         if (connection != null
                 && (connection.closing()
                         || connection.completed == MAX_REQUESTS_PER_CONNECTION
@@ -75,6 +84,10 @@ final class User {
             detail = result == Call.Result.SERVED
                     ? response.headers().getOrDefault("x-backend", "")
                     : response.status() + " " + firstLine(response);
+            if (result == Call.Result.ERROR && service == Service.RELAY) {
+                // An open TCP connection stays with its failing backend.
+                disconnect();
+            }
         } catch (IOException e) {
             result = e instanceof Connection.Failure failure
                     ? failure.result
@@ -88,17 +101,16 @@ final class User {
 
     private Connection.Response checkedExchange(String path) throws IOException, GeneralSecurityException {
         if (connection == null) {
-            connection =
-                    Connection.open(site.ca(), node.address, service == Service.RELAY ? "tcp" : PROTOCOLS.get(name));
+            connection = Connection.open(
+                    site.ca(),
+                    node.address,
+                    service == Service.RELAY ? "tcp" : PROTOCOLS.getOrDefault(name, "http/1.1"));
         }
-        String nonce = node.name + path + "/" + requests;
+        String nonce = name + "@" + node.name + path + "/" + requests;
         String upload = service == Service.CART ? upload(nonce) : "";
         String origin = "https://" + name + ".example.test";
-        List<String> headers = new ArrayList<>(List.of("x-nonce", nonce, "origin", origin));
-        headers.addAll(
-                service == Service.ACCOUNT
-                        ? List.of("authorization", "Bearer " + token, "x-session", name)
-                        : List.of("x-user", name));
+        List<String> headers = new ArrayList<>(List.of(StampFilter.NONCE, nonce, "origin", origin));
+        headers.addAll(credentials);
         if (!cookie.isEmpty()) {
             headers.addAll(List.of("cookie", cookie));
         }
@@ -107,7 +119,8 @@ final class User {
         cookie = response.headers().getOrDefault("set-cookie", cookie).split(";", 2)[0];
         String expected = switch (service) {
             case PAGES -> Backend.body(path);
-            case ACCOUNT, CART, STOCK, RELAY -> Backend.privateBody(name, nonce, upload);
+            case STOCK -> Backend.privateBody(Backend.ANONYMOUS, nonce, upload);
+            case ACCOUNT, CART, RELAY -> Backend.privateBody(name, nonce, upload);
             case LIMITED -> "admitted";
         };
         if (response.status() == 200 && !response.body().equals(expected)) {
@@ -140,7 +153,7 @@ final class User {
         return response.body().lines().findFirst().orElse("");
     }
 
-    private void disconnect() throws IOException {
+    void disconnect() throws IOException {
         if (connection != null) {
             connection.close();
             connection = null;
