@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 /** What an idle node holds. The heap is measured after a full collection, which also reports leaked buffers. */
 record Resources(long descriptors, long threads, long heapBytes, long directBytes, long budgetBytes) {
-    /** Room for what a node sets up on first use: jars, on-demand threads, classes and pooled buffers. */
-    private static final Resources ALLOWANCE = new Resources(4, 4, 7 << 20, 5 << 20, 128 << 10);
+    /** Room for what a node sets up on first use: jars, on-demand threads, classes, pooled buffers and spare heads. */
+    private static final Resources ALLOWANCE = new Resources(4, 4, 7 << 20, 5 << 20, 256 << 10);
 
     static Resources of(SiteNode node) throws IOException, InterruptedException {
         long pid = node.process().pid();
