@@ -16,7 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -144,13 +143,9 @@ final class CacheStore {
 
     // ---- changes
 
-    /**
-     * Stores a response with a complete body, to which the caller has a reference.
-     *
-     * @param outdated whether the URL has been invalidated or purged since the request was sent
-     */
-    void put(String url, StoredResponse response, BooleanSupplier outdated) {
-        if (outdated.getAsBoolean() || !memory.tryReserve(response.indexBytes(url))) {
+    /** Stores a response with a complete body, to which the caller has a reference. */
+    void put(String url, StoredResponse response) {
+        if (!memory.tryReserve(response.indexBytes(url))) {
             return;
         }
         response.body.retain();
@@ -170,10 +165,6 @@ final class CacheStore {
             }
             return new Resource(List.copyOf(kept));
         });
-        // A purge that began meanwhile may have missed it.
-        if (outdated.getAsBoolean()) {
-            remove(url, response::equals);
-        }
         resizeLater();
     }
 

@@ -78,7 +78,7 @@ final class CacheUpgradeReceiver {
     private void end(CacheTransfer.EntryHead head, StoredBody body, CacheStore store) {
         body.finish(missingBytes == 0 ? StoredBody.State.COMPLETE : StoredBody.State.BROKEN);
         if (missingBytes == 0) {
-            store.put(head.url(), head.with(body, shiftNanos), () -> false);
+            store.put(head.url(), head.with(body, shiftNanos));
         }
         body.release();
     }

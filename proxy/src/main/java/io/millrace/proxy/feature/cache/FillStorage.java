@@ -10,6 +10,7 @@ import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -210,7 +211,7 @@ final class FillStorage {
         if (config.lifetimeNanos(complete.status, complete.freshness) > 0) {
             store.fills.unmark(request);
         }
-        store.put(request.url(), complete, this::outdated);
+        Objects.requireNonNull(watch).ifCurrent(() -> store.put(request.url(), complete));
     }
 
     private static boolean eligible(RequestHead sent, ResponseHead head) {

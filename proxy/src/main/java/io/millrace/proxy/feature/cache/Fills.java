@@ -38,6 +38,13 @@ final class Fills {
         volatile boolean outdated;
         /** Guarded by its place in the map. */
         private int fills;
+
+        /** A purge waits for {@code store}, and so finds what it has stored. */
+        synchronized void ifCurrent(Runnable store) {
+            if (!outdated) {
+                store.run();
+            }
+        }
     }
 
     final Semaphore background = new Semaphore(MAX_BACKGROUND);
@@ -71,7 +78,9 @@ final class Fills {
     /** Keeps the fills of this URL that are under way from being stored or joined. */
     void outdate(String url) {
         watches.computeIfPresent(url, (unused, known) -> {
-            known.outdated = true;
+            synchronized (known) {
+                known.outdated = true;
+            }
             return null;
         });
     }

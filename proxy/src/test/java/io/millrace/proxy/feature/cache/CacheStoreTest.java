@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.testing.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
@@ -45,7 +46,7 @@ final class CacheStoreTest {
             HeaderLines headers = new HeaderLines(List.of());
             Variant variant = new Variant(scope, List.of(), List.of());
             Freshness freshness = Freshness.of(headers, Instant.EPOCH, 0);
-            store.put(url, new StoredResponse(200, headers, freshness, variant, body, Timing.of(0, 0)), () -> false);
+            store.put(url, new StoredResponse(200, headers, freshness, variant, body, Timing.of(0, 0)));
             body.release();
         }
         while (!maintenance.isEmpty()) {
@@ -53,6 +54,21 @@ final class CacheStoreTest {
         }
         assertThat(store.memory.usedBytes()).isLessThanOrEqualTo(SIZE);
         return reader;
+    }
+
+    @Test
+    void aPurgeDoesNotEndWhileAnOlderFillStoresItsResponse() throws Exception {
+        Fills.Watch watch = store.fills.watch("a/");
+        Thread purge = new Thread(() -> store.purge(url -> true));
+        watch.ifCurrent(() -> {
+            purge.start();
+            Await.until("the purge waits", () -> purge.getState() == Thread.State.BLOCKED);
+            put("a/", SCOPE, 1).close();
+        });
+        purge.join();
+        watch.ifCurrent(() -> put("a/", SCOPE, 1).close());
+
+        assertThat(store.variants("a/", 0)).isEmpty();
     }
 
     @Test

@@ -76,8 +76,7 @@ class CacheTransferTest {
                         new Freshness(true, true, 1, 2, 3, 4, Directives.MAX_SECONDS),
                         variant,
                         body,
-                        new Timing(length, 5, 6)),
-                () -> false);
+                        new Timing(length, 5, 6)));
         body.release();
     }
 
