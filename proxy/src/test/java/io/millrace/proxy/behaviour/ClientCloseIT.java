@@ -9,6 +9,8 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendConnection;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.Http2Client;
+import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -137,6 +139,18 @@ final class ClientCloseIT {
             pass(0);
             connection.send(Answers.ok("late"));
             assertThat(client.response().text()).isEqualTo("late");
+        }
+    }
+
+    @Test
+    void aResetRightBehindTheBodyDropsTheChallengeThatWaitedForIt() throws Exception {
+        start("http2: { enabled: on }");
+        try (Http2Client client = Http2Client.connect(node.web())) {
+            client.headers(1, false, Http2Client.request("POST", "/", "authorization", "NTLM YQ=="));
+            arrival(0).sendSeen("HTTP/1.1 401 No\r\nWWW-Authenticate: NTLM Yg==\r\nContent-Length: 0\r\n\r\n");
+            LoopTurns.whilePaused(() -> client.data(1, true, "x").frame(Http2Client.RST_STREAM, 1, Http2Client.CANCEL));
+
+            assertCancelled();
         }
     }
 

@@ -272,8 +272,13 @@ final class Http1Upstream extends LoneUpstream
     public void cancel(long timeoutNanos, Runnable stopped) {
         leaveExchange();
         onStopped = stopped;
-        worker.setDeadline(idleEnd, timeoutNanos);
-        socket.endOutput();
+        if (head != null || blocked()) {
+            // The backend has responded, or will never have the whole request.
+            close();
+        } else {
+            worker.setDeadline(idleEnd, timeoutNanos);
+            socket.endOutput();
+        }
     }
 
     private void leaveExchange() {
