@@ -22,6 +22,7 @@ import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3GoAwayFrame;
 import io.netty.handler.codec.http3.Http3Headers;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
+import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicSslContext;
@@ -244,6 +245,13 @@ public final class Http3Client implements AutoCloseable {
         public Call end() {
             stream.eventLoop().execute(() -> stream.unsafe().write(QuicStreamFrame.EMPTY_FIN, stream.newPromise()));
             return this;
+        }
+
+        /** Sends a DATA frame of under 64 bytes in one packet with FIN. */
+        public void endWith(String text) {
+            byte[] frame = ("\0" + (char) text.length() + text).getBytes(StandardCharsets.ISO_8859_1);
+            QuicStreamFrame last = new DefaultQuicStreamFrame(Unpooled.wrappedBuffer(frame), true);
+            stream.eventLoop().execute(() -> stream.unsafe().write(last, stream.newPromise()));
         }
 
         /** Sends STOP_SENDING alone, as a browser does once its request is complete. */

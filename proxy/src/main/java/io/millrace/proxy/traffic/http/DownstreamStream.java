@@ -34,10 +34,10 @@ public interface DownstreamStream {
     }
 
     /**
-     * Offers to delay a request until it is known whether a body follows, since the cache takes only requests without one.
+     * Offers to delay a request until it is known whether a body follows. A {@code cached} route stores none with a body.
      * After true, the stream calls {@link Exchange#endBodyWait} or abandons the exchange.
      */
-    default boolean tryBodyWait(RequestHead head) {
+    default boolean tryBodyWait(RequestHead head, boolean cached) {
         return false;
     }
 

@@ -184,7 +184,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             fail(Failure.AMBIGUOUS);
         } else if (route != null && tls != null && !tls.covers(head.bytes(), head.hostStart(), head.hostEnd())) {
             fail(Failure.MISDIRECTED);
-        } else if (!request.plan().intercepts() || !downstream.tryBodyWait(head)) {
+        } else if (!downstream.tryBodyWait(head, request.plan().intercepts())) {
             act(request.plan().filter(request), begunNanos);
         }
     }

@@ -64,10 +64,10 @@ final class RequestEndingsIT {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """
             # Complete requests
-            -         | POST content-length 2, data ab, end, got ab, sends ok, status 200, body ok | true | 200 -- -
+            -         | POST content-length 2, last ab, got ab, sends ok, status 200, body ok | true | 200 -- -
             -         | POST, data ab, end x 1, got 2/ab/0/x:1//, sends ok, status 200, body ok | true | 200 -- -
             cache     | GET, end, got, sends ok, status 200, body ok | true | 200 -- -
-            -         | GET content-length 2, got, data ab, end, got ab, sends ok, status 200 | true | 200 -- -
+            -         | GET content-length 2, got, last ab, got ab, sends ok, status 200 | true | 200 -- -
             -         | DELETE, pause, data ab, end, got 2/ab/0//, sends ok, status 200, body ok | true | 200 -- -
             -         | DELETE expect 100-continue, got, sends 100, status 100, end, got 0//, sends ok, status 200 \
                       | true | 200 -- -
@@ -152,6 +152,7 @@ final class RequestEndingsIT {
         switch (action) {
             case "GET", "POST", "PUT", "DELETE" -> client.head(action, "/row", arguments);
             case "data" -> client.data(argument);
+            case "last" -> client.last(argument);
             case "end" -> client.end(arguments);
             case "pause" -> LoopTurns.await();
             case "cancel" -> client.cancel();

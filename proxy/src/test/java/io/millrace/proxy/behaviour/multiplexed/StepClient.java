@@ -29,6 +29,9 @@ interface StepClient extends Closeable {
 
     void data(String text) throws IOException;
 
+    /** Completes a body of known length and ends the stream at once. A response could overtake a separate end. */
+    void last(String text) throws IOException;
+
     /** {@code trailer} is empty, or a name and a value. */
     void end(String... trailer) throws IOException;
 
@@ -72,6 +75,11 @@ interface StepClient extends Closeable {
         @Override
         public void data(String text) throws IOException {
             client.send(chunked ? "%x\r\n%s\r\n".formatted(text.length(), text) : text);
+        }
+
+        @Override
+        public void last(String text) throws IOException {
+            data(text);
         }
 
         @Override
@@ -132,6 +140,11 @@ interface StepClient extends Closeable {
         }
 
         @Override
+        public void last(String text) throws IOException {
+            client.data(stream, true, text);
+        }
+
+        @Override
         public void end(String... trailer) throws IOException {
             if (trailer.length == 0) {
                 client.data(stream, true, "");
@@ -178,6 +191,11 @@ interface StepClient extends Closeable {
         @Override
         public void data(String text) {
             call.data(text);
+        }
+
+        @Override
+        public void last(String text) {
+            call.endWith(text);
         }
 
         @Override

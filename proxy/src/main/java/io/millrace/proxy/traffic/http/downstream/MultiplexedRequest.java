@@ -98,9 +98,6 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
 
     private Input input = Input.HEAD;
     private Output output = Output.NONE;
-    /** The head of an HTTP/3 request in AWAITING_END, whose exchange has not begun. */
-    private @Nullable RequestHead heldHead;
-
     private boolean toHead;
     private boolean grpc;
     private long callNanos;
@@ -193,8 +190,6 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         } else if (endStream && lengthLeft > 0) {
             connection.http.giveBack(head);
             refuseMalformed();
-        } else if (spoken() == Spoken.HTTP_3 && tryAwaitEnd(head, HTTP3_END_NANOS)) {
-            heldHead = head;
         } else {
             begin(head);
         }
@@ -216,18 +211,15 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
     }
 
     @Override
-    public boolean tryBodyWait(RequestHead head) {
-        boolean cacheable = toHead || head.method() == Method.GET;
-        return spoken() == Spoken.HTTP_2 && cacheable && tryAwaitEnd(head, HTTP2_END_NANOS);
-    }
-
-    /** After {@code limitNanos} the request counts as having a body. */
-    private boolean tryAwaitEnd(RequestHead head, long limitNanos) {
+    public boolean tryBodyWait(RequestHead head, boolean cached) {
         Method method = head.method();
-        boolean upload = method == Method.POST || method == Method.PUT || method == Method.PATCH;
-        if (head.framing() == BodyFraming.CHUNKED && !upload && !head.expectContinue()) {
+        boolean http3 = spoken() == Spoken.HTTP_3;
+        boolean waits = http3
+                ? method != Method.POST && method != Method.PUT && method != Method.PATCH
+                : cached && (toHead || method == Method.GET);
+        if (waits && head.framing() == BodyFraming.CHUNKED && !head.expectContinue()) {
             input = Input.AWAITING_END;
-            arm(limitNanos);
+            arm(http3 ? HTTP3_END_NANOS : HTTP2_END_NANOS);
         }
         return input == Input.AWAITING_END;
     }
@@ -239,17 +231,8 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         input = empty ? Input.FORWARDED : Input.BODY;
         worker.cancelDeadline(deadline);
         startBodyClock();
-        RequestHead head = heldHead;
-        heldHead = null;
-        if (head == null) {
-            flushAtTurnEnd();
-            exchange.endBodyWait(empty);
-            return;
-        }
-        if (empty) {
-            head.dropChunked();
-        }
-        begin(head);
+        flushAtTurnEnd();
+        exchange.endBodyWait(empty);
     }
 
     @Override
@@ -612,10 +595,6 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         trailers = null;
         dropHeld();
         worker.cancelDeadline(deadline);
-        if (heldHead != null) {
-            connection.http.giveBack(heldHead);
-            heldHead = null;
-        }
     }
 
     private void dropHeld() {
@@ -631,7 +610,6 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
     /** Adds this stream to {@code footprint} as a part of its own. Returns its state. */
     HolderState measure(Footprint footprint) {
         footprint.add(OBJECT_BYTES + (trailers == null ? 0 : trailers.length));
-        footprint.add(heldHead == null ? 0 : heldHead.heldBytes());
         footprint.addQueued(held);
         if (relay != null) {
             exchange.addTo(footprint);
