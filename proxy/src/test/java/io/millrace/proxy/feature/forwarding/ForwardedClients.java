@@ -50,7 +50,7 @@ public final class ForwardedClients implements Closeable {
         }
     }
 
-    private Socket connect(String address) throws IOException {
+    public Socket connect(String address) throws IOException {
         Socket socket = clients.call(() -> {
             Socket created = new Socket();
             // This creates the file descriptor, which fixes the namespace.
@@ -62,7 +62,7 @@ public final class ForwardedClients implements Closeable {
         return socket;
     }
 
-    private void ask(Socket socket) throws IOException {
+    public void ask(Socket socket) throws IOException {
         socket.getOutputStream().write('x');
         if (socket.getInputStream().read() != backend.name) {
             throw new IOException("no response from the backend");

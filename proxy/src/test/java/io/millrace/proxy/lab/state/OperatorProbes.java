@@ -1,0 +1,97 @@
+package io.millrace.proxy.lab.state;
+
+import static io.millrace.proxy.lab.state.Probe.ONE_ENDPOINT;
+import static io.millrace.proxy.lab.state.Probe.RESPOND;
+import static io.millrace.proxy.lab.state.Probe.TWO_ZONES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.lab.ChildProcess;
+import io.millrace.proxy.lab.Shell;
+import io.millrace.proxy.lab.state.Probe.Observer;
+import java.io.IOException;
+import java.util.List;
+
+/** What an operator has set or started, and what the node has recorded for one. */
+final class OperatorProbes {
+    private static final String NO_HOLD_DOWN = TWO_ZONES + ", failover: { hold-down: 0s, overprovisioning: off }";
+
+    private OperatorProbes() {}
+
+    static List<Probe> all() {
+        return List.of(
+                new Probe("Overrides", "override", OperatorProbes::override)
+                        .pool(NO_HOLD_DOWN)
+                        .removed()
+                        .edited(":8000", ":8001")
+                        .withdrawnBy(sample -> sample.post("/pools/$ID/endpoints/$A:8000/restore", "{}")),
+                new Probe("A running drill", "drill", OperatorProbes::drill)
+                        .pool(NO_HOLD_DOWN)
+                        .removed()
+                        .onePerNode()
+                        .clearedBy(sample -> sample.post("/drills/stop", "{}")),
+                new Probe(
+                        "Drill reports",
+                        "report",
+                        sample -> node -> node.get("/drills/reports")
+                                .findValuesAsText("name")
+                                .contains("earlier")),
+                new Probe("A running tap", "tap", OperatorProbes::tap)
+                        .listener(RESPOND)
+                        .removed(),
+                new Probe("Metrics", "metric", OperatorProbes::metric).pool(ONE_ENDPOINT),
+                new Probe("Metrics", "event", OperatorProbes::event).pool(ONE_ENDPOINT),
+                new Probe("Metrics", "log-level", OperatorProbes::logLevel),
+                new Probe("The configuration for a rollback", "previous", OperatorProbes::previousConfiguration));
+    }
+
+    private static Observer override(Sample sample) {
+        sample.post("/pools/$ID/endpoints/$A:8000", "{'state':'maintenance'}");
+        return node -> sample.isServedBy("B", node);
+    }
+
+    /** The earlier drill leaves the report that another probe observes. */
+    private static Observer drill(Sample sample) {
+        String plan = "{'force':true,'plan':'{ name: NAME, fail: [ { pool: $ID, zone: a } ], duration: 1h }'}";
+        sample.post("/drills/start", plan.replace("NAME", "earlier"));
+        sample.post("/drills/stop", "{}");
+        sample.post("/drills/start", plan.replace("NAME", "$ID"));
+        return node -> sample.isServedBy("B", node);
+    }
+
+    private static Observer tap(Sample sample) throws IOException {
+        ChildProcess curl = sample.lab.closing(Shell.HOST.start(
+                "exec curl -sSNf --noproxy '*' --json \"$1\" http://$2:9900/tap --retry 20",
+                sample.expand("{\"listener\":\"$ID\",\"duration\":\"10m\"}"),
+                sample.node().host));
+        return node -> {
+            String path = "/" + System.nanoTime();
+            node.await(
+                    "the tap shows a request or ends",
+                    tapped -> sample.get(node, path).status() == 200 && (curl.count(path) > 0 || !curl.alive()));
+            return curl.count(path) > 0;
+        };
+    }
+
+    private static Observer metric(Sample sample) throws IOException {
+        sample.get(sample.node(), "/");
+        String counted = sample.expand("millrace_endpoint_exchanges_total.*\"$ID\".* 1(\\.0)?");
+        return node -> node.call("GET", "/metrics", "").lines().anyMatch(line -> line.matches(counted));
+    }
+
+    private static Observer event(Sample sample) {
+        sample.post("/pools/$ID/endpoints/$A:8000", "{'state':'draining','reason':'recorded'}");
+        sample.post("/pools/$ID/endpoints/$A:8000/restore", "{}");
+        return node -> node.call("GET", "/events?after=0", "").contains("recorded");
+    }
+
+    private static Observer logLevel(Sample sample) {
+        sample.post("/log-level", "{'level':'info'}");
+        return node -> sample.read(node, "/log-level", "/source").equals("override");
+    }
+
+    private static Observer previousConfiguration(Sample sample) {
+        String previous = sample.read(sample.node(), "/reload/status", "/previousSha256");
+        assertThat(previous).hasSize(64);
+        return node -> sample.read(node, "/reload/status", "/previousSha256").equals(previous);
+    }
+}
