@@ -118,6 +118,15 @@ public record MatchConfig(
     }
 
     public MatchConfig withPaths(List<String> otherPaths, List<String> prefixes, List<String> suffixes) {
+        return with(otherPaths, prefixes, suffixes, not);
+    }
+
+    public MatchConfig withNot(List<MatchConfig> others) {
+        return with(paths, pathPrefixes, pathSuffixes, others);
+    }
+
+    private MatchConfig with(
+            List<String> otherPaths, List<String> prefixes, List<String> suffixes, List<MatchConfig> excluded) {
         return new MatchConfig(
                 hosts,
                 hostRegexes,
@@ -134,27 +143,7 @@ public record MatchConfig(
                 file,
                 scheme,
                 sources,
-                not);
-    }
-
-    public MatchConfig withNot(List<MatchConfig> others) {
-        return new MatchConfig(
-                hosts,
-                hostRegexes,
-                paths,
-                pathPrefixes,
-                pathSuffixes,
-                pathRegexes,
-                ignoreCase,
-                pathForm,
-                methods,
-                headers,
-                query,
-                raw,
-                file,
-                scheme,
-                sources,
-                others);
+                excluded);
     }
 
     public String pathText() {

@@ -26,16 +26,16 @@ public interface SocketHandler {
     }
 
     /** The bytes of this turn have all been told; time to flush what was written because of them. */
-    void onTurnEnd();
+    default void onTurnEnd() {}
 
     /** The peer has sent FIN, and everything before it was told. */
     void onInputEnd();
 
     /** There is room to write again, after {@link TcpSocket#writable} was false. */
-    void onWritable();
+    default void onWritable() {}
 
     /** Nothing that was written waits in memory any more; the answer to {@link TcpSocket#awaitSent}. */
-    void onSent();
+    default void onSent() {}
 
     /** Bytes have gone from this socket to the sink of its {@link TcpSocket#splice} without passing through memory. */
     default void onSpliced(long bytes) {

@@ -17,7 +17,9 @@ interface Destination {
      *
      * @param nowNanos of the monotonic clock
      */
-    boolean ready(long nowNanos) throws IOException;
+    default boolean ready(long nowNanos) throws IOException {
+        return true;
+    }
 
     /**
      * Takes what is whole lines, or the rest of one and more.

@@ -40,11 +40,6 @@ final class DeviceDestination implements Destination {
     }
 
     @Override
-    public boolean ready(long nowNanos) {
-        return true;
-    }
-
-    @Override
     public void write(ByteBuffer lines) throws IOException {
         while (lines.hasRemaining()) {
             channel.write(lines);

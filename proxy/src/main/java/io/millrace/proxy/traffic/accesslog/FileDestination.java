@@ -56,11 +56,6 @@ public final class FileDestination implements Destination {
     }
 
     @Override
-    public boolean ready(long nowNanos) {
-        return true;
-    }
-
-    @Override
     public void write(ByteBuffer lines) throws IOException {
         if (begun != rotation.begun() && !cut && !headless) {
             begun = rotation.next(begun, this::reopen);

@@ -15,11 +15,6 @@ final class StandardOutput implements Destination {
     }
 
     @Override
-    public boolean ready(long nowNanos) {
-        return true;
-    }
-
-    @Override
     public void write(ByteBuffer lines) throws IOException {
         while (lines.hasRemaining()) {
             out.write(lines);

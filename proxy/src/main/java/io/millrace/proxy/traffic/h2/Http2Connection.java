@@ -254,9 +254,6 @@ public final class Http2Connection implements SocketHandler {
     }
 
     @Override
-    public void onSent() {}
-
-    @Override
     public void onInputEnd() {
         lose(null);
     }

@@ -43,7 +43,8 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
     /** An HTTP/2 connection for this request alone, while it waits for the endpoint's SETTINGS. */
     private @Nullable UpstreamConnection greeting;
 
-    private boolean idleAllowed;
+    /** False after a lost connection, because the backend may be closing the idle ones too. */
+    boolean idleAllowed;
 
     ConnectionFinder(BackendCall call, Exchange exchange, Search search) {
         this.upstreams = exchange.http.upstreams;
@@ -51,10 +52,6 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         this.exchange = exchange;
         this.call = call;
         this.search = search;
-    }
-
-    void begin() {
-        idleAllowed = true;
     }
 
     private Pool pool() {
@@ -96,11 +93,6 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         }
     }
 
-    /** Uses no idle connection for the rest of this request: the backend may be closing it. */
-    void avoidIdle() {
-        idleAllowed = false;
-    }
-
     /** Remembers that {@code endpoint} requires HTTP/1.1. Returns whether the pool allows that. */
     boolean tryHttp1(Endpoint endpoint) {
         if (negotiatesVersion()) {
@@ -120,16 +112,8 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         if (greeting != null) {
             greeting.abandonGreeting();
             failGreeting(ConnectFailure.TIMED_OUT);
-            return;
-        }
-        if (awaited == null) {
-            return;
-        }
-        long leftNanos = search.leftNanos(worker.coarseNanos());
-        if (leftNanos <= 0) {
+        } else if (awaited != null) {
             call.fail(Failure.UNAVAILABLE);
-        } else {
-            exchange.arm(Exchange.Wait.CONNECTION, leftNanos);
         }
     }
 

@@ -40,12 +40,6 @@ public final class FieldLines {
         writeRun(out, head, head.valueStart(field), head.valueEnd(field));
     }
 
-    /** The value of a field. For the few whose rarity pays for a string. */
-    public static String value(Head head, int field) {
-        int start = head.valueStart(field);
-        return new String(head.bytes(), start, head.valueEnd(field) - start, StandardCharsets.ISO_8859_1);
-    }
-
     /** Whether the name of a field is {@code lowerCase} in any case. */
     public static boolean isNamed(byte[] lowerCase, Head head, int field) {
         return sameName(lowerCase, head.bytes(), head.nameStart(field), head.nameEnd(field));

@@ -235,7 +235,7 @@ public final class Repeats implements Load.Waiter {
         exchange.armRequestTimeout();
         holdsReplay = true;
         pool.counters().replays().increment();
-        search.finder.avoidIdle();
+        search.finder.idleAllowed = false;
         search.again();
         call.sendRest();
     }

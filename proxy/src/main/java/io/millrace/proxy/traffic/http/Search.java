@@ -59,7 +59,7 @@ final class Search extends EndpointSearch {
                 : 0;
         lost = null;
         stayed = false;
-        finder.begin();
+        finder.idleAllowed = true;
         if (!tryPrivate(nowNanos) && !tryTrial(nowNanos)) {
             next(nowNanos);
         }

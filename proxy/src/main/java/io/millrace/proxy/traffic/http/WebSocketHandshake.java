@@ -30,9 +30,9 @@ public final class WebSocketHandshake {
         boolean websocket = false;
         for (int field = 0; field < head.fieldCount(); field++) {
             if (head.kind(field) == FieldName.UPGRADE) {
-                websocket = FieldLines.value(head, field).equalsIgnoreCase("websocket");
+                websocket = head.value(field).equalsIgnoreCase("websocket");
             } else if (FieldLines.isNamed(KEY, head, field)) {
-                key = FieldLines.value(head, field);
+                key = head.value(field);
             }
         }
         return websocket && key != null ? accept(key) : null;

@@ -250,7 +250,27 @@ public final class TcpDownstream extends ProtocolConnection
 
         @Override
         protected void connect(Endpoint endpoint, long nowNanos) {
-            TcpDownstream.this.connect(endpoint, nowNanos, leftNanos(nowNanos));
+            if (pool.rulesOut(endpoint)) {
+                leave(endpoint);
+                return;
+            }
+            target = endpoint;
+            if (timeline != null) {
+                timeline.attempt(pool, endpoint, false);
+            }
+            long timeoutNanos = Math.min(pool.timeouts().connect().toNanos(), leftNanos(nowNanos));
+            passage.begin(endpoint.traffic(), worker.index(), nowNanos);
+            course.connecting(endpoint.tally(), nowNanos);
+            if (record != null) {
+                record.endpoint(endpoint, pool.tierOf(endpoint));
+            }
+            connecting = new Connecting(worker, endpoint, TcpDownstream.this);
+            if (endpoint.transparent()) {
+                connecting.onBehalfOf(client().address());
+            }
+            String agreed = client == null ? null : client.agreedOrNull();
+            Prelude prelude = Prelude.ofBytes(proxyHeaderOrNull(pool.sendProxy()), pool.tlsOrNull(), agreed);
+            connecting.start(settings.bufferBytes(), timeoutNanos, prelude);
         }
 
         @Override
@@ -293,30 +313,6 @@ public final class TcpDownstream extends ProtocolConnection
             }
             return pool.limited() ? slot : null;
         }
-    }
-
-    private void connect(Endpoint endpoint, long nowNanos, long budgetNanos) {
-        if (pool.rulesOut(endpoint)) {
-            leave(endpoint);
-            return;
-        }
-        target = endpoint;
-        if (timeline != null) {
-            timeline.attempt(pool, endpoint, false);
-        }
-        long timeoutNanos = Math.min(pool.timeouts().connect().toNanos(), budgetNanos);
-        passage.begin(endpoint.traffic(), worker.index(), nowNanos);
-        course.connecting(endpoint.tally(), nowNanos);
-        if (record != null) {
-            record.endpoint(endpoint, pool.tierOf(endpoint));
-        }
-        connecting = new Connecting(worker, endpoint, this);
-        if (endpoint.transparent()) {
-            connecting.onBehalfOf(client().address());
-        }
-        String agreed = client == null ? null : client.agreedOrNull();
-        Prelude prelude = Prelude.ofBytes(proxyHeaderOrNull(pool.sendProxy()), pool.tlsOrNull(), agreed);
-        connecting.start(settings.bufferBytes(), timeoutNanos, prelude);
     }
 
     /* A FIN behind data may be a half-close that expects a response, so only a client that has sent nothing has left. */
@@ -505,9 +501,6 @@ public final class TcpDownstream extends ProtocolConnection
     }
 
     @Override
-    public void onTurnEnd() {}
-
-    @Override
     public void onInputEnd() {
         inputEnded = true;
         if (search.queued()) {
@@ -515,12 +508,6 @@ public final class TcpDownstream extends ProtocolConnection
             readWhileQueued();
         }
     }
-
-    @Override
-    public void onWritable() {}
-
-    @Override
-    public void onSent() {}
 
     @Override
     public boolean excuses(ConnectFailure failure) {

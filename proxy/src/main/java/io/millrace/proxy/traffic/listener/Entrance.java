@@ -265,18 +265,9 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     }
 
     @Override
-    public void onTurnEnd() {}
-
-    @Override
     public void onInputEnd() {
         fail(EntranceFailure.CLIENT_GONE);
     }
-
-    @Override
-    public void onWritable() {}
-
-    @Override
-    public void onSent() {}
 
     @Override
     public void onOutputFailed() {

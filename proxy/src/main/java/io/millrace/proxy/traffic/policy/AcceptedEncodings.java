@@ -89,24 +89,24 @@ public final class AcceptedEncodings {
 
     private static int slot(byte[] bytes, int from, int to) {
         for (ContentCoding coding : CODINGS) {
-            if (is(bytes, from, to, coding.token())) {
+            if (Octets.equalAnyCase(coding.token(), bytes, from, to)) {
                 return slot(coding);
             }
         }
-        if (is(bytes, from, to, "x-gzip")) {
+        if (Octets.equalAnyCase("x-gzip", bytes, from, to)) {
             return slot(ContentCoding.GZIP);
         }
-        if (is(bytes, from, to, "identity")) {
+        if (Octets.equalAnyCase("identity", bytes, from, to)) {
             return IDENTITY;
         }
-        return is(bytes, from, to, "*") ? ANY : UNLISTED;
+        return Octets.equalAnyCase("*", bytes, from, to) ? ANY : UNLISTED;
     }
 
     /** Reads {@code q=0.5}. Some clients leave out the zero or send more than three decimals. */
     private static int thousandths(byte[] bytes, int start, int end) {
         int from = Octets.skipSpace(bytes, start, end);
         int to = Octets.trimSpace(bytes, from, end);
-        if (to - from < 3 || !is(bytes, from, from + 2, "q=")) {
+        if (to - from < 3 || !Octets.equalAnyCase("q=", bytes, from, from + 2)) {
             return 0;
         }
         int at = from + 2;
@@ -124,18 +124,5 @@ public final class AcceptedEncodings {
             weight += (bytes[at] - '0') * unit;
         }
         return weight <= FULL_WEIGHT ? weight : 0;
-    }
-
-    private static boolean is(byte[] bytes, int from, int to, String lowerCase) {
-        if (to - from != lowerCase.length()) {
-            return false;
-        }
-        for (int i = from; i < to; i++) {
-            int octet = bytes[i] >= 'A' && bytes[i] <= 'Z' ? bytes[i] + ('a' - 'A') : bytes[i];
-            if (octet != lowerCase.charAt(i - from)) {
-                return false;
-            }
-        }
-        return true;
     }
 }

@@ -252,6 +252,14 @@ public final class Octets {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
+    public static boolean equalAnyCase(String lowerCase, byte[] bytes, int from, int to) {
+        boolean equal = to - from == lowerCase.length();
+        for (int at = from; equal && at < to; at++) {
+            equal = lower(bytes[at]) == lowerCase.charAt(at - from);
+        }
+        return equal;
+    }
+
     /** The first position of {@code wanted}, or {@code to} if there is none. */
     public static int indexOf(int wanted, byte[] bytes, int from, int to) {
         int at = from;

@@ -92,7 +92,7 @@ final class CookieAttributes implements ResponseFilter {
             end--;
         }
         for (int i = 0; i < removed.size(); i++) {
-            if (equalsIgnoreCase(removed.get(i), value, start, end)) {
+            if (Octets.equalAnyCase(removed.get(i), value, start, end)) {
                 return false;
             }
         }
@@ -101,13 +101,5 @@ final class CookieAttributes implements ResponseFilter {
 
     private static boolean isSpace(byte octet) {
         return octet == ' ' || octet == '\t';
-    }
-
-    private static boolean equalsIgnoreCase(String letters, byte[] value, int from, int to) {
-        boolean equal = to - from == letters.length();
-        for (int at = from; equal && at < to; at++) {
-            equal = (value[at] | 0x20) == letters.charAt(at - from);
-        }
-        return equal;
     }
 }

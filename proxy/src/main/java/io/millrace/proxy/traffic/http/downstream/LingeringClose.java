@@ -119,18 +119,12 @@ public final class LingeringClose extends Deadline implements SocketHandler {
     }
 
     @Override
-    public void onTurnEnd() {}
-
-    @Override
     public void onInputEnd() {
         inputEnded = true;
         if (sent) {
             socket.close();
         }
     }
-
-    @Override
-    public void onWritable() {}
 
     @Override
     public void onOutputFailed() {

@@ -524,9 +524,6 @@ final class Http1Upstream extends LoneUpstream
     }
 
     @Override
-    public void onSent() {}
-
-    @Override
     public void onOutputFailed() {
         if (held != null) {
             worker.execute(this::readHeld);

@@ -167,7 +167,7 @@ final class Http2RequestWriter {
     private static boolean acceptsTrailers(RequestHead head) {
         for (int field = 0; field < head.fieldCount(); field++) {
             if (head.kind(field) == FieldName.TE
-                    && FieldLines.value(head, field).toLowerCase(Locale.ROOT).contains("trailers")) {
+                    && head.value(field).toLowerCase(Locale.ROOT).contains("trailers")) {
                 return true;
             }
         }
