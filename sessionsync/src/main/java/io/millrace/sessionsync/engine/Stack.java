@@ -50,6 +50,9 @@ final class Stack {
 
     private static final int TIMES_ASKED = 10;
 
+    /** JGroups keeps asking a coordinator that has left. After these attempts the node starts alone, and merges later. */
+    private static final int JOIN_ATTEMPTS = 3;
+
     private final EngineSettings settings;
     private final SeedDiscovery discovery = new SeedDiscovery();
     private final GMS membership = new GMS();
@@ -78,6 +81,7 @@ final class Stack {
             new Window.Unicast(),
             new STABLE(),
             membership
+                    .setMaxJoinAttempts(JOIN_ATTEMPTS)
                     .setLeaveTimeout(500)
                     .setViewAckCollectionTimeout(detection.connectMillis())
                     .printLocalAddress(false)

@@ -16,15 +16,14 @@ import org.jgroups.Message;
 import org.jgroups.Receiver;
 import org.jgroups.protocols.FRAG2;
 import org.jgroups.protocols.UFC;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * A sender must never need more credit than it has while the receiver still sees no reason to renew it. It would wait
- * for 5 s; here it would wait for good, so that the test does not depend on timing.
- */
-class FlowControlIT {
+/** The settings of the JGroups protocols. */
+class StackIT {
 
     private static final int RELEASED_FRAGMENT_BYTES = 60_000;
     private static final int RELEASED_RENEWAL_BYTES = 52_428;
@@ -37,6 +36,10 @@ class FlowControlIT {
         channels.forEach(JChannel::close);
     }
 
+    /**
+     * A sender must never need more credit than it has while the receiver still sees no reason to renew it. It would wait
+     * for 5 s; here it would wait for good, so that the test does not depend on timing.
+     */
     @Test
     void largeFramesDoNotStallBetweenThisVersionAndTheReleasedOne() throws Exception {
         JChannel current = join("current", seed, stack -> {});
@@ -65,6 +68,30 @@ class FlowControlIT {
         });
         assertThat(sent).succeedsWithin(Duration.ofSeconds(20));
         Await.until(() -> received.get() == 2, received::get);
+    }
+
+    @Test
+    void aJoinerSoonGivesUpACoordinatorThatLeftAfterDiscovery() throws Exception {
+        JChannel coordinator = join("old", seed, stack -> {});
+        AtomicInteger requests = new AtomicInteger();
+        Protocol leaveBeforeJoin = new Protocol() {
+            @Override
+            public Object down(Message message) {
+                requests.incrementAndGet();
+                coordinator.close();
+                ((GMS) getUpProtocol()).setJoinTimeout(50);
+                return super.down(message);
+            }
+        };
+
+        JChannel joiner = join(
+                "new",
+                LiveNode.free(),
+                stack -> stack.insertProtocolInStack(
+                        leaveBeforeJoin, stack.findProtocol(GMS.class), ProtocolStack.Position.BELOW));
+
+        assertThat(joiner.getView().getMembers()).containsExactly(joiner.getAddress());
+        assertThat(requests).hasValueBetween(1, 3);
     }
 
     private JChannel join(String name, InetSocketAddress address, Consumer<ProtocolStack> adjust) throws Exception {
