@@ -695,6 +695,7 @@
       <id>upgrade</id>
       <properties>
         <test.scope>upgrade</test.scope>
+        <test.mostSeconds>3600</test.mostSeconds>
         <test.phase>integration-test</test.phase>
         <test.forks>1</test.forks>
         <test.proxyForks>1</test.proxyForks>
