@@ -78,9 +78,9 @@ final class RequestEndingsIT {
             # The client leaves
             -         | POST, data ab, got 2/ab/, cancel | false | - CD client_gone
             -         | POST, data ab, got 2/ab/, disconnect | false | - CD client_gone
-            -         | POST, end, got 0//, cancel | false | - CH client_gone
+            -         | POST, got, end, got 0//, cancel | false | - CH client_gone
             -         | POST, got, sends half, status 200, cancel | false | 200 CD client_gone
-            -         | POST, end, got 0//, sends half, status 200, disconnect | false | 200 CD client_gone
+            -         | POST, got, end, got 0//, sends half, status 200, disconnect | false | 200 CD client_gone
             # The client stalls
             body-time | POST, status 408 | false | 408 c. body_timeout
             body-time | DELETE, data ab, status 408 | false | 408 c. body_timeout
@@ -89,9 +89,9 @@ final class RequestEndingsIT {
                       | false | 408 cD body_timeout
             # The backend fails
             -         | POST, data ab, got 2/ab/, closes, status 502 | false | 502 SD answer_cut
-            -         | POST, end, got 0//, sends junk, status 502 | false | 502 PH bad_answer
-            -         | POST, end, got 0//, sends half, status 200, closes, body (cut) | false | 200 SD answer_cut
-            head-time | POST, end, got 0//, status 504 | false | 504 sH head_too_late
+            -         | POST, got, end, got 0//, sends junk, status 502 | false | 502 PH bad_answer
+            -         | POST, got, end, got 0//, sends half, status 200, closes, body (cut) | false | 200 SD answer_cut
+            head-time | POST, got, end, got 0//, status 504 | false | 504 sH head_too_late
             """)
     @ExpectedLog("malformed status line")
     void endsAlike(String setting, String steps, boolean reused, String logged) throws Exception {
