@@ -76,6 +76,10 @@ public final class LearnedLimit {
         return active != null && (active.unproven() || active.mayBeFalseAlarm());
     }
 
+    public synchronized void forgetSaturation() {
+        saturatedPerSecond = 0;
+    }
+
     public boolean enforced(long nowNanos) {
         Phase phase = phase(nowNanos);
         return phase != null && phase != Phase.OVERFLOW;

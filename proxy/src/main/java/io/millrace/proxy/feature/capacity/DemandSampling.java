@@ -38,6 +38,7 @@ final class DemandSampling {
     /** The reporter's window in the predecessor; null unless the next sample is a successor's first. */
     private volatile @Nullable List<Workload> inheritedWindow;
 
+    private long resetMillis;
     private @Nullable AnswerTable answers;
     private Map<String, Integer> receivingFailover = Map.of();
 
@@ -86,6 +87,13 @@ final class DemandSampling {
         boolean complete =
                 peerShares.keySet().containsAll(DEMAND_TOPIC.current(reports).keySet());
         long nowMillis = WallClock.source().millis();
+        if (resetMillis != tracker.resetMillis()) {
+            // A limit that is still enforced would report its old figure again.
+            resetMillis = tracker.resetMillis();
+            for (Pool pool : running.pools()) {
+                pool.endpoints().forEach(each -> each.learnedLimit().forgetSaturation());
+            }
+        }
         learned.update(
                 complete ? saturated(running, nowMillis, nowNanos) : List.of(),
                 peerShares.values(),

@@ -70,6 +70,14 @@ final class RealClientTest {
     }
 
     @Test
+    void takesNoAddressFromAnotherErasedHeader() {
+        RequestHead head = RequestHeads.of("GET /", "a", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-Fox: 192.0.2.2");
+        head.erase(head.find(HeaderName.of("X-Forwarded-Fox")));
+
+        assertThat(client(head)).isEqualTo("192.0.2.1");
+    }
+
+    @Test
     void survivesGarbageAndNeverBelievesWhatAClientPrepends() {
         Random random = new Random(23);
         String alphabet = "10.:[],| \"f%";

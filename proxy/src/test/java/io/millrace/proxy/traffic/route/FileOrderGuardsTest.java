@@ -9,6 +9,7 @@ import io.millrace.proxy.testing.RequestHeads;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,6 +121,36 @@ final class FileOrderGuardsTest {
 
         assertThat(table(yaml).isGuarded(new OwnPath(OwnPath.Kind.SUFFIX, ".x"), get(path + "?q")))
                 .isEqualTo(guarded);
+    }
+
+    @Test
+    void aHostWithOpenRoutesKeepsTheGuardsOfAllHosts() {
+        RouteTable<String> table = table("""
+                listeners:
+                  - { name: l, bind: 80, protocol: http, routes: [
+                      { name: own, match: { host: a, path: /open }, respond: { status: 200 } },
+                      { name: denied, match: { path: /secret }, respond: { status: 403 } },
+                      { name: rest, respond: { status: 200 } } ] }
+                """);
+
+        assertThat(AmbiguityTest.outcome(table, "a", "//secret")).isEqualTo("400");
+    }
+
+    @Test
+    void onlyAnotherNameOfAFileNeedsMoreThanItsPageChecks() {
+        Route<String> owner = new Route<>(null, "/a", null, null, null, 0, true, Set.of("check"), Set.of(), "owner");
+        Route<String> open = new Route<>(null, null, "open");
+
+        assertThat(OwnPath.Kind.values())
+                .filteredOn(kind -> new OwnPath(kind, "/a").needsMore(owner, open))
+                .containsExactly(OwnPath.Kind.SUFFIX, OwnPath.Kind.TARGET);
+    }
+
+    @Test
+    void aCompressedFallbackKeepsItsWholePath() {
+        OwnPath copy = new OwnPath(OwnPath.Kind.FALLBACK, "/a").toCopy(".gz");
+
+        assertThat(copy.resolve("/b")).isEqualTo("/a.gz");
     }
 
     @Test
