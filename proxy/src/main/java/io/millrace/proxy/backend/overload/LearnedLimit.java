@@ -36,6 +36,7 @@ public final class LearnedLimit {
 
     private int lastLimit;
     private double saturatedPerSecond;
+    private double measuredPerSecond;
 
     // ---- state
 
@@ -76,8 +77,13 @@ public final class LearnedLimit {
         return active != null && (active.unproven() || active.mayBeFalseAlarm());
     }
 
+    /** The rate at saturation; 0 if unknown. A restored rate does not count, because it may be older than a reset. */
+    public synchronized double measuredPerSecond() {
+        return measuredPerSecond;
+    }
+
     public synchronized void forgetSaturation() {
-        saturatedPerSecond = 0;
+        measuredPerSecond = 0;
     }
 
     public boolean enforced(long nowNanos) {
@@ -279,7 +285,8 @@ public final class LearnedLimit {
         }
         double measured = active.measureSaturation(answered, nowNanos);
         if (measured > 0) {
-            saturatedPerSecond = saturatedPerSecond == 0 ? measured : (saturatedPerSecond + measured) / 2;
+            measuredPerSecond = measuredPerSecond == 0 ? measured : (measuredPerSecond + measured) / 2;
+            saturatedPerSecond = measuredPerSecond;
         }
         return active.phase != Phase.OVERFLOW;
     }
@@ -290,6 +297,7 @@ public final class LearnedLimit {
         Enforcement next = new Enforcement(phase, search, kinds, queues.answered(), nowNanos);
         enforcement = next;
         if (phase != Phase.OVERFLOW) {
+            measuredPerSecond = 0;
             saturatedPerSecond = 0;
         }
         return next;

@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.gtm.answer.AnswerTable;
-import io.millrace.proxy.backend.overload.LimitState;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
@@ -113,11 +112,11 @@ final class DemandSampling {
                 continue;
             }
             for (Endpoint endpoint : pool.endpoints()) {
-                LimitState state = endpoint.learnedLimit().state(nowNanos);
-                if (state.enforced() && state.saturatedPerSecond() > 0) {
+                double perSecond = endpoint.learnedLimit().measuredPerSecond();
+                if (endpoint.learnedLimit().state(nowNanos).enforced() && perSecond > 0) {
                     String key =
                             LearnedCapacity.key(pool.name(), endpoint.identity().hostAndPort());
-                    shares.add(new LearnedCapacity.Share(name, key, state.saturatedPerSecond(), nowMillis));
+                    shares.add(new LearnedCapacity.Share(name, key, perSecond, nowMillis));
                 }
             }
         }

@@ -126,15 +126,12 @@ final class PoolProbes {
     }
 
     private static Observer learnedLimit(Sample sample) throws Exception {
-        overloadUntil(sample, hasLearned(sample, "saturatedPerSecond"));
-        return hasLearned(sample, "limit");
-    }
-
-    private static Observer hasLearned(Sample sample, String figure) {
-        return node -> element(node.get("/status").at("/overload/pools"), "pool", sample.id)
-                        .at("/endpoints/0/" + figure)
-                        .asDouble()
-                > 0;
+        return overloadUntil(
+                sample,
+                node -> element(node.get("/status").at("/overload/pools"), "pool", sample.id)
+                                .at("/endpoints/0/saturatedPerSecond")
+                                .asDouble()
+                        > 0);
     }
 
     private static Observer learnedCapacity(Sample sample) throws Exception {
