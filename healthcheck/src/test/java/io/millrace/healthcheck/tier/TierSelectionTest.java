@@ -515,7 +515,7 @@ class TierSelectionTest {
     }
 
     /** A tier of 100 equal members, some available and the others DOWN. */
-    private static Supply supply(int available) {
+    static Supply supply(int available) {
         return new Supply(100, 100, available, available, 0, 0, 0, 0);
     }
 

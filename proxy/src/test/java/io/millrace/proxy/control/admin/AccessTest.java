@@ -1,15 +1,18 @@
 package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.config.value.FileRef;
 import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,6 +46,27 @@ final class AccessTest {
         }
 
         assertThat(callerOrStatus(access, request)).isEqualTo(expected);
+    }
+
+    @Test
+    void http10MayOmitTheHostButNotNameAForeignOne() {
+        Access access = new Access(new AdminConfig(null, null, null), null, null);
+        HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_0, HttpMethod.GET, "/");
+        assertThat(callerOrStatus(access, request)).isEqualTo("anybody");
+
+        request.headers().add("Host", "other.test");
+        assertThat(callerOrStatus(access, request)).isEqualTo("403");
+    }
+
+    @Test
+    void aClientCertificateReplacesTheToken() throws Problem {
+        AdminConfig config = new AdminConfig(null, new FileRef(Path.of("tokens"), null), null);
+        Access access = new Access(config, Tokens.of("ann " + TOKEN), null);
+        InetAddress from = InetAddress.getLoopbackAddress();
+
+        assertThat(access.caller(EmptyHttpHeaders.INSTANCE, "bob", from).name()).isEqualTo("bob");
+        assertThatThrownBy(() -> access.caller(EmptyHttpHeaders.INSTANCE, null, from))
+                .hasMessageContaining("Bearer");
     }
 
     private static String callerOrStatus(Access access, HttpRequest request) {

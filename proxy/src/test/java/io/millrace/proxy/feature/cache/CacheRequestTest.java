@@ -42,7 +42,7 @@ final class CacheRequestTest {
             FilePresence.BLOCKING);
     private static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
-    private record Sent(CacheRequest facts, RequestHead head) {}
+    private record Sent(CacheRequest facts, RequestHead head, int credentialsHash) {}
 
     /** Each word is a target, a header, an edit that adds a header (+), or a circumstance. */
     private static Sent sent(String description) {
@@ -73,7 +73,12 @@ final class CacheRequestTest {
                 head.rewriteTarget(new byte[] {'/', 'b'}, 2, 2);
             }
         }
-        return new Sent(CacheRequest.of(request, head, words.contains("sticky") ? "one" : "", ROUTE, POOL), head);
+        String cookiePrefix = words.stream()
+                .filter(word -> word.startsWith("sticky"))
+                .findFirst()
+                .orElse("");
+        CacheRequest facts = CacheRequest.of(request, head, cookiePrefix, ROUTE, POOL);
+        return new Sent(facts, head, facts.credentialsHash(request));
     }
 
     @ParameterizedTest
@@ -125,6 +130,8 @@ final class CacheRequestTest {
             A, X-B | A:1 X-B:1 | A:2 X-B:1 | false
             X-B    | X-B:1 | X.B:1 | false
             X-B    | X~B:1 | X.B:1 | false
+            Cookie | sticky-1 Cookie:a | sticky-2 Cookie:a | false
+            Cookie | sticky-1 Cookie:a | sticky-1 Cookie:a | true
             Cookie | Cookie:a | sticky Cookie:a | false
             """)
     void aResponseFitsOnlyRequestsThatTheBackendTreatsAlike(String vary, String first, String second, boolean fits) {
@@ -154,5 +161,19 @@ final class CacheRequestTest {
                         .facts()
                         .accepts(TimeUnit.SECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(7)))
                 .isEqualTo(accepts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/, Cookie:a, true",
+        "/, logged-in, false",
+        "Authorization:a Accept:a, Authorization:a Accept:b, true",
+        "Authorization:a, Authorization:b, false",
+        "X-Api-Key:a, X-Api-Key:b, false",
+        "logged-in Cookie:a, logged-in Cookie:b, false"
+    })
+    void onlyRequestsWithTheSameCredentialsWaitForEachOther(String first, String second, boolean same) {
+        assertThat(sent(first).credentialsHash() == sent(second).credentialsHash())
+                .isEqualTo(same);
     }
 }

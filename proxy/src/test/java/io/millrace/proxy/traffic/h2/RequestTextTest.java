@@ -10,10 +10,13 @@ import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestTextTest {
@@ -29,6 +32,7 @@ class RequestTextTest {
     private final RequestText text = new RequestText();
 
     private RequestHead completed;
+    private String neverIndexedValue = "none";
 
     static DecodedHeader line(String name, String value) {
         DecodedHeader line = new DecodedHeader();
@@ -39,7 +43,11 @@ class RequestTextTest {
 
     private void feed(String... pairs) {
         for (int i = 0; i < pairs.length; i += 2) {
-            text.field(line(pairs[i], pairs[i + 1]));
+            DecodedHeader line = line(pairs[i], pairs[i + 1]);
+            if (pairs[i + 1].equals(neverIndexedValue)) {
+                line.markNeverIndexed();
+            }
+            text.field(line);
         }
     }
 
@@ -343,5 +351,21 @@ class RequestTextTest {
             noise.append(of.charAt(random.nextInt(of.length())));
         }
         return noise.toString();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/, ''", "a, a", "key, key", "b=1, b=1; c=2", "c=2, b=1; c=2"})
+    void onlyANeverIndexedHeaderKeepsThatMark(String sent, String marked) {
+        neverIndexedValue = sent;
+        get("cookie", "b=1", "x-key", "key", "cookie", "c=2");
+        assertThat(head(true).advance()).isEqualTo(Progress.COMPLETE);
+        RequestHead copy = head(true).copy();
+
+        assertThat(copy.pathNeverIndexed()).isEqualTo(sent.equals("/"));
+        assertThat(IntStream.range(0, copy.fieldCount())
+                        .filter(copy::neverIndexed)
+                        .mapToObj(copy::value)
+                        .collect(Collectors.joining()))
+                .isEqualTo(marked);
     }
 }

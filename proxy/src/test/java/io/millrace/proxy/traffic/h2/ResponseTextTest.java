@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.h2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.traffic.wire.DecodedHeader;
 import io.millrace.proxy.traffic.wire.HeadRules;
 import io.millrace.proxy.traffic.wire.HeadRules.UnderscoreNames;
 import io.millrace.proxy.traffic.wire.Progress;
@@ -127,5 +128,19 @@ class ResponseTextTest {
 
         assertThat(refusalOf(ACCEPT, ":status", "2x0")).isNull();
         assertThat(head.advance()).isEqualTo(Progress.REFUSED);
+    }
+
+    @Test
+    void onlyANeverIndexedHeaderKeepsThatMark() {
+        DecodedHeader secret = RequestTextTest.line("b", "2");
+        secret.markNeverIndexed();
+        text.begin(head, MOST_BYTES, null);
+        text.field(RequestTextTest.line(":status", "200"));
+        text.field(RequestTextTest.line("a", "1"));
+        text.field(secret);
+
+        assertThat(text.end()).isNull();
+        assertThat(head.neverIndexed(0)).isFalse();
+        assertThat(head.neverIndexed(1)).isTrue();
     }
 }

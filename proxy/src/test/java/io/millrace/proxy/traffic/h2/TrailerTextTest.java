@@ -121,4 +121,23 @@ class TrailerTextTest {
         // Two literals: RFC 7541 sections 6.2.2 and 6.2.3.
         assertThat(ByteBufUtil.hexDump(encoded)).isEqualTo("0001610131" + "1001620132");
     }
+
+    @Test
+    void onlyTheTabAfterANameIsAMark() {
+        byte[] lines = FieldOctets.ascii("ab:\t1:\t2:\t3\r\nc:d\r\nef:\t4\r\n");
+        ByteBuf plain = Unpooled.buffer().writeByte('>');
+
+        TrailerText.writePlain(plain, lines, lines.length);
+
+        assertThat(plain.toString(StandardCharsets.ISO_8859_1)).isEqualTo(">ab: 1:\t2:\t3\r\nc:d\r\nef: 4\r\n");
+    }
+
+    @Test
+    void aValueIsAcceptedOnlyIfHttp1CanCarryIt() {
+        for (char octet = 0; octet < 256; octet++) {
+            assertThat(sound("a", "1" + octet + "2"))
+                    .as("octet %d", (int) octet)
+                    .isEqualTo(octet == '\t' || (octet >= ' ' && octet != 0x7f));
+        }
+    }
 }

@@ -178,6 +178,48 @@ final class FileOrderGuardsTest {
                 .isNull();
     }
 
+    @Test
+    void aRemovalKeepsTheOtherRoutesOfItsHost() {
+        Route<String> removed = new Route<>("a", null, "removed");
+        RouteTable<String> table =
+                new RouteTable<>(List.of(removed, new Route<>("a", null, "kept").withRank(1)), RULES);
+
+        assertThat(table.editedOrNull(List.of(removed), List.of(), RULES).match(get("/")))
+                .isEqualTo("kept");
+    }
+
+    @Test
+    void anEditNeedsRoomInTheIndexOfTheGuards() {
+        List<Route<String>> routes = List.of(new Route<>("a", null, "first"));
+        Ambiguity<String> guards = new Ambiguity<>(routes, RULES, new Hosts<>(routes, RULES));
+
+        assertThat(guards.canAdd(0)).isTrue();
+        assertThat(guards.canAdd(1000)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"path: /a, false, rest", "host-regex: ^a$, true, 400"})
+    void anIrregularHostIsRefusedAfterAnEditOnlyIfHostsMatter(String match, boolean hosts, String outcome) {
+        RouteRules rules = new RouteRules(true, PathView.NORMALIZED, hosts, false);
+        RouteTable<String> edited = table("normalized", match, "first").editedOrNull(List.of(), List.of(), rules);
+
+        assertThat(AmbiguityTest.outcome(edited, "a..", "/")).isEqualTo(outcome);
+    }
+
+    @Test
+    void anOpenRouteTakesNoSpellingOfWhatItExcludes() {
+        RouteTable<String> table = table("""
+                listeners:
+                  - { name: l, bind: 80, protocol: http, route-order: file, routes: [
+                      { name: open, match: { not: { path: /a%40b } }, respond: { status: 200 } },
+                      { name: denied, respond: { status: 403 } },
+                      { name: v6, match: { host: "[::1]" }, respond: { status: 200 } } ] }
+                """);
+
+        assertThat(AmbiguityTest.outcome(table, "a", "/a@b")).isEqualTo("400");
+        assertThat(AmbiguityTest.outcome(table, "a", "/b")).isEqualTo("open");
+    }
+
     private static RouteRequest get(String path) {
         return new RouteRequest().set(RequestHeads.of("GET " + path, "a"));
     }
