@@ -6,6 +6,7 @@ import io.millrace.healthcheck.tier.Mode;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * A {@link Routing} in the form in which picks use it.
@@ -71,6 +72,12 @@ final class Lanes {
     /** Whether a member may be picked at all. */
     boolean contain(int member) {
         return lanes.stream().anyMatch(lane -> Arrays.binarySearch(lane.members(), member) >= 0);
+    }
+
+    /** Whether a {@code wanted} member is in a lane or among the {@link #fallback}. */
+    boolean offer(IntPredicate wanted) {
+        return lanes.stream().anyMatch(lane -> Arrays.stream(lane.members()).anyMatch(wanted))
+                || Arrays.stream(fallback).anyMatch(wanted);
     }
 
     /** Whether clients that are bound to a member may go on using it. */

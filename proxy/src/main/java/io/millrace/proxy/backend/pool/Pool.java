@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 
 /**
  * One pool of one configuration: its endpoints, which of them gets the next pick, and its timeouts.
@@ -332,6 +333,11 @@ public final class Pool {
     /** Whether a working endpoint takes new traffic; failing ones that are tried as a last resort do not count. Threading: any. */
     public boolean canServe() {
         return lanes.canServe();
+    }
+
+    /** Whether a pick can find a {@code wanted} endpoint that is not DOWN. Threading: any. */
+    public boolean offers(Predicate<Endpoint> wanted) {
+        return lanes.offer(member -> !endpoints[member].outage().down() && wanted.test(endpoints[member]));
     }
 
     /** Whether an endpoint in service passes its check, even if it is ejected or in connect backoff. Threading: any. */

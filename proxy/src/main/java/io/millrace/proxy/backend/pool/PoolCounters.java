@@ -2,13 +2,16 @@ package io.millrace.proxy.backend.pool;
 
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What happened in a pool since the process started; kept over reloads by the pool's name. Threading: any thread.
  *
  * @param cacheServed requests for the pool that the cache served without sending one for them
  * @param cacheStaleOnError requests that got a stale response because the pool failed; they count in no failure
+ * @param census holds null unless the pool has a problem
  */
 public record PoolCounters(
         LongAdder unavailable,
@@ -23,6 +26,7 @@ public record PoolCounters(
         LongAdder cacheStaleOnError,
         FailureCounts failures,
         OutcomeCounts outcomes,
+        AtomicReference<@Nullable ClientCensus> census,
         TierPicks picks,
         AffinityCounters affinity,
         EndpointLimiter limiter) {
@@ -41,6 +45,7 @@ public record PoolCounters(
                 new LongAdder(),
                 new FailureCounts(),
                 new OutcomeCounts(),
+                new AtomicReference<>(),
                 new TierPicks(workers),
                 new AffinityCounters(),
                 new EndpointLimiter());

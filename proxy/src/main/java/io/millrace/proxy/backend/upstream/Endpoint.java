@@ -105,6 +105,8 @@ public final class Endpoint {
     private final Tally tally = new Tally();
     private volatile boolean retired;
     private volatile EndpointLinks links;
+    private final AtomicInteger connectionGeneration = new AtomicInteger();
+    private final AtomicInteger withoutClient = new AtomicInteger();
     private final int[] timesGone;
     private final IdleUpstreams[] idle;
     private final BusyUpstreams[] busy;
@@ -313,7 +315,26 @@ public final class Endpoint {
         }
     }
 
+    /** A connection that was last known to work in an earlier generation gets no new request. */
+    public int connectionGeneration() {
+        return connectionGeneration.get();
+    }
+
+    /** A connection of this generation is dead. A firewall that has forgotten one has usually forgotten all. */
+    public void distrustConnections(int generation) {
+        if (connectionGeneration.compareAndSet(generation, generation + 1)) {
+            LOG.debug("endpoint {}: a connection is dead, so new requests use new connections", this);
+        }
+    }
+
+    /** The requests in flight whose clients have left. */
+    public AtomicInteger withoutClient() {
+        return withoutClient;
+    }
+
+    /** Closes those of an earlier {@link #connectionGeneration} first. */
     public IdleUpstreams idle(Worker worker) {
+        idle[worker.index()].enter(connectionGeneration());
         return idle[worker.index()];
     }
 

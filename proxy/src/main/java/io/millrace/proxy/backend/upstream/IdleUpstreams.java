@@ -18,6 +18,7 @@ public final class IdleUpstreams {
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicInteger borrowedByAll;
     private int borrowed;
+    private int generation;
 
     /** @param borrowedByAll how much of the endpoint's {@link IdleQuota#shared} is in use */
     IdleUpstreams(AtomicInteger borrowedByAll) {
@@ -105,6 +106,13 @@ public final class IdleUpstreams {
         connection.allowance.giveBack();
         repay();
         size.setOpaque(size.getPlain() - 1);
+    }
+
+    void enter(int currentGeneration) {
+        if (generation != currentGeneration) {
+            generation = currentGeneration;
+            closeAll();
+        }
     }
 
     /** Closes all of them, as when the endpoint has left the configuration. */

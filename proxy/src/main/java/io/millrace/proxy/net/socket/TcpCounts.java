@@ -13,12 +13,13 @@ import java.util.concurrent.TimeUnit;
  * @param sent bytes that the peer has acknowledged; as {@code received}
  * @param sendIdleNanos the time since the peer last took data; {@link Long#MAX_VALUE} where the transport cannot ask
  * @param undelivered whether the kernel is known to hold bytes that the peer has not acknowledged
+ * @param retransmitting whether the peer is known to have ignored the last two retransmissions or window probes
  */
-public record TcpCounts(long received, long sent, long sendIdleNanos, boolean undelivered) {
+public record TcpCounts(long received, long sent, long sendIdleNanos, boolean undelivered, boolean retransmitting) {
 
     public static final long NOT_KNOWN = -1;
 
-    public static final TcpCounts UNKNOWN = new TcpCounts(NOT_KNOWN, NOT_KNOWN, Long.MAX_VALUE, false);
+    public static final TcpCounts UNKNOWN = new TcpCounts(NOT_KNOWN, NOT_KNOWN, Long.MAX_VALUE, false, false);
 
     /*
      * struct tcp_info of linux/tcp.h, to which the kernel only ever appends: 8 bytes, 24 words of 4 bytes, then words of 8 bytes, of which
@@ -29,6 +30,8 @@ public record TcpCounts(long received, long sent, long sendIdleNanos, boolean un
     static final int BYTES = 148;
     static final RawUnixChannelOption OPTION =
             new RawUnixChannelOption("MILLRACE_TCP_INFO", LEVEL_TCP, TCP_INFO, BYTES);
+    private static final int RETRANSMITS = 2;
+    private static final int PROBES = 3;
     private static final int UNACKED_SEGMENTS = 24;
     private static final int LAST_DATA_SENT = 44;
     private static final int LAST_ACK_RECEIVED = 56;
@@ -47,6 +50,7 @@ public record TcpCounts(long received, long sent, long sendIdleNanos, boolean un
                 info.getLong(RECEIVED),
                 info.getLong(ACKED),
                 TimeUnit.MILLISECONDS.toNanos(idleMillis),
-                info.getInt(UNACKED_SEGMENTS) != 0 || info.getInt(NOT_SENT_BYTES) != 0);
+                info.getInt(UNACKED_SEGMENTS) != 0 || info.getInt(NOT_SENT_BYTES) != 0,
+                info.get(RETRANSMITS) >= 2 || info.get(PROBES) >= 2);
     }
 }

@@ -158,9 +158,13 @@ public final class Reporter {
     public ReadyReport ready(List<Pool> pools) {
         List<String> frozen = frozenReasons;
         List<String> reasons = frozen == null ? nodeReasons() : new ArrayList<>(frozen);
-        pools.stream()
-                .filter(pool -> !pool.canServe())
-                .forEach(pool -> reasons.add("pool " + pool.name() + " has no healthy endpoint in service"));
+        for (Pool pool : pools) {
+            if (!pool.canServe()) {
+                reasons.add("pool " + pool.name() + " has no healthy endpoint in service");
+            } else if (node.problems().servesNobody(pool)) {
+                reasons.add("pool " + pool.name() + " serves nearly none of its clients");
+            }
+        }
         return ReadyReport.of(reasons);
     }
 

@@ -127,7 +127,10 @@ public final class Service {
                                 "Readiness check; 503 if the node should get no traffic",
                                 ReadyReport.class,
                                 this::ready)
-                        .asking(Map.of("pool", "Also require that this pool has a healthy endpoint; may be repeated"))
+                        .asking(
+                                Map.of(
+                                        "pool",
+                                        "Also require that this pool has a healthy endpoint and serves its clients; may be repeated"))
                         .or(HttpResponseStatus.SERVICE_UNAVAILABLE)
                         .openToAll(),
                 Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> scrapes.next()),

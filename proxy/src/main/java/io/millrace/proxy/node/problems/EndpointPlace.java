@@ -14,6 +14,7 @@ final class EndpointPlace extends Place {
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(RECENT_SECONDS);
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MIN_GROWTH_SECONDS = 3;
+    private static final int MIN_WAITING = 3;
 
     final Endpoint endpoint;
 
@@ -29,14 +30,18 @@ final class EndpointPlace extends Place {
     void sample(long nowNanos) {
         episode.add(advance());
         long silentNanos = endpoint.traffic().silentNanos(nowNanos);
-        if (silentNanos < SECOND_NANOS) {
+        int waiting = endpoint.traffic().inFlight() - endpoint.withoutClient().get();
+        if (silentNanos < SECOND_NANOS || waiting <= 0) {
             mostInFlight = 0;
             growthSeconds = 0;
-        } else if (endpoint.traffic().inFlight() > mostInFlight) {
-            mostInFlight = endpoint.traffic().inFlight();
+        } else if (waiting > mostInFlight) {
+            mostInFlight = waiting;
             growthSeconds++;
         }
-        hangs = silentNanos >= SILENT_NANOS && growthSeconds >= MIN_GROWTH_SECONDS && usuallyResponds();
+        hangs = waiting >= MIN_WAITING
+                && silentNanos >= SILENT_NANOS
+                && growthSeconds >= MIN_GROWTH_SECONDS
+                && usuallyResponds();
     }
 
     /** False for a server of long polls. The last range of a histogram begins at 10 s. */
@@ -45,7 +50,7 @@ final class EndpointPlace extends Place {
         return times != null && 100 * times.counts()[Bounds.count() - 1] < times.total();
     }
 
-    /** Whether requests pile up, and none has had a response for 10 s. */
+    /** Whether waiting clients pile up, and none has had a response for 10 s. */
     boolean hangs() {
         return hangs;
     }

@@ -84,6 +84,8 @@ record Explanation(String cause, String advice) {
         boolean hasLimits = policy.limits() != null;
         String queue = hasLimits ? relief + ", or raise limits.per-endpoint" : relief;
         String queueTimeout = hasLimits ? "limits.queue-timeout" : "timeouts.response-head";
+        String failover =
+                !layer4 && overload == null ? ", or set overload: on to move traffic to endpoints that work" : "";
         return switch (cause.word()) {
             case "slow_response" ->
                 of(
@@ -99,7 +101,12 @@ record Explanation(String cause, String advice) {
             case "queue_timeout" -> of("the pool is overloaded, and they reach " + queueTimeout, queue);
             case "head_too_late" -> timeout("timeouts.response-head", relief);
             case "request_timeout" -> timeout("timeouts.request", relief);
-            case "stalled" -> timeout("timeouts.stream-idle", relief);
+            case "stalled" ->
+                of(
+                        "transfers stall, and time out",
+                        "check the backends and the path MTU, or raise timeouts.stream-idle" + failover);
+            case "stalled_body" ->
+                of("responses stall after their headers", "check the backends and the path MTU" + failover);
             case "unavailable", "no_endpoint", "endpoint_lost" ->
                 of(
                         "no endpoint can be reached",
@@ -110,7 +117,9 @@ record Explanation(String cause, String advice) {
                         "restore the backends before cache.stale-if-error ends");
             case "no_tunnel", "http1_required" -> of("the backends need HTTP/1.1", "check upstream-protocol");
             default ->
-                of("the backends fail (" + cause.word() + ")", "see their logs, and make health-check detect it");
+                of(
+                        "the backends fail (" + cause.word() + ")",
+                        "see their logs, and make health-check detect it" + failover);
         };
     }
 

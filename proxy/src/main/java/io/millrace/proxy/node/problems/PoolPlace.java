@@ -25,12 +25,15 @@ final class PoolPlace extends Place {
     /** How many TCP or UDP listeners and routes use it. */
     int layer4Uses;
 
+    final ServiceOutage outage;
+
     private Pool pool;
     private List<EndpointPlace> endpoints = List.of();
 
     PoolPlace(Pool pool) {
         super(pool.counters().outcomes(), Scope.POOL, 0.01);
         this.pool = pool;
+        this.outage = new ServiceOutage(pool.counters().census());
     }
 
     void configure(Pool next, List<EndpointPlace> members) {
@@ -40,6 +43,12 @@ final class PoolPlace extends Place {
 
     @Nullable
     Finding sample(long nowNanos) {
+        Finding found = find(nowNanos);
+        outage.sample(found != null, recent());
+        return found;
+    }
+
+    private @Nullable Finding find(long nowNanos) {
         boolean wasActive = episode.active();
         episode.add(advance());
         boolean hangs = false;

@@ -63,6 +63,11 @@ public final class ProblemWatch {
         return problems;
     }
 
+    /** Whether nearly all clients of the pool go unserved, or did when it last had traffic. */
+    public boolean servesNobody(Pool pool) {
+        return clients.servesNobody(pool);
+    }
+
     public OutcomeReport recent(OutcomeCounts counts) {
         Place place = clients.place(counts);
         return place == null ? NO_TRAFFIC : place.report();

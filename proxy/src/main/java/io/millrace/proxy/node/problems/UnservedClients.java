@@ -127,6 +127,11 @@ final class UnservedClients {
         return places.get(counts);
     }
 
+    /** Threading: any thread. */
+    boolean servesNobody(Pool pool) {
+        return place(pool.counters().outcomes()) instanceof PoolPlace place && place.outage.active();
+    }
+
     /** To be called once a second. */
     List<Finding> sample(long nowNanos) {
         List<Finding> found = new ArrayList<>();

@@ -21,6 +21,7 @@ public record Cause(Outcome outcome, String word) {
     public static final Cause QUEUED = new Cause(Outcome.ABANDONED, "queued");
     public static final Cause SLOW_CONNECT = new Cause(Outcome.ABANDONED, "slow_connect");
     public static final Cause SLOW_RESPONSE = new Cause(Outcome.ABANDONED, "slow_response");
+    public static final Cause STALLED_BODY = new Cause(Outcome.ABANDONED, "stalled_body");
     public static final Cause STALE = new Cause(Outcome.COVERED, "stale");
     public static final Cause LISTENER_FULL = new Cause(Outcome.SHED, "listener_full");
     public static final Cause NODE_FULL = new Cause(Outcome.SHED, "node_full");
@@ -31,7 +32,7 @@ public record Cause(Outcome outcome, String word) {
         return switch (outcome) {
             case SERVED -> word.isEmpty();
             case FAILED -> true;
-            case ABANDONED -> equals(SLOW_CONNECT) || equals(SLOW_RESPONSE);
+            case ABANDONED -> equals(SLOW_CONNECT) || equals(SLOW_RESPONSE) || equals(STALLED_BODY);
             case COVERED, SHED, REFUSED -> false;
         };
     }

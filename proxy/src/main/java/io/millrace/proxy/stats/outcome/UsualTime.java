@@ -132,12 +132,17 @@ public final class UsualTime {
         }
     }
 
+    /** Whether this kind of path has ever had a quick response. */
+    public boolean hasBeenQuick(long kind) {
+        return (quickKinds & kind) != 0;
+    }
+
     /**
      * Whether a request that seems abandoned may be a long poll, of which none could complete yet. A path that has always hung looks the
      * same, so the doubt lasts only a minute.
      */
     public boolean excusesAsFirstPoll(UsualTime endpoint, long kind, long sinceNanos, long nowNanos) {
-        if ((quickKinds & kind) != 0 || !overtook(sinceNanos, nowNanos) || !endpoint.overtook(sinceNanos, nowNanos)) {
+        if (hasBeenQuick(kind) || !overtook(sinceNanos, nowNanos) || !endpoint.overtook(sinceNanos, nowNanos)) {
             return false;
         }
         long firstNanos = excusedSinceNanos;

@@ -40,6 +40,10 @@ final class Frames {
         out.writeInt(code.ordinal());
     }
 
+    static void emptySettings(ByteBuf out) {
+        header(out, 0, FrameType.SETTINGS, 0, 0);
+    }
+
     static void settingsAck(ByteBuf out) {
         header(out, 0, FrameType.SETTINGS, FrameType.FLAG_ACK, 0);
     }

@@ -184,6 +184,17 @@ public final class Http2Connection implements SocketHandler {
         }
     }
 
+    /**
+     * Sends an empty SETTINGS frame, which the peer must acknowledge (RFC 9113 section 6.5.3). A gRPC server would close the
+     * connection after a few PINGs without a response in between.
+     */
+    public void requestAck() {
+        if (!over) {
+            Frames.emptySettings(output.room(FrameType.HEADER_BYTES));
+            flush();
+        }
+    }
+
     /** Adds the connection and its socket, without the streams, to the current part of {@code footprint}. */
     public void measure(Footprint footprint) {
         footprint.add(OBJECT_BYTES + closed.heldBytes() + reader.heldBytes());

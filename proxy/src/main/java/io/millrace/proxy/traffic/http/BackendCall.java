@@ -362,7 +362,7 @@ public final class BackendCall {
         } else if (tunnel != null && down.test(recorder.endpoint())) {
             tunnel.reset(By.BACKEND);
         } else if (current != null && down.test(current.endpoint())) {
-            repeats.onEndpointDown();
+            repeats.leaveDownEndpoint();
             if (upstream == current) {
                 fail(Failure.ANSWER_CUT);
             }

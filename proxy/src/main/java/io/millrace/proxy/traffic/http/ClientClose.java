@@ -37,6 +37,8 @@ public final class ClientClose extends Deadline {
             exchange.recorder.outcome.inputEnded(
                     exchange.phase(), exchange.http.worker().nowNanos());
             exchange.reportClientGone();
+        } else if (exchange.bodyStalled()) {
+            exchange.recorder.outcome.leftStalledBody();
         } else if (windowNanos > 0 && exchange.body() == ResponseBody.UNSIZED) {
             exchange.http.worker().setDeadline(new ClientClose(exchange), QUIET_NANOS);
         }

@@ -74,6 +74,11 @@ public interface DownstreamStream {
     /** Whether more of the answer may be written; if not, {@link Exchange#onDownstreamWritable} follows. */
     boolean writable();
 
+    /** Whether the response waits for the client. Unlike {@link #writable}, it also sees the bytes of a splice. */
+    default boolean backlogged() {
+        return !writable();
+    }
+
     /** How much of a local body to write at once, so that little of it has to be copied and wait. */
     default int pieceBytes() {
         return StreamedBody.MAX_PIECE_BYTES;

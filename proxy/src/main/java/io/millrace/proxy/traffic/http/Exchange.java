@@ -9,9 +9,11 @@ import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.TlsFacts;
+import io.millrace.proxy.stats.outcome.UsualTime;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
+import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.client.Client;
@@ -253,6 +255,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             fail(Failure.NO_ROUTE);
             return;
         }
+        recorder.outcome.joinCensus(pool, request);
         Interceptor interceptor = request.plan().forwarding().interceptor();
         if (interceptor == null || !interceptor.intercept(request, pool)) {
             call(pool, head, nowNanos);
@@ -634,6 +637,9 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     /** Ends without telling the client, which has left or is told by its connection: nothing more reaches the backend. */
     public void abandon(Failure failure) {
         if (state != State.IDLE) {
+            if (failure.by() == By.CLIENT && bodyStalled()) {
+                recorder.outcome.leftStalledBody();
+            }
             reportClientGone();
             backend.attempt.end(failure);
             boolean held = responder.inReview();
@@ -650,9 +656,21 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
 
     void reportClientGone() {
         backend.attempt.clientGone();
+        if (ageNanos() >= UsualTime.MIN_WAIT_NANOS) {
+            recorder.outcome.continuesWithoutClient();
+        }
         if (interception != null) {
             interception.onClientGone();
         }
+    }
+
+    /** Whether the backend owes the rest of a body of known length, and has stopped sending it. */
+    boolean bodyStalled() {
+        return answering()
+                && body == ResponseBody.SIZED
+                && quietNanos() >= UsualTime.MIN_WAIT_NANOS
+                && downstream.requestComplete()
+                && responder.awaitsSource();
     }
 
     /** Whether a backend's response is on its way to the client. */
@@ -713,6 +731,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     private void leaveBackend(boolean reuseUpstream) {
         wait = Wait.NOTHING;
         backend.stop(reuseUpstream);
+        recorder.outcome.attemptEnded();
         if (interception != null) {
             Interception ended = interception;
             interception = null;

@@ -135,7 +135,7 @@ public final class Fetch {
     }
 
     void onClientGone() {
-        exchange.backend().attempt.clientGone();
+        exchange.reportClientGone();
     }
 
     void addTo(Footprint footprint) {

@@ -1,12 +1,15 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.Load;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.Retries;
 import io.millrace.proxy.traffic.wire.BodyFraming;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Whether one exchange sends its request once more, how often, and when: replays of what an endpoint may have begun to act on, within the pool's
@@ -27,6 +30,8 @@ public final class Repeats implements Load.Waiter {
      */
     private static final int MAX_MOVES = 3;
 
+    private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Worker worker;
     private final BackendCall call;
     private final Exchange exchange;
@@ -42,6 +47,9 @@ public final class Repeats implements Load.Waiter {
     private boolean holdsReplay;
 
     private boolean waiting;
+
+    /** Null unless the request stays on a DOWN endpoint for lack of a better place. */
+    private Recheck recheck;
 
     /** Whether the client has sent FIN, and so may have left. Nothing is then retried that could run twice. */
     boolean clientClosed;
@@ -133,14 +141,32 @@ public final class Repeats implements Load.Waiter {
     }
 
     /**
-     * The endpoint is down and nothing has come of the answer: the request moves to another one if it may. One that may not
+     * The endpoint is down and nothing has come of the answer: the request moves if it may, and has a better place. Otherwise it
      * goes on waiting, since the endpoint may have acted on it and may still answer.
      */
     public void onEndpointDown() {
+        Endpoint down = call.attempt.endpoint();
+        Pool current = call.pool().latest();
+        boolean bound = call.bond.outcomeOrNull() == AffinityOutcome.KEPT && current.keeps(down);
+        if (!bound && current.offers(other -> other != down && !search.hasTried(other))) {
+            leaveDownEndpoint();
+        } else if (recheck == null) {
+            recheck = new Recheck();
+            worker.setDeadline(recheck, RECHECK_NANOS);
+        }
+    }
+
+    /** Moves the request if it may, even without a better place. */
+    void leaveDownEndpoint() {
         move(call.attempt.endpoint(), "endpoint_down");
     }
 
-    /** As {@link #onEndpointDown}, but the endpoint stays a candidate, and is not blamed for whatever follows. */
+    /** The connection is dead, and nothing has come of the response. The endpoint stays a candidate. */
+    public void onConnectionDead() {
+        move(null, "connection_dead");
+    }
+
+    /** As {@link #leaveDownEndpoint}, but the endpoint stays a candidate, and is not blamed for whatever follows. */
     public void onLinkDown(boolean responseBegun) {
         call.attempt.linkDown();
         if (!responseBegun) {
@@ -254,6 +280,10 @@ public final class Repeats implements Load.Waiter {
     }
 
     void stopWaiting() {
+        if (recheck != null) {
+            worker.cancelDeadline(recheck);
+            recheck = null;
+        }
         if (waiting) {
             setWaiting(false);
             pool.load(worker).stopWaiting(this);
@@ -265,6 +295,16 @@ public final class Repeats implements Load.Waiter {
         if (holdsReplay) {
             holdsReplay = false;
             pool.load(worker).replayEnded();
+        }
+    }
+
+    private final class Recheck extends Deadline {
+        @Override
+        protected void onDeadline() {
+            recheck = null;
+            if (call.sent() && call.attempt.endpoint().outage().down()) {
+                onEndpointDown();
+            }
         }
     }
 }

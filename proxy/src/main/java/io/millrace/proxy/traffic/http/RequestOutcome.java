@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.backend.pool.ClientCensus;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.stats.outcome.Cause;
@@ -10,6 +11,7 @@ import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.ClientOutcome;
 import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.Request;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,12 @@ final class RequestOutcome {
     /** That of the fetch which this request waits for. */
     private @Nullable RequestOutcome fetch;
 
+    /** Where the request counts as one whose client has left. */
+    private @Nullable Endpoint withoutClientAt;
+
+    /** Null unless the pool takes a census. */
+    private ClientCensus.@Nullable Visit visit;
+
     private Cause cause = Cause.SERVED;
     private Cause counted = Cause.SERVED;
     private boolean gone;
@@ -53,6 +61,7 @@ final class RequestOutcome {
         endpoint = null;
         cause = Cause.SERVED;
         gone = false;
+        visit = null;
         begunNanos = nowNanos;
         sentNanos = nowNanos;
         waitingSinceNanos = nowNanos;
@@ -62,7 +71,30 @@ final class RequestOutcome {
         pool = chosen;
     }
 
+    void joinCensus(Pool of, Request request) {
+        if (of.counters().census().get() != null) {
+            visit = ClientCensus.Visit.of(
+                    request.realClient().address().getAddress(), EndpointErrors.pathHash(request.head()));
+        }
+    }
+
+    /** Lasts until {@link #attemptEnded}. */
+    void continuesWithoutClient() {
+        if (withoutClientAt == null && endpoint != null) {
+            withoutClientAt = endpoint;
+            endpoint.withoutClient().incrementAndGet();
+        }
+    }
+
+    void attemptEnded() {
+        if (withoutClientAt != null) {
+            withoutClientAt.withoutClient().decrementAndGet();
+            withoutClientAt = null;
+        }
+    }
+
     void endpoint(@Nullable Endpoint current) {
+        attemptEnded();
         endpoint = current;
     }
 
@@ -132,7 +164,7 @@ final class RequestOutcome {
             cause = statusSent ? cause : leaving(phase, nowNanos);
             return;
         }
-        boolean clientStoppedReading = why == Failure.STALLED && statusSent && !downstream.writable();
+        boolean clientStoppedReading = why == Failure.STALLED && statusSent && downstream.backlogged();
         if (!clientStoppedReading) {
             cause = why.cause();
         }
@@ -148,6 +180,10 @@ final class RequestOutcome {
         if (left.outcome() == Outcome.ABANDONED) {
             count(left);
         }
+    }
+
+    void leftStalledBody() {
+        count(Cause.STALLED_BODY);
     }
 
     private Cause leaving(Ending.Phase phase, long nowNanos) {
@@ -191,6 +227,12 @@ final class RequestOutcome {
         if (route != null) {
             counted = result;
             ClientOutcome.count(result, listener, route, pool, endpoint());
+            if (visit != null && pool != null) {
+                ClientCensus census = pool.counters().census().get();
+                if (census != null) {
+                    census.count(visit, result, route.usualTime().hasBeenQuick(pathKind));
+                }
+            }
             route = null;
         }
     }

@@ -46,6 +46,7 @@ final class Responder implements BodyTransform.Output {
 
     private @Nullable BodyTransform transform;
     private @Nullable StreamedBody streamed;
+    private boolean sourcePaused;
     private boolean toHead;
 
     /** Null until a response has a rate. */
@@ -72,6 +73,7 @@ final class Responder implements BodyTransform.Output {
 
     /** Starts the next request; {@code isHead} is whether its method is HEAD. */
     void begin(boolean isHead) {
+        sourcePaused = false;
         toHead = isHead;
     }
 
@@ -393,10 +395,18 @@ final class Responder implements BodyTransform.Output {
 
     /** Whether the source of the body has to stop. */
     boolean full() {
-        if (held != null) {
-            return true;
-        }
-        return (buffer != null && buffer.active()) ? buffer.full() : clientFull();
+        sourcePaused = held != null || ((buffer != null && buffer.active()) ? buffer.full() : clientFull());
+        return sourcePaused;
+    }
+
+    /** Whether only the source holds up the body. Unlike {@link #full}, it stays valid once a stream is reset. */
+    boolean awaitsSource() {
+        return !sourcePaused && !holdsData() && !throttled();
+    }
+
+    /** A splice pauses without asking {@link #full}. */
+    void onSpliceTurnEnd() {
+        sourcePaused = downstream.backlogged();
     }
 
     /** Whether the client's side has no room for more of the body, or its rate allows no more. */
@@ -427,6 +437,7 @@ final class Responder implements BodyTransform.Output {
 
     /** Continues a streamed body, now that the client has room. */
     void resume() {
+        sourcePaused = false;
         if (streamed != null) {
             streamed.resume();
         }

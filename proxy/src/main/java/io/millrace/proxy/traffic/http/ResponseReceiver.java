@@ -169,6 +169,10 @@ public final class ResponseReceiver {
         recorder.sent(bytes);
     }
 
+    public void onSpliceTurnEnd() {
+        responder.onSpliceTurnEnd();
+    }
+
     /** Whether the client's side has no room for more of the response. */
     public boolean downstreamFull() {
         return call.attempt.sampling.discardableTrial() == null && responder.full();

@@ -6,6 +6,7 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.SwitchableCheck;
@@ -14,6 +15,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -57,6 +60,32 @@ class PoolReadinessIT {
             }
             check.passes(true);
             awaitStatus(node, 200);
+        }
+    }
+
+    @Test
+    @Tag("overload")
+    void aPoolThatServesNobodyIsNotReady() throws Exception {
+        AtomicInteger status = new AtomicInteger();
+        try (RecordingBackend backend = RecordingBackend.start(
+                        BackendScript.http(request -> "HTTP/1.1 " + status + " X\r\nContent-Length: 0\r\n\r\n"));
+                AdminNode node = AdminNode.start(directory, """
+                        admin: { bind: 127.0.0.1:0 }
+                        listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, pool: web, access-log: off } ]
+                        pools: [ { name: web, endpoints: [ 127.0.0.1:%d ] } ]
+                        """.formatted(backend.port()));
+                RawClient client =
+                        RawClient.connect(node.node().addresses("web").get(0))) {
+            for (int ready : new int[] {200, 503, 200}) {
+                status.set(ready == 200 ? 200 : 500);
+                int sent = 0;
+                do {
+                    assertThat(++sent).isLessThan(400);
+                    client.exchange("GET /items/" + sent + " HTTP/1.1\r\nHost: a\r\n\r\n");
+                    Pace.pause(Duration.ofMillis(100));
+                } while (node.get("/ready?pool=web").status() != ready);
+                assertThat(node.get("/ready").status()).isEqualTo(200);
+            }
         }
     }
 

@@ -2,18 +2,24 @@ package io.millrace.proxy.node.problems;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendConnection;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.Setup;
+import io.millrace.proxy.testing.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -59,6 +65,42 @@ class ProblemWatchIT {
             node.change("/reload", "{}");
             Await.until("its end", () -> events(node, "LOG_RESTORED") == 1);
             assertThat(problems(node)).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("overload")
+    void requestsWhoseClientsHaveLeftDoNotPileUp() throws Exception {
+        try (RecordingBackend backend =
+                        RecordingBackend.start(BackendScript.once("HTTP/1.1 204 X\r\nConnection: close\r\n\r\n"));
+                TestNode node = TestNode.start(Setup.http(
+                        List.of("timeouts: { abort-on-close: off }"), List.of("ejection: off"), backend.address()))) {
+            node.exchange(GET);
+            backend.script(BackendScript.silent());
+            Endpoint endpoint = node.node().inForce().pools().get(0).endpoints().get(0);
+            EndpointPlace place = new EndpointPlace(endpoint);
+            BooleanSupplier hangsLater = () -> {
+                place.sample(NanoClock.now() + Duration.ofSeconds(11).toNanos());
+                return place.hangs();
+            };
+            List<RawClient> clients = new ArrayList<>();
+            while (!hangsLater.getAsBoolean() && clients.size() < 10) {
+                clients.add(node.connect().send(GET));
+                assertThat(clients.get(0).silentFor(700)).isTrue();
+            }
+            assertThat(place.hangs()).isTrue();
+            for (RawClient client : clients) {
+                client.close();
+            }
+            Await.until("no client waits", () -> !hangsLater.getAsBoolean());
+            assertThat(endpoint.inFlight()).isEqualTo(clients.size());
+            backend.script(BackendScript.ok("late"));
+            for (BackendConnection each : List.copyOf(backend.connections())) {
+                each.close();
+            }
+            Await.until(
+                    "all have ended",
+                    () -> endpoint.inFlight() == 0 && endpoint.withoutClient().get() == 0);
         }
     }
 

@@ -125,6 +125,20 @@ class UnservedClientsTest {
         assertThat(run(70, 1, cause)).singleElement().asString().contains(key);
     }
 
+    @ParameterizedTest
+    @CsvSource({"FAILED, backend_5xx", "FAILED, grpc_error", "FAILED, stalled", "ABANDONED, stalled_body"})
+    void errorsAndStallsNameOverloadOnlyIfThePoolLacksIt(Outcome outcome, String word) throws Exception {
+        assertThat(run(6, 1, new Cause(outcome, word)))
+                .singleElement()
+                .asString()
+                .contains("overload: on");
+        overload("on");
+        assertThat(run(6, 1, new Cause(outcome, word)))
+                .singleElement()
+                .asString()
+                .doesNotContain("overload");
+    }
+
     @Test
     void oneSlowEndpointOfThreeIsNamedWithoutABreakAtOneRequestASecond() {
         IntConsumer traffic =

@@ -8,6 +8,7 @@ import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Http2Backend;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.Http3Client;
+import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
@@ -24,6 +25,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What real clients got, as the listener, the route, the pool and the endpoint count it. */
 class OutcomesIT {
@@ -141,6 +145,37 @@ class OutcomesIT {
         awaitCounts(listener(), "4 abandoned slow_response", "2 served cancelled");
     }
 
+    @ParameterizedTest
+    @Tag("overload")
+    @CsvSource({
+        "Content-Length: 9000, 0, 500ms, abandoned stalled_body",
+        "Content-Length: 9000, 100, off, abandoned stalled_body",
+        "Content-Type: text/event-stream, 0, 500ms, served",
+        "Content-Length: 90000000, 30000000, 500ms, served"
+    })
+    void onlyABodyThatTheBackendOwesIsAbandoned(String header, int bytes, String abort, String outcome)
+            throws Exception {
+        hung.script(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\n" + header + "\r\n\r\n" + "x".repeat(bytes)));
+        node = TestNode.start(text("protocol: http, http2: { enabled: true }, timeouts: { abort-on-close: " + abort
+                + " }, " + "routes: [ { match: { path: /page }, pool: hung, cache: on }, { pool: hung } ]"));
+        try (RawClient fin = node.connect().send(GET.formatted("/"));
+                RawClient cached = node.connect().send(GET.formatted("/page"));
+                RawClient reset = node.connect().send(GET.formatted("/"));
+                Http2Client http2 = Http2Client.connect(node.web())) {
+            http2.get(1, "/").next(Http2Client.HEADERS);
+            for (RawClient each : List.of(fin, cached, reset)) {
+                each.readExactly(1);
+            }
+            Pace.pause(Duration.ofMillis(PATIENCE_MILLIS));
+            fin.halfClose();
+            cached.reset();
+            reset.reset();
+            http2.frame(Http2Client.RST_STREAM, 1, Http2Client.CANCEL);
+            awaitCounts(endpoint("hung"), "4 " + outcome);
+        }
+        hung.close();
+    }
+
     @Test
     @Tag("overload")
     void aQueueShedsOrIsAbandoned() throws Exception {
@@ -174,9 +209,13 @@ class OutcomesIT {
         }
     }
 
-    @Test
+    @ParameterizedTest
     @Tag("overload")
-    void anHttp3ClientCancelsLate(@TempDir Path directory) throws Exception {
+    @ValueSource(strings = {"slow_response", "stalled_body"})
+    void anHttp3ClientCancelsLate(String cause, @TempDir Path directory) throws Exception {
+        if (cause.equals("stalled_body")) {
+            hung.script(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n"));
+        }
         Certificates.write(directory, "a", Certificates.ecdsa("localhost"));
         node = TestNode.start(text(
                 "protocol: https, http3: on, pool: hung, tls: { certificates: [ { certificate: %1$s/a.pem, key: %1$s/a.key } ] }"
@@ -189,7 +228,7 @@ class OutcomesIT {
                             () -> listener().snapshot().total() > 0))
                     .isFalse();
             call.cancelResponse();
-            awaitCounts(listener(), "1 abandoned slow_response");
+            awaitCounts(listener(), "1 abandoned " + cause);
         }
     }
 

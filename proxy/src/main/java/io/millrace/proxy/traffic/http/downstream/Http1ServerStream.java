@@ -266,6 +266,11 @@ final class Http1ServerStream extends ServerStream<Http1Downstream> {
     }
 
     @Override
+    public boolean backlogged() {
+        return socket.unsentBytes() > 0 || !writable();
+    }
+
+    @Override
     public boolean writable() {
         return socket.writable();
     }

@@ -28,6 +28,7 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.millrace.proxy.traffic.wire.TrailerRule;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,8 @@ final class Http1Upstream extends LoneUpstream
     private static final int OBJECT_BYTES = 384;
     /** How much of a waiting challenge's body is read ahead: enough for an error page. */
     private static final int READ_AHEAD_BYTES = 16 * 1024;
+    /** Enough for two retransmissions. */
+    private static final long DELIVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /*
      * A failed write does not end the connection: a backend that refuses an upload answers and closes, and its answer may
@@ -56,6 +59,7 @@ final class Http1Upstream extends LoneUpstream
     private final Endpoint endpoint;
     private final BodyReader body = new BodyReader(TrailerRule.OF_ANSWER);
     private final Deadline idleEnd = new IdleEnd();
+    private final DeliveryCheck delivery = new DeliveryCheck();
     private final KeepAliveLimits keepAlive = new KeepAliveLimits();
     private final TcpSocket socket;
     private final Outgoing out;
@@ -144,6 +148,9 @@ final class Http1Upstream extends LoneUpstream
         exchange = carried;
         joinBusy(endpoint.busy(worker));
         LinkLease.countRequest(socket);
+        if (reused) {
+            delivery.start();
+        }
         headComplete = false;
         answerBegun = false;
         skippedBytes = 0;
@@ -320,6 +327,7 @@ final class Http1Upstream extends LoneUpstream
 
     private void close() {
         worker.cancelDeadline(idleEnd);
+        delivery.stop();
         releasedTo = null;
         out.discard();
         giveBackHead();
@@ -504,6 +512,9 @@ final class Http1Upstream extends LoneUpstream
     public void onTurnEnd() {
         if (exchange != null) {
             headFlushed = true;
+            if (socket.splicing()) {
+                exchange.receiver.onSpliceTurnEnd();
+            }
             exchange.receiver.onResponseReadComplete();
         } else if (releasedTo != null) {
             Pool pool = releasedTo;
@@ -613,6 +624,29 @@ final class Http1Upstream extends LoneUpstream
     @Override
     public void logRefused(Refusal refusal) {
         LOG.warn("endpoint {}: answer not passed on: {}", endpoint, refusal.reason());
+    }
+
+    /** Notices a dead keep-alive connection, so that the other idle ones do not each lose a request too. */
+    private final class DeliveryCheck extends Deadline {
+        private int generation;
+
+        void start() {
+            generation = endpoint.connectionGeneration();
+            worker.setDeadline(this, DELIVERY_NANOS);
+        }
+
+        /** Its client may leave before the deadline. */
+        void stop() {
+            worker.cancelDeadline(this);
+            onDeadline();
+        }
+
+        @Override
+        protected void onDeadline() {
+            if (reused && !answerBegun && socket.counts().retransmitting()) {
+                endpoint.distrustConnections(generation);
+            }
+        }
     }
 
     /** The end of the longest wait among the idle connections. */

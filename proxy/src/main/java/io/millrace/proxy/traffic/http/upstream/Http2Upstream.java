@@ -27,7 +27,6 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +42,7 @@ final class Http2Upstream extends SharedUpstream
         implements MemoryHolder, Http2Owner, UpstreamConnection, LinkLease.User {
 
     /*
-     *   GREETING ──SETTINGS──> SHARED ──GOAWAY, retired, endpoint down, silent──> FINISHING ──last stream over──> closed
+     *   GREETING ──SETTINGS──> SHARED ──GOAWAY, retired, endpoint down──────────> FINISHING ──last stream over──> closed
      *   (opening != null)         └──idle for too long, connection lost───────────────────────────────────────────┘
      *
      * SHARED is to stand among the endpoint's SharedUpstreams. A connection that is one exchange's alone never does: it closes when
@@ -66,12 +65,6 @@ final class Http2Upstream extends SharedUpstream
     /** How many streams without a request are kept for the next ones. */
     private static final int SPARE_STREAMS = 32;
 
-    /**
-     * How long a connection has to be silent, while an exchange waits for its answer and gives up, to get no further ones: 2 s. Longer than
-     * any pause of a process or a line that recovers, and short beside what a request that is sent into the void has to wait.
-     */
-    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     final Http2RequestWriter requests;
     private final HttpWorker http;
     private final Worker worker;
@@ -80,6 +73,7 @@ final class Http2Upstream extends SharedUpstream
     private final int maxStreams;
     private final long idleAgeNanos;
     private final Http2Connection connection;
+    final LivenessCheck liveness;
     private final Deadline idleEnd = new IdleEnd();
     private final List<Http2UpstreamStream> carrying = new ArrayList<>(4);
     private final ArrayDeque<Http2UpstreamStream> spare = new ArrayDeque<>(4);
@@ -120,6 +114,7 @@ final class Http2Upstream extends SharedUpstream
         Http2Limits limits = new Http2Limits(
                 0, windowBytes, connectionBytes, HEADER_LIST_BYTES, false, windowBytes >= GROWING_WINDOW_BYTES);
         this.connection = new Http2Connection(worker, socket, this, limits, false);
+        this.liveness = new LivenessCheck(this, upstreams, pool);
         endpoint.sharedCounters().connections().increment();
         worker.memory().add(this);
     }
@@ -235,11 +230,11 @@ final class Http2Upstream extends SharedUpstream
 
     /**
      * Its clients have given up so many requests that the endpoint might end it, and with it those that are under way; or new
-     * traffic should take another link.
+     * traffic should take another link; or it may be dead.
      */
     @Override
     protected boolean spared() {
-        return connection.resetMany() || (shared() && !endpoint.onCurrentLink(socket));
+        return connection.resetMany() || (shared() && (liveness.suspect() || !endpoint.onCurrentLink(socket)));
     }
 
     @Override
@@ -258,6 +253,9 @@ final class Http2Upstream extends SharedUpstream
             throw new IllegalStateException("no room on the connection to " + endpoint);
         }
         carrying.add(stream);
+        if (shared()) {
+            liveness.onRequest();
+        }
         LinkLease.countRequest(socket);
         endpoint.sharedCounters().streams().increment();
         leaveIdle();
@@ -282,12 +280,15 @@ final class Http2Upstream extends SharedUpstream
         answeredHeadBytes = Math.max(answeredHeadBytes, headBytes);
     }
 
-    /** An exchange has given up on its answer, for which it has waited since {@code begunNanos}. */
-    void noteGivenUp(long begunNanos) {
-        long nowNanos = worker.coarseNanos();
-        if (nowNanos - heardNanos >= SILENT_NANOS && nowNanos - begunNanos >= SILENT_NANOS) {
-            leaveShared();
-        }
+    void requestAck() {
+        connection.requestAck();
+    }
+
+    /** Its {@link LivenessCheck} has failed. Requests that cannot be retried stay, because it may still recover. */
+    void onDead() {
+        List.copyOf(carrying).forEach(Http2UpstreamStream::onConnectionDead);
+        roomAgain();
+        closeIfUnused();
     }
 
     @Override
@@ -426,6 +427,7 @@ final class Http2Upstream extends SharedUpstream
             }
             return;
         }
+        liveness.onInput();
         Greeted waiting = opening;
         opening = null;
         waiting.onGreeted();
@@ -455,6 +457,7 @@ final class Http2Upstream extends SharedUpstream
     @Override
     public void onTurnEnd() {
         heardNanos = worker.coarseNanos();
+        liveness.onInput();
         for (int i = 0; i < told.size(); i++) {
             Http2UpstreamStream stream = told.get(i);
             boolean endedBefore = !stream.open();
@@ -493,6 +496,7 @@ final class Http2Upstream extends SharedUpstream
     }
 
     private void close() {
+        liveness.stop();
         leaveShared();
         leaveIdle();
         socket.close();

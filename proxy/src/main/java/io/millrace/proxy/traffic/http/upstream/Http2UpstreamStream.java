@@ -445,6 +445,12 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
         }
     }
 
+    void onConnectionDead() {
+        if (exchange != null && !answerBegun) {
+            exchange.repeats.onConnectionDead();
+        }
+    }
+
     void onLinkDown() {
         if (exchange != null) {
             exchange.repeats.onLinkDown(answerBegun);
@@ -469,7 +475,7 @@ final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
         exchange = null;
         if (open()) {
             if (!answerBegun) {
-                connection.noteGivenUp(begunNanos);
+                connection.liveness.onGivenUp(begunNanos);
             }
             if (!remoteEnded() || !requestSent()) {
                 reset(ending);
