@@ -43,7 +43,7 @@ public final class CompareMain implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "What to measure or report; --list shows all. Sets: production, production-latency, content, buffering,"
-                            + " minimal, goodput.")
+                            + " minimal, goodput, recovery.")
     private List<String> studies = Studies.names();
 
     @Option(

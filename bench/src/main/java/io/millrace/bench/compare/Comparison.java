@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * The order in which everything is measured: studies of running proxies first, all proxies up, round by round, study by study, contender by
- * contender; then those that start a proxy each; then goodput, in one round; then each number of workers.
+ * contender; then those that start a proxy each; then goodput and recovery, in one round; then each number of workers.
  */
 final class Comparison {
     private final Lab lab;
@@ -59,6 +59,9 @@ final class Comparison {
             study.measure(lab, contenders)
                     .forEach((contender, measured) -> record(study, contender, 1, measured, loadAverage));
         }
+        double loadAverage = Machine.loadAverage();
+        RecoveryStudy.measure(lab, of(RecoveryStudy.class), contenders)
+                .forEach(result -> record(result.study(), result.contender(), 1, result.measured(), loadAverage));
         of(WorkersStudy.class).forEach(study -> measureWorkers(study, allowedCores));
     }
 

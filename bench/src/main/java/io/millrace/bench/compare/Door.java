@@ -33,6 +33,8 @@ enum Door {
     SCRAPE,
     GOODPUT,
     GOODPUT_TUNED,
+    RECOVERY,
+    RECOVERY_TUNED,
     BUFFERING,
     FILTER,
     FILTER_BLOCKING;
@@ -50,6 +52,8 @@ enum Door {
         SCRAPE("scrape-"),
         GOODPUT("goodput-"),
         GOODPUT_TUNED("goodput-"),
+        RECOVERY("recovery-"),
+        RECOVERY_TUNED("recovery-"),
         BUFFERING("buffering-"),
         FILTER("filter-");
 
@@ -78,6 +82,8 @@ enum Door {
             case FILTER, FILTER_BLOCKING -> Group.FILTER;
             case API -> Group.API;
             case SCRAPE -> Group.SCRAPE;
+            case RECOVERY -> Group.RECOVERY;
+            case RECOVERY_TUNED -> Group.RECOVERY_TUNED;
             case GOODPUT -> Group.GOODPUT;
             case GOODPUT_TUNED -> Group.GOODPUT_TUNED;
         };

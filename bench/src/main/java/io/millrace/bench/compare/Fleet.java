@@ -4,6 +4,7 @@ import io.millrace.bench.compare.fixture.Template;
 import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.compare.host.Commands;
 import io.millrace.bench.compare.host.Proc;
+import io.millrace.bench.compare.recovery.Situation;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -34,6 +35,7 @@ record Fleet(int size) {
             case TCP_CHECKS, HTTP_CHECKS -> CHECKED;
             case SITES -> SITES;
             case SCRAPE -> SCRAPED;
+            case RECOVERY, RECOVERY_TUNED -> new Fleet(Situation.THRASHING.pools());
             case MINIMAL, BUFFERING, FILTER, PRODUCTION, CONTENT, HTTP3, API, GOODPUT, GOODPUT_TUNED -> new Fleet(0);
         };
     }

@@ -12,6 +12,8 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -57,11 +59,6 @@ record GoodputStudy(int percent) implements Study {
     }
 
     Map<Contender, Measured> measure(Lab lab, List<Contender> contenders) {
-        Map<Contender, Door> doors = new LinkedHashMap<>();
-        contenders.stream().filter(this::suits).forEach(contender -> {
-            doors.put(contender, Door.GOODPUT);
-            doors.put(tuned(contender), Door.GOODPUT_TUNED);
-        });
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
         EventLoop backends = loops.next();
         EventLoop clients = loops.next();
@@ -69,7 +66,7 @@ record GoodputStudy(int percent) implements Study {
         List<Server> servers = new ArrayList<>();
         Map<Contender, Integer> ports = new LinkedHashMap<>();
         try {
-            doors.forEach((contender, door) -> {
+            variants(contenders, Door.GOODPUT, Door.GOODPUT_TUNED).forEach((contender, door) -> {
                 Server server = lab.start(contender, door.group(), QueueingBackend.start(backends, listeners));
                 servers.add(server);
                 ports.put(contender, server.port(door));
@@ -84,6 +81,16 @@ record GoodputStudy(int percent) implements Study {
         }
     }
 
+    /** Each contender that can take part, on defaults and tuned. */
+    static Map<Contender, Door> variants(List<Contender> contenders, Door defaults, Door tuned) {
+        Map<Contender, Door> doors = new LinkedHashMap<>();
+        contenders.stream().filter(contender -> contender.has(defaults)).forEach(contender -> {
+            doors.put(contender, defaults);
+            doors.put(tuned(contender), tuned);
+        });
+        return doors;
+    }
+
     private static Contender tuned(Contender contender) {
         return contender instanceof Peer peer
                 ? new Peer(peer.name() + TUNED, peer.kind(), peer.program())
@@ -93,7 +100,8 @@ record GoodputStudy(int percent) implements Study {
     private Map<Contender, Measured> load(EventLoop loop, Map<Contender, Integer> ports, int seconds) {
         Map<Contender, Future<Tally>> tallies = new LinkedHashMap<>();
         ports.forEach((contender, port) -> {
-            ImpatientClients clients = new ImpatientClients(loop, port, PATIENCE);
+            ImpatientClients clients = new ImpatientClients(
+                    loop, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), List.of("/"), PATIENCE, 1);
             var unusedCalm = clients.offer(CAPACITY_PER_SECOND / 2, CALM_SECONDS);
             var unusedSettling = clients.offer(perSecond(), SETTLING_SECONDS);
             tallies.put(contender, clients.offer(perSecond(), seconds));

@@ -178,8 +178,13 @@ final class Lab implements AutoCloseable {
         values.put("IF_HTTP3", Template.onlyIf(group == Door.Group.HTTP3));
         values.put("IF_TCP_CHECKS", Template.onlyIf(group == Door.Group.TCP_CHECKS));
         values.put("IF_HTTP_CHECKS", Template.onlyIf(group == Door.Group.HTTP_CHECKS));
-        values.put("IF_DEFAULTS", Template.onlyIf(group == Door.Group.GOODPUT));
-        values.put("IF_TUNED", Template.onlyIf(group == Door.Group.GOODPUT_TUNED));
+        // For templates whose variants differ in their only door.
+        ports(contender, Door.select(Set.of(Door.values()), group))
+                .values()
+                .forEach(port -> values.putIfAbsent("PORT", port.toString()));
+        values.put("IF_DEFAULTS", Template.onlyIf(group == Door.Group.GOODPUT || group == Door.Group.RECOVERY));
+        values.put(
+                "IF_TUNED", Template.onlyIf(group == Door.Group.GOODPUT_TUNED || group == Door.Group.RECOVERY_TUNED));
         return fill(
                 group.template(suffix), contender, backendPort, Fleet.of(group).words(), values);
     }
@@ -241,7 +246,8 @@ final class Lab implements AutoCloseable {
             case MINIMAL, BUFFERING, FILTER, CONTENT, API -> backendPort();
             case PRODUCTION, HTTP3 -> productionPort();
             case TCP_CHECKS, HTTP_CHECKS, SITES, SCRAPE -> firstPort + FLEET_OFFSET;
-            case GOODPUT, GOODPUT_TUNED -> throw new IllegalArgumentException(group + " has no shared backend");
+            case GOODPUT, GOODPUT_TUNED, RECOVERY, RECOVERY_TUNED ->
+                throw new IllegalArgumentException(group + " has no shared backend");
         };
     }
 

@@ -85,7 +85,7 @@ record Millrace(String name, Path tree, String java, String flags, String transp
             doors.add(Door.API);
         }
         if (Files.isDirectory(tree.resolve("proxy/src/main/java/io/millrace/proxy/backend/overload"))) {
-            doors.addAll(Set.of(Door.GOODPUT, Door.GOODPUT_TUNED));
+            doors.addAll(Set.of(Door.GOODPUT, Door.GOODPUT_TUNED, Door.RECOVERY, Door.RECOVERY_TUNED));
         }
         if (Files.exists(tree.resolve("docs/traffic/BUFFERING.md"))) {
             doors.add(Door.BUFFERING);

@@ -25,6 +25,9 @@ final class Report {
         if (studies.stream().anyMatch(GoodputStudy.class::isInstance)) {
             text.append("Goodput has one round, no warm-up and no access log. Each request has its own connection.\n");
         }
+        if (studies.stream().anyMatch(RecoveryStudy.class::isInstance)) {
+            text.append("\nRecovery has one round with its own times and clients; the settings above do not apply.\n");
+        }
         studies.forEach(study -> text.append('\n').append(detail(study)));
         return text.toString();
     }

@@ -1,6 +1,7 @@
 package io.millrace.bench.compare;
 
 import io.millrace.bench.compare.host.CannotCompare;
+import io.millrace.bench.compare.recovery.Situation;
 import java.util.List;
 import java.util.Map;
 
@@ -92,7 +93,13 @@ final class Studies {
             new GoodputStudy(125),
             new GoodputStudy(200),
             new GoodputStudy(500),
-            new GoodputStudy(1000));
+            new GoodputStudy(1000),
+            new RecoveryStudy(Situation.SLOW),
+            new RecoveryStudy(Situation.FULL),
+            new RecoveryStudy(Situation.ERRORS),
+            new RecoveryStudy(Situation.STALLS),
+            new RecoveryStudy(Situation.FIREWALL),
+            new RecoveryStudy(Situation.THRASHING));
 
     /** Names that stand for several studies. */
     private static final Map<String, List<String>> SETS = Map.of(
@@ -109,6 +116,11 @@ final class Studies {
             List.of("latency-30", "latency-60", "latency-90"),
             "goodput",
             ALL.stream().filter(GoodputStudy.class::isInstance).map(Study::name).toList(),
+            "recovery",
+            ALL.stream()
+                    .filter(RecoveryStudy.class::isInstance)
+                    .map(Study::name)
+                    .toList(),
             "workers",
             ALL.stream().filter(WorkersStudy.class::isInstance).map(Study::name).toList(),
             "content",

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** One thing that is measured of every contender, and what its figures are. */
-sealed interface Study permits Study.OnRunning, Study.OnFresh, GoodputStudy {
+sealed interface Study permits Study.OnRunning, Study.OnFresh, GoodputStudy, RecoveryStudy {
 
     /** The name on the command line and in results: lower case, digits and hyphens. */
     String name();

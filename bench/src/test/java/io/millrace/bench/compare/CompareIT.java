@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short comparison with the real peers, to see that every part still works together. What it measures is not judged. */
@@ -70,6 +71,25 @@ class CompareIT {
 
     @Test
     void atTwiceTheCapacityOnlyTheTunedProxiesServeTheirClients(@TempDir Path directory) {
+        assertThat(sideBySide("goodput-200", directory))
+                .hasSize(6)
+                .filteredOn(run -> run.value(Figure.GOODPUT) > 70)
+                .extracting(Run::contender)
+                .containsExactly("millrace-tuned", "haproxy-tuned", "nginx-tuned");
+    }
+
+    @Test
+    @Timeout(300)
+    void everyRecoveryPoolWorksUntilItsFault(@TempDir Path directory) {
+        assertThat(sideBySide("recovery", directory))
+                .hasSize(36)
+                .allMatch(run -> run.value(Figure.SERVED_BEFORE) > 0)
+                .filteredOn(run -> run.contender().equals("nginx") && run.value(Figure.SERVED) < 50)
+                .extracting(Run::study)
+                .contains("recovery-full", "recovery-errors", "recovery-stalls", "recovery-thrashing");
+    }
+
+    private static List<Run> sideBySide(String studies, Path directory) {
         StringWriter output = new StringWriter();
         Path results = directory.resolve("runs.jsonl");
 
@@ -78,17 +98,12 @@ class CompareIT {
                 new PrintWriter(output, true),
                 "--tree=..",
                 "--results=" + results,
-                "--studies=goodput-200",
+                "--studies=" + studies,
                 "--contenders=millrace,haproxy,nginx",
                 "--port=19400");
 
         assertThat(exit).as(output.toString()).isZero();
-        assertThat(new ResultFile(results).read())
-                .as(output.toString())
-                .hasSize(6)
-                .filteredOn(run -> run.value(Figure.GOODPUT) > 70)
-                .extracting(Run::contender)
-                .containsExactly("millrace-tuned", "haproxy-tuned", "nginx-tuned");
+        return new ResultFile(results).read();
     }
 
     @Test
