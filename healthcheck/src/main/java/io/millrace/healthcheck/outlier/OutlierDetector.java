@@ -319,6 +319,7 @@ public final class OutlierDetector {
         boolean suspected = suspicionOrNull != null
                 && !standing.out()
                 && siblings.well(standing.index)
+                && !(policy.adaptive() && siblings.spared(standing.index, suspicionOrNull.cause(), nowNanos))
                 && ejectionHelps(standing, suspicionOrNull, nowNanos);
         standing.suspect(suspected ? suspicionOrNull : null);
     }
@@ -410,6 +411,12 @@ public final class OutlierDetector {
             return Ejection.ZONE;
         }
         return standing.term.out() ? Ejection.ENDPOINT : Ejection.NONE;
+    }
+
+    /** Why an endpoint that is ejected, alone or with its zone, was. */
+    public Cause cause(int member) {
+        Standing standing = roster.standings().get(member);
+        return (standing.zone.term.out() ? standing.zone.markedFor() : standing.ejectedFor()).cause();
     }
 
     /** Whether an endpoint is ejected only for failures on one path. Its traffic then has to stay within its tier. */

@@ -17,6 +17,7 @@ import java.time.Duration;
  * @param baseTime of the first ejection; the n-th lasts n times as long
  * @param longestTime of an ejection
  * @param maxPercent of a pool's endpoints that may be ejected at once, but always one
+ * @param adaptive whether a full endpoint is kept, and an ejection that makes the pool serve fewer is undone
  */
 public record OutlierPolicy(
         int consecutiveGatewayFailures,
@@ -30,4 +31,36 @@ public record OutlierPolicy(
         Duration window,
         Duration baseTime,
         Duration longestTime,
-        int maxPercent) {}
+        int maxPercent,
+        boolean adaptive) {
+
+    /** A policy that applies its thresholds as they are. */
+    public OutlierPolicy(
+            int consecutiveGatewayFailures,
+            int consecutiveAppFailures,
+            int failurePercent,
+            int failureMinRequests,
+            double latencyFactor,
+            int latencyMinRequests,
+            int latencyWindows,
+            int minSiblings,
+            Duration window,
+            Duration baseTime,
+            Duration longestTime,
+            int maxPercent) {
+        this(
+                consecutiveGatewayFailures,
+                consecutiveAppFailures,
+                failurePercent,
+                failureMinRequests,
+                latencyFactor,
+                latencyMinRequests,
+                latencyWindows,
+                minSiblings,
+                window,
+                baseTime,
+                longestTime,
+                maxPercent,
+                false);
+    }
+}

@@ -30,6 +30,8 @@ public final class Passage {
     private int path;
     private boolean errorCounted;
     private boolean excused;
+    private boolean clientError;
+    private Traffic.Failure failure = Traffic.Failure.NO_RESPONSE;
 
     /** Something is on its way to the endpoint: a connect, or a request on a connection that was there. */
     public void begin(Traffic through, int stripeIndex, long nowNanos) {
@@ -97,6 +99,15 @@ public final class Passage {
         return traffic.answeredSince(sentNanos);
     }
 
+    /** As {@link #answered}, for an HTTP status. {@code sticky} is whether the client chose the endpoint. */
+    public void responded(int status, boolean sticky, long nowNanos) {
+        failure = sticky
+                ? Traffic.Failure.OF_SESSION
+                : status == 503 ? Traffic.Failure.REJECTION : Traffic.Failure.STATUS;
+        answered(Answer.ofStatus(status), nowNanos);
+        failure = Traffic.Failure.NO_RESPONSE;
+    }
+
     /** The endpoint's answer begins, or its connection came about where that is all there is to see. */
     public void answered(Answer kind, long nowNanos) {
         assert state == State.WAITING;
@@ -129,10 +140,16 @@ public final class Passage {
         stripe.countError();
     }
 
+    /** Its final status, or the equivalent of its gRPC status. A client's error counts as neither served nor unserved. */
+    public void judged(int status) {
+        clientError = status >= 400 && status < 500 && status != 429;
+    }
+
     private void count(Answer kind, long nowNanos) {
         switch (kind) {
             case OK -> {
                 stripe.add(Stripe.OK, 1);
+                stripe.noteSuccess(nowNanos - sentNanos, nowNanos);
                 traffic.noteOk(path);
             }
             case GATEWAY_FAILURE -> {
@@ -141,6 +158,7 @@ public final class Passage {
                     stripe.estimateFailure(nowNanos - sentNanos, nowNanos);
                 }
                 countError();
+                traffic.lastFailure = failure;
                 traffic.noteGatewayFailure(path, nowNanos);
             }
             case APP_FAILURE -> {
@@ -176,6 +194,11 @@ public final class Passage {
             stripe.add(Stripe.WAITING, -1);
         }
         stripe.add(Stripe.IN_FLIGHT, -1);
+        if (!clientError) {
+            stripe.add(Stripe.ENDED, 1);
+            stripe.add(Stripe.SERVED, state == State.ANSWERED && !errorCounted ? 1 : 0);
+        }
+        clientError = false;
         state = State.OVER;
         traffic = null;
         stripe = null;

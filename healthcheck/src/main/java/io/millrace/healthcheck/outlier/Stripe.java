@@ -31,7 +31,13 @@ final class Stripe {
     private static final int ESTIMATE = AIR + 9;
     private static final int ESTIMATED_AT = AIR + 10;
     private static final int FAILURES_EXCUSED = AIR + 11;
-    private static final int LENGTH = FAILURES_EXCUSED + 1 + AIR;
+    static final int ENDED = AIR + 12;
+    static final int SERVED = AIR + 13;
+
+    private static final int SUCCEEDED_AT = AIR + 14;
+    private static final int SUCCESS_TOOK = AIR + 15;
+    private static final int SUCCESS_GAP = AIR + 16;
+    private static final int LENGTH = SUCCESS_GAP + 1 + AIR;
 
     /** An error rate of 100 %, in the fixed-point form of {@link #ERROR_RATE}. */
     private static final long ALL_ERRORS = 1 << 16;
@@ -42,6 +48,7 @@ final class Stripe {
     /** @param nowNanos stands for the last answer until there is one */
     Stripe(long nowNanos) {
         numbers[ANSWERED_AT] = nowNanos;
+        numbers[SUCCEEDED_AT] = nowNanos;
     }
 
     long read(int number) {
@@ -54,6 +61,28 @@ final class Stripe {
 
     void set(int number, long value) {
         LONGS.setRelease(numbers, number, value);
+    }
+
+    void noteSuccess(long tookNanos, long nowNanos) {
+        // It steps towards the median, which long polls do not raise.
+        long medianNanos = numbers[SUCCESS_TOOK];
+        set(
+                SUCCESS_TOOK,
+                medianNanos == 0
+                        ? tookNanos
+                        : Math.max(medianNanos * 3 / 4, Math.min(tookNanos, medianNanos * 4 / 3 + 1)));
+        set(
+                SUCCESS_GAP,
+                Math.max(
+                        Math.min(nowNanos - numbers[SUCCEEDED_AT], Traffic.LONGEST_PAUSE_NANOS),
+                        numbers[SUCCESS_GAP] - numbers[SUCCESS_GAP] / 4));
+        set(SUCCEEDED_AT, nowNanos);
+    }
+
+    /** Whether the last success is less than eight response times old, or {@code byGaps} as many usual gaps between successes. */
+    boolean succeededLately(boolean byGaps, long nowNanos) {
+        long usualNanos = Math.max(read(SUCCESS_TOOK), byGaps ? read(SUCCESS_GAP) : 0);
+        return nowNanos - read(SUCCEEDED_AT) < Math.min(8 * usualNanos, Traffic.LONGEST_PAUSE_NANOS);
     }
 
     /** An answer took {@code tookNanos}, as far as {@link #latencyNanos} goes. */

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.outlier;
 
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
@@ -15,6 +16,23 @@ public final class Traffic {
 
     /** The span of the moving average behind {@link #errorRate}: the latest request has a weight of one in this many. */
     public static final int ERROR_RATE_REQUESTS = 32;
+
+    static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** How long its open requests get to show that an endpoint still serves. */
+    private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The kinds of gateway failures. */
+    enum Failure {
+        NO_RESPONSE,
+        STATUS,
+        /** A 503, which may mean full. */
+        REJECTION,
+        /** A status for a sticky client, who may have caused it. */
+        OF_SESSION
+    }
+
+    volatile Failure lastFailure = Failure.NO_RESPONSE;
 
     private final AtomicReferenceArray<Stripe> stripes;
     private final Streak gatewayStreak = new Streak(News.GATEWAY_FAILURES_IN_A_ROW);
@@ -151,6 +169,32 @@ public final class Traffic {
     /** Connects that failed, exchanges that were reset or timed out, and answers 502, 503 and 504. */
     public long gatewayFailures() {
         return sum(Stripe.GATEWAY_FAILURES);
+    }
+
+    /** The requests and connections that have ended, except with a client's error. */
+    public long ended() {
+        return sum(Stripe.ENDED);
+    }
+
+    /** Those of them that got a response without an error. */
+    public long served() {
+        return sum(Stripe.SERVED);
+    }
+
+    /** Whether its error responses come among successes, so that it is full or some requests are bad. */
+    public boolean stillServes(Decision.Cause cause, long nowNanos) {
+        Failure failure = lastFailure;
+        if (failure == Failure.NO_RESPONSE
+                || cause == Decision.Cause.LATENCY
+                || (failure == Failure.STATUS && cause == Decision.Cause.FAILURE_RATIO)) {
+            return false;
+        }
+        boolean serves = waiting() > 0 && nowNanos - gatewayFailuresSinceNanos() < OPEN_NANOS;
+        for (int index = 0; index < stripes.length(); index++) {
+            Stripe stripe = stripes.getAcquire(index);
+            serves |= stripe != null && stripe.succeededLately(failure == Failure.OF_SESSION, nowNanos);
+        }
+        return serves;
     }
 
     /** Answers with any other 5xx. */

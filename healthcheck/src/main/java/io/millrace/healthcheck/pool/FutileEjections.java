@@ -57,6 +57,10 @@ final class FutileEjections {
         return member.plan().traffic().gatewayFailures();
     }
 
+    boolean outage() {
+        return outage;
+    }
+
     boolean watching() {
         return !watched.isEmpty();
     }

@@ -99,7 +99,9 @@ final class Lanes {
         if (selection.mode() == Mode.PANIC) {
             return !down || !hasLastResort() || member.plan().tier() == failOpenTier;
         }
-        return !down && member.judged() == Ejection.NONE && !wouldSplit(member, selection);
+        boolean serves = member.judged() == Ejection.NONE
+                || member.slowButServes() && plan.tiers().sharesTraffic();
+        return !down && serves && !wouldSplit(member, selection);
     }
 
     /** With all or nothing, sticky clients follow the traffic to the tier that serves. Draining members keep theirs. */

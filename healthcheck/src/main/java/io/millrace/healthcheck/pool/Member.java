@@ -29,6 +29,8 @@ final class Member {
     /** Why it is ejected as slow; null if it is not. */
     private String slowBecause;
 
+    private boolean slowButServes;
+
     /** The drill that has taken it out; null for none. */
     private InjectedFailure drill;
 
@@ -147,6 +149,16 @@ final class Member {
 
     void slow(String because) {
         slowBecause = because;
+        slowButServes = because != null;
+    }
+
+    void loseSessions() {
+        slowButServes = false;
+    }
+
+    /** Whether it is only demoted as slow, and so keeps its sticky sessions. */
+    boolean slowButServes() {
+        return slowButServes && judged == Ejection.NONE;
     }
 
     /** A connect backoff does not count, unless it is all that shows the failure of a member without a check. */
@@ -226,6 +238,11 @@ final class Member {
             fresh = false;
         }
         strengthensTier = tierAvailability() == Availability.AVAILABLE;
+    }
+
+    void skipSlowStart(long nowNanos) {
+        slowStart = SlowStart.WARM;
+        leftNanos = nowNanos;
     }
 
     private boolean knownToBeOut() {

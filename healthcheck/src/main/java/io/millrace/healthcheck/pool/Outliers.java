@@ -7,7 +7,10 @@ import io.millrace.healthcheck.outlier.OngoingEjection;
 import io.millrace.healthcheck.outlier.OutlierDetector;
 import io.millrace.healthcheck.outlier.OutlierPolicy;
 import io.millrace.healthcheck.outlier.Siblings;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /** The judge of a pool's live traffic, whose decisions it carries over to the members. Threading: the health loop. */
@@ -15,9 +18,12 @@ final class Outliers {
 
     private final MemberEvents events;
     private final OutlierDetector detector;
+    /** They are looked at again with each tick, because their failures are reported only once. */
+    private final Set<Member> spared = new LinkedHashSet<>();
+
     private List<Member> members = List.of();
 
-    Outliers(MemberEvents events, BiPredicate<Integer, Long> saturatedSince, long seed) {
+    Outliers(MemberEvents events, ResultCheck result, BiPredicate<Integer, Long> saturatedSince, long seed) {
         this.events = events;
         this.detector = new OutlierDetector(seed, new Siblings() {
             @Override
@@ -28,6 +34,17 @@ final class Outliers {
             @Override
             public boolean passedOver(int member) {
                 return members.get(member).watch().pending();
+            }
+
+            @Override
+            public boolean spared(int member, Decision.Cause cause, long nowNanos) {
+                Member suspect = members.get(member);
+                boolean spares =
+                        suspect.plan().traffic().stillServes(cause, nowNanos) || result.spares(suspect, nowNanos);
+                if (spares) {
+                    spared.add(suspect);
+                }
+                return spares;
             }
 
             @Override
@@ -48,6 +65,7 @@ final class Outliers {
         // These are about those who were members until now, some of whom may be gone.
         decisions.forEach(decision -> tell(decision, nowNanos));
         members = next;
+        spared.retainAll(new HashSet<>(next));
         members.forEach(member -> judge(member, member.ejectedBecause()));
     }
 
@@ -71,7 +89,12 @@ final class Outliers {
     }
 
     boolean advance(long nowNanos) {
-        return detector.delayNanos(nowNanos) == 0 && carryOver(detector.advance(nowNanos), nowNanos);
+        boolean decided = false;
+        for (Member member : List.copyOf(spared)) {
+            spared.remove(member);
+            decided |= urgent(member, nowNanos);
+        }
+        return detector.delayNanos(nowNanos) == 0 && carryOver(detector.advance(nowNanos), nowNanos) || decided;
     }
 
     void returnLastOfTiers(long nowNanos) {
@@ -120,6 +143,15 @@ final class Outliers {
         Ejection ejection = detector.ejection(member.index());
         member.judge(ejection, ejection == Ejection.NONE ? "" : words);
         member.judgeForOnePath(detector.ejectedForOnePath(member.index()));
+    }
+
+    /** The share of its requests that an ejected member served, as far as the cause tells. */
+    double servedShare(Member member) {
+        return switch (detector.cause(member.index())) {
+            case LATENCY -> 1;
+            case FAILURE_RATIO -> 0.5;
+            case GATEWAY_FAILURES_IN_A_ROW, APP_FAILURES_IN_A_ROW -> 0;
+        };
     }
 
     List<OngoingEjection> ongoing() {

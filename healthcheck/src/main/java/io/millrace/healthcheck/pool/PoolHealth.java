@@ -2,6 +2,7 @@ package io.millrace.healthcheck.pool;
 
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.Availability;
+import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Journal;
@@ -79,6 +80,11 @@ public final class PoolHealth {
     /** False for {@link #initial}, which has no use for a costly reading of all traffic. */
     private final boolean detectsOutliers;
 
+    private final ResultCheck result;
+
+    /** Whether the result check has undone ejections since the last decision. */
+    private boolean undone;
+
     private final ImposedHolds holds;
     private final PoolDrill drill;
 
@@ -115,8 +121,10 @@ public final class PoolHealth {
         this.measuring = new Measuring(surroundings.journal(), surroundings.picksByTier());
         this.shifts = new Shifts(name, surroundings.journal(), measuring);
         this.events = new MemberEvents(name, surroundings.journal());
+        this.result = new ResultCheck(nowNanos);
         this.outliers = new Outliers(
                 events,
+                result,
                 (member, sinceNanos) -> slow != null && slow.detector.saturated(member, sinceNanos),
                 surroundings.seed());
         this.holds = new ImposedHolds(name, surroundings.suspect());
@@ -163,6 +171,7 @@ public final class PoolHealth {
         arrangeTiers();
         holds.onTiers(tiers);
         futile.onMembers(members);
+        result.onMembers(members);
         watched.retainAll(new HashSet<>(members));
         gone.retain(new HashSet<>(members));
         if (tierSelection == null) {
@@ -181,7 +190,7 @@ public final class PoolHealth {
     /** Follows each {@link #apply}. {@code sampler} is null if requests are not sampled. */
     void sample(PoolSampler sampler, long nowNanos) {
         if (slow == null && sampler != null) {
-            slow = new SlowMembers(events, () -> news = true, nowNanos);
+            slow = new SlowMembers(events, result, () -> news = true, nowNanos);
         }
         if (slow != null) {
             slow.apply(sampler, members, plan.ejection() != null, nowNanos);
@@ -555,6 +564,9 @@ public final class PoolHealth {
         if (slow != null) {
             slow.detector.tick(nowNanos);
         }
+        if (plan.ejection() != null && plan.tiers().sharesTraffic() && result.due(nowNanos)) {
+            checkResult(nowNanos);
+        }
         news |= futile.tick(selection);
         news |= outliers.advance(nowNanos);
         watched.forEach(member -> lookAtPassOver(member, nowNanos));
@@ -562,6 +574,32 @@ public final class PoolHealth {
         if (pending()) {
             measuring.sample(nowNanos);
         }
+    }
+
+    private void checkResult(long nowNanos) {
+        boolean adaptive = plan.ejection().adaptive() && !futile.outage();
+        String why = result.check(
+                slow == null ? 0 : slow.detector.shed(),
+                member -> member.slow()
+                        ? slow.detector.servedShare(member.index(), nowNanos)
+                        : adaptive && member.judged() != Ejection.NONE && LastResortSelection.passes(member)
+                                ? outliers.servedShare(member)
+                                : -1,
+                !futile.outage() && tierSelection.nextChangeInNanos(nowNanos) != TierSelection.NEVER,
+                nowNanos);
+        if (why == null) {
+            return;
+        }
+        if (adaptive) {
+            outliers.restart(why, nowNanos);
+        }
+        if (slow != null) {
+            slow.detector.returnAll(why, nowNanos);
+        }
+        IntStream.range(0, tiers.size()).forEach(tierSelection::forget);
+        shifts.letBack(why);
+        undone = true;
+        news = true;
     }
 
     /** Whether a decision would come to something, as far as that can be known without making it. */
@@ -592,10 +630,14 @@ public final class PoolHealth {
         for (List<Member> tier : tiers) {
             Supply.Tally tally = newTally(tier);
             for (Member member : tier) {
+                if (undone) {
+                    member.skipSlowStart(nowNanos);
+                }
                 warmth = warmth.and(combine(member, tally, recovered, nowNanos));
             }
             supplies.add(tally.supply());
         }
+        undone = false;
         boolean open = restartGate.tryOpen(members, tierSelection);
         holds.impose(tierSelection, plan.tiers().manualFailback());
         Selection selected =

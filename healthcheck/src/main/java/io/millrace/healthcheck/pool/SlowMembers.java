@@ -13,10 +13,12 @@ final class SlowMembers implements SlowDetector.Pool {
 
     final SlowDetector detector;
     private final MemberEvents events;
+    private final ResultCheck result;
     private final Runnable onChange;
     private List<Member> members = List.of();
 
-    SlowMembers(MemberEvents events, Runnable onChange, long nowNanos) {
+    SlowMembers(MemberEvents events, ResultCheck result, Runnable onChange, long nowNanos) {
+        this.result = result;
         this.events = events;
         this.onChange = onChange;
         this.detector = new SlowDetector(this, nowNanos);
@@ -52,6 +54,17 @@ final class SlowMembers implements SlowDetector.Pool {
     @Override
     public boolean usable(int member) {
         return members.get(member).usableIfNotSlow();
+    }
+
+    @Override
+    public boolean spared(int member, long nowNanos) {
+        return result.spares(members.get(member), nowNanos);
+    }
+
+    @Override
+    public void onLosesClients(int member) {
+        members.get(member).loseSessions();
+        onChange.run();
     }
 
     @Override

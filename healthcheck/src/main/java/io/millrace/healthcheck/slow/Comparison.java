@@ -1,10 +1,12 @@
 package io.millrace.healthcheck.slow;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -12,272 +14,228 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests, in rounds, whether other endpoints serve in time what one endpoint or zone does not. If the others are idle,
- * they get a few trials.
+ * Tests whether other endpoints serve what some suspects do not. A request is <i>bad</i> if it fails, is abandoned or is late,
+ * so errors, stalls and slowness are one thing here.
  *
  * <p>Threading: the health loop.
- * <br>Why rounds: the others are chosen for doing well, which may be luck. Only their later requests count.
  */
 @NullMarked
 final class Comparison {
-
     /** A request is late after this many times the others' median. */
     static final long FACTOR = 4;
 
-    /** A shorter slowdown is a pause or a cold start. */
-    private static final long LASTING_NANOS = TimeUnit.MILLISECONDS.toNanos(5_500);
+    /** Fewer bad requests than this are chance. */
+    static final int FEW = 4;
+
+    /** The share of lost requests, and that of late ones, from which an endpoint is at fault. */
+    static final double MANY_LOST = 0.1;
+
+    static final double MOST = 0.66;
+
+    /** Shorter trouble is a pause or a cold start. */
+    static final long LASTING_NANOS = TimeUnit.MILLISECONDS.toNanos(5_500);
 
     /** The queue of a well used endpoint makes responses somewhat late for many seconds, by chance. */
-    private static final long MILD_LASTING_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long MILD_LASTING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** How long the others must have served in time. The rest of a lasting slowdown passes before trials begin. */
+    /** How long the others must have done better. */
     private static final long CONTRAST_NANOS = TimeUnit.MILLISECONDS.toNanos(3_500);
 
-    /** A slowdown that has lost no clients for this long is the usual speed, as when long polls get fewer events. */
-    private static final long REPORTED_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** The log-likelihood ratio that equal endpoints reach by chance about once in five million comparisons. */
+    private static final double SIGNIFICANT = 13;
 
-    private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long LONGEST_ROUND_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(2);
-    private static final int FIRST_TRIALS = 3;
-    private static final int MAX_TRIALS = 48;
+    static final Comparator<Sample> OLDEST_FIRST = (a, b) -> Long.signum(a.sentNanos - b.sentNanos);
 
-    /** The log-likelihood ratio that equal endpoints reach by chance about once in ten million comparisons. */
-    private static final double SIGNIFICANT = 14;
-
-    /** The proof that endpoints are slow. */
-    record Result(Lateness lateness, String reason) {}
-
-    private final List<Trial> trials = new ArrayList<>();
-    private List<History> others = List.of();
-
-    /** What the round compares; null between rounds. */
-    private @Nullable Kinds compared;
-
-    /** The late kinds that used to be in time; null for none. It lasts while the suspicion does. */
-    private @Nullable Kinds slowed;
-
-    private long suspectedNanos;
-
-    /** Since when the suspects have been late without a trial. */
-    private long untestedNanos;
-
-    private @Nullable ControlRequests controls;
-    private int allowedTrials;
-    private int rounds;
-    private long beganNanos;
-    private long pauseNanos;
-
-    /** The others' latest median; -1 for none. */
-    private long usualNanos = -1;
-
-    Comparison(long nowNanos) {
-        beganNanos = nowNanos - LONGEST_PAUSE_NANOS;
-        suspectedNanos = beganNanos;
-    }
-
-    boolean running() {
-        return compared != null;
-    }
-
-    /** Whether the suspects have become slow, and no request could be tried on the idle endpoints. */
-    boolean slowAndUntested(long nowNanos) {
-        return slowed != null
-                && allowedTrials > 0
-                && suspectedNanos - untestedNanos > LASTING_NANOS
-                && suspectedNanos - untestedNanos < REPORTED_NANOS
-                && nowNanos - suspectedNanos < LASTING_NANOS;
-    }
-
-    /** What makes a round worthwhile; null for nothing. */
-    static @Nullable Lateness suspicion(List<History> group, long nowNanos) {
-        return Lateness.find(group, Kinds.ALL, QUICK_NANOS, Sample.LATE_NANOS, any -> true, nowNanos);
-    }
-
-    /** Begins a round, unless it needs trials and an earlier round has recently explained the same lateness. */
-    void begin(Lateness suspicion, List<History> serving, boolean mayDivert, long nowNanos) {
-        long sinceNanos = suspicion.sinceNanos();
-        List<History> rest = new ArrayList<>(serving);
-        rest.removeAll(new HashSet<>(suspicion.members()));
-        List<History> well = rest.stream()
-                .filter(each -> each.excessLate(sinceNanos, Sample.LATE_NANOS, nowNanos) <= 0)
-                .toList();
-        boolean idle =
-                4 * History.since(well, sinceNanos).size() < suspicion.late().size();
-        boolean diverts = idle && mayDivert && !well.isEmpty();
-        Kinds changed = suspicion.formerlyInTime(diverts ? beganNanos : nowNanos - LONGEST_ROUND_NANOS);
-        boolean fresh = nowNanos - suspectedNanos > LONGEST_ROUND_NANOS;
-        slowed = changed != null || fresh ? changed : slowed;
-        untestedNanos = nowNanos - suspectedNanos > ROUND_NANOS ? nowNanos : untestedNanos;
-        suspectedNanos = nowNanos;
-        if (changed != null) {
-            pauseNanos = 0;
-            rounds = 0;
+    /**
+     * Why endpoints are at fault.
+     *
+     * @param affected the {@link Kinds.Key#kind}s that they serve badly
+     * @param badShare of those requests
+     */
+    record Fault(
+            String reason, Kinds kinds, Set<Integer> affected, double badShare, boolean losesClients, long sinceNanos) {
+        boolean affects(int kind) {
+            return affected.contains(kinds.key(kind, Trial.Cost.LOW).kind());
         }
-        if (rest.isEmpty() || (diverts && nowNanos - beganNanos < pauseNanos && !worsened(suspicion, nowNanos))) {
-            untestedNanos = nowNanos;
+    }
+
+    private final List<History> suspects;
+    private final List<History> others;
+    private final long sinceNanos;
+    private final long nowNanos;
+    private final Kinds kinds;
+    private final List<Sample> all;
+
+    /** The suspects' requests of the classes that the others serve. */
+    private final List<Sample> compared = new ArrayList<>();
+
+    private final IdentityHashMap<Sample, Long> badAfterNanos = new IdentityHashMap<>();
+    private final List<Sample> bad = new ArrayList<>();
+    private final List<Sample> goodElsewhere = new ArrayList<>();
+    private int badElsewhere;
+
+    /** How many of the compared requests would have been bad at the others. */
+    private double expectedBad;
+
+    Comparison(List<History> suspects, List<History> others, long sinceNanos, long nowNanos) {
+        this.suspects = suspects;
+        this.others = others;
+        this.sinceNanos = sinceNanos;
+        this.nowNanos = nowNanos;
+        this.all = History.evidence(suspects, sinceNanos, nowNanos);
+        all.removeIf(sample -> sample.trial);
+        this.kinds = Kinds.of(all);
+    }
+
+    /** The wait after which a request is late, given how the same requests fare elsewhere. Few samples raise it. */
+    static long lateNanos(List<Sample> elsewhere) {
+        return Math.max(
+                Sample.LATE_NANOS, FACTOR * Sample.servedNanos(elsewhere, 0.5 + 0.7 / Math.sqrt(1 + elsewhere.size())));
+    }
+
+    /** Whether a single path is bad while most requests are for others, which is the application's fault. */
+    static boolean onePage(List<Sample> bad, List<Sample> all) {
+        int kind = bad.get(0).kind;
+        return Sample.count(bad, sample -> sample.kind != kind) == 0
+                && 2 * Sample.count(all, sample -> sample.kind == kind) < all.size()
+                && Sample.count(all, sample -> sample.kind != kind && sample.servedWithin(Sample.LATE_NANOS)) > 0;
+    }
+
+    /** Returns null without a proof. */
+    @Nullable
+    Fault judge() {
+        if (Sample.count(all, sample -> sample.bad(Sample.LATE_NANOS, nowNanos)) < FEW) {
+            return null;
+        }
+        Map<Kinds.Key, List<Sample>> elsewhere = kinds.sort(History.evidence(others, sinceNanos, nowNanos));
+        kinds.sort(all).forEach((key, here) -> add(here, elsewhere.getOrDefault(key, List.of())));
+        if (bad.size() < Math.max(FEW, 3 * expectedBad) || !significant()) {
+            return null;
+        }
+        List.of(compared, bad, goodElsewhere).forEach(samples -> samples.sort(OLDEST_FIRST));
+        int lost = Sample.count(bad, sample -> sample.lost() || (sample.open() && lateBy(10, sample)));
+        boolean loses = lost >= Math.max(FEW, MANY_LOST * compared.size());
+        boolean serious = loses || bad.size() >= MOST * compared.size();
+        if (!serious || onePage(bad, all) || !lasts(loses) || causedByClients() || guilty().isEmpty()) {
+            return null;
+        }
+        Set<Integer> affected = new HashSet<>();
+        bad.forEach(sample -> affected.add(kinds.key(sample.kind, sample.cost).kind()));
+        return new Fault(
+                reason(),
+                kinds,
+                affected,
+                (double) bad.size() / compared.size(),
+                Sample.count(bad, Sample::lost) >= Math.max(FEW, MANY_LOST * compared.size()),
+                bad.get(0).sentNanos);
+    }
+
+    private void add(List<Sample> here, List<Sample> elsewhere) {
+        long lateNanos = lateNanos(elsewhere);
+        int good = Sample.count(elsewhere, sample -> sample.servedWithin(lateNanos));
+        int rejected = Sample.count(elsewhere, sample -> sample.state == Sample.State.REJECTED);
+        if (2 * good <= elsewhere.size() - rejected || rejected > FEW * good) {
             return;
         }
-        others = diverts ? nextZone(well) : idle ? rest : well;
-        compared = changed == null ? suspicion.kinds() : changed;
-        controls =
-                suspicion.mostly(sample -> sample.sticky) ? new ControlRequests(suspicion.members(), compared) : null;
-        allowedTrials = !diverts ? 0 : changed == null ? FIRST_TRIALS : MAX_TRIALS / 2;
-        beganNanos = nowNanos;
-    }
-
-    private boolean worsened(Lateness suspicion, long nowNanos) {
-        long lateNanos = Math.max(Sample.LATE_NANOS, FACTOR * usualNanos);
-        return lateNanos > Sample.LATE_NANOS
-                && Lateness.find(suspicion.members(), Kinds.ALL, 2 * usualNanos, lateNanos, any -> true, nowNanos)
-                        != null;
-    }
-
-    /** The zones take turns in the order of their tiers, because the first may be slow too. */
-    private List<History> nextZone(List<History> candidates) {
-        List<String> zones = candidates.stream()
-                .sorted(Comparator.comparingInt(each -> each.tier))
-                .map(each -> each.zone)
-                .distinct()
-                .toList();
-        String zone = zones.get(rounds++ % zones.size());
-        return candidates.stream().filter(each -> each.zone.equals(zone)).toList();
-    }
-
-    /** Continues the round, and adds the trials that it wants to {@code wanted}. Returns null while there is no proof. */
-    @Nullable
-    Result advance(List<History> group, Set<History> serving, boolean sheds, List<Trial> wanted, long nowNanos) {
-        Kinds round = Objects.requireNonNull(compared);
-        if (suspicion(group, nowNanos) != null) {
-            suspectedNanos = nowNanos;
-        }
-        if (trials.stream().anyMatch(trial -> trial.taken.get())) {
-            untestedNanos = nowNanos;
-        }
-        others = others.stream().filter(serving::contains).toList();
-        List<Sample> elsewhere = History.since(others, beganNanos);
-        trials.forEach(trial -> elsewhere.add(trial.sample()));
-        elsewhere.removeIf(sample -> sample.state == Sample.State.UNSENT
-                || !round.contains(sample.kind)
-                || nowNanos - sample.sentNanos < Sample.LATE_NANOS
-                || (sample.state == Sample.State.UNANSWERED && sample.waitedNanos(nowNanos) < QUICK_NANOS));
-        usualNanos = Sample.medianNanos(elsewhere);
-
-        // A limit lets the latency of a saturated endpoint double.
-        boolean limited = group.stream().anyMatch(each -> each.pressure != PoolSampler.Pressure.NONE);
-        boolean saturated = limited && Sample.medianNanos(History.since(group, nowNanos - 2 * ROUND_NANOS)) >= 0;
-        long lateNanos = Math.max(Sample.LATE_NANOS, (saturated ? 2 : 1) * FACTOR * usualNanos);
-        long quickNanos = Math.max(QUICK_NANOS / 2, 2 * usualNanos);
-        Kinds kinds = usualNanos < 0 || others.isEmpty() ? null : round.mostlyServed(elsewhere, lateNanos, 1);
-        boolean promising =
-                kinds != null && Lateness.find(group, kinds, quickNanos, lateNanos, any -> true, nowNanos) != null;
-
-        if (kinds != null && promising) {
-            elsewhere.removeIf(sample -> nowNanos - sample.sentNanos < lateNanos);
-            Predicate<Lateness> proves = found -> lasts(found, limited, lateNanos, nowNanos)
-                    && !found.recovered(quickNanos)
-                    && !found.servedOthersMeanwhile(quickNanos, nowNanos)
-                    && (controls == null || controls.confirm(elsewhere, lateNanos, nowNanos))
-                    && differs(found, elsewhere, lateNanos)
-                    && coincides(found, lateNanos, sheds && slowed != null, nowNanos);
-            Lateness proof = Lateness.find(group, kinds, quickNanos, lateNanos, proves, nowNanos);
-            if (proof != null) {
-                end();
-                pauseNanos = 0;
-                return new Result(proof, reason(proof, lateNanos));
+        int badThere = Sample.count(elsewhere, sample -> sample.bad(lateNanos, nowNanos));
+        int before = compared.size();
+        for (Sample sample : here) {
+            if (sample.bad(lateNanos, nowNanos)) {
+                bad.add(sample);
+                badAfterNanos.put(sample, lateNanos);
+                compared.add(sample);
+            } else if (sample.servedWithin(lateNanos)) {
+                compared.add(sample);
             }
         }
-        if (controls != null) {
-            controls.offer(wanted, lateNanos, nowNanos);
+        expectedBad += (double) (compared.size() - before) * badThere / (good + badThere);
+        badElsewhere += badThere;
+        elsewhere.stream().filter(sample -> sample.servedWithin(lateNanos)).forEach(goodElsewhere::add);
+    }
+
+    private boolean lateBy(int factor, Sample sample) {
+        return sample.waitedNanos(nowNanos) > factor * badAfterNanos.getOrDefault(sample, 0L);
+    }
+
+    /** A G-test of the two shares of bad requests. */
+    private boolean significant() {
+        int good = compared.size() - bad.size();
+        return logLikelihood(bad.size(), good)
+                        + logLikelihood(badElsewhere, goodElsewhere.size())
+                        - logLikelihood(bad.size() + badElsewhere, good + goodElsewhere.size())
+                >= SIGNIFICANT;
+    }
+
+    private static double logLikelihood(int bad, int good) {
+        double all = (double) bad + good;
+        return bad == 0 || good == 0 ? 0 : bad * Math.log(bad / all) + good * Math.log(good / all);
+    }
+
+    /** Whether the trouble is old enough, and has gone on while the others did better. If not, all may recover together. */
+    private boolean lasts(boolean loses) {
+        boolean mild = !loses && 2 * Sample.count(bad, sample -> sample.open() || lateBy(3, sample)) < bad.size();
+        int before = Sample.count(goodElsewhere, sample -> sample.sentNanos - bad.get(1).sentNanos < 0);
+        if (goodElsewhere.size() - before < Math.max(FEW, 2 * badElsewhere)) {
+            return false;
         }
-        if (others.isEmpty() || nowNanos - beganNanos > (promising ? LONGEST_ROUND_NANOS : ROUND_NANOS)) {
-            end();
-        } else if (allowedTrials > 0 && !quickAgain(group, round, lateNanos, nowNanos)) {
-            SuspectClients clients = new SuspectClients(group, slowed, sheds, nowNanos);
-            offer(new Trial.Terms(round, clients, beganNanos, true), promising ? MAX_TRIALS : allowedTrials, wanted);
+        long wellNanos = goodElsewhere.get(before).sentNanos;
+        List<Sample> earlier =
+                History.evidence(others, wellNanos - 2 * MILD_LASTING_NANOS, wellNanos + Sample.MATURE_NANOS);
+        // After trouble that all had, the endpoints with the traffic must first finish their old requests.
+        boolean shared =
+                Sample.count(earlier, sample -> sample.trial && sample.lost() && sample.kind == bad.get(0).kind) > 0;
+        double share = (double) bad.size() / compared.size();
+        List<Sample> latest = compared.subList(Math.max(0, compared.size() - (int) (FEW / share)), compared.size());
+        long middleNanos = goodElsewhere.get((2 * before + goodElsewhere.size()) / 3).sentNanos;
+        Predicate<Sample> meanwhile = sample -> sample.sentNanos - middleNanos > 0;
+        return nowNanos - bad.get(1).sentNanos >= (mild ? MILD_LASTING_NANOS : LASTING_NANOS)
+                && (!mild || share >= 1 - MANY_LOST)
+                && nowNanos - wellNanos >= (shared ? 3 : 1) * CONTRAST_NANOS
+                && Sample.count(bad, meanwhile) >= Math.max(2, MOST * share * Sample.count(compared, meanwhile))
+                && Sample.count(latest, badAfterNanos::containsKey) >= FEW - 1;
+    }
+
+    /** A few sticky clients can bring bad requests to one endpoint, but they do not take the good ones of the others away. */
+    private boolean causedByClients() {
+        boolean few = bad.stream().map(sample -> sample.session).distinct().count() < FEW - 1
+                && Sample.count(
+                                compared,
+                                sample -> sample.sentNanos - bad.get(1).sentNanos > 0
+                                        && !badAfterNanos.containsKey(sample))
+                        > 0;
+        return 2 * Sample.count(bad, sample -> sample.session != 0 && !sample.stalled) > bad.size()
+                && !goodElsewhere.get(0).trial
+                && (few || !History.serveFewer(suspects, bad.get(0).sentNanos, nowNanos));
+    }
+
+    /** The suspects without those that do well; none unless the trouble is common to them. */
+    List<History> guilty() {
+        List<History> guilty = new ArrayList<>();
+        int troubled = 0;
+        int clean = 0;
+        for (History suspect : suspects) {
+            List<Sample> own = History.evidence(List.of(suspect), sinceNanos, nowNanos);
+            int ownBad = Sample.count(own, badAfterNanos::containsKey);
+            double expected = (double) Sample.count(own, compared::contains) * bad.size() / compared.size();
+            boolean well = ownBad < expected / 3;
+            troubled += ownBad > 0 && !well ? 1 : 0;
+            clean += well ? 1 : 0;
+            if (!well || expected < FEW) {
+                guilty.add(suspect);
+            }
         }
-        return null;
+        return troubled >= Math.max(Math.min(suspects.size(), FEW), 2 * clean) ? guilty : List.of();
     }
 
-    /** Whether the suspects' latest requests were all quick. A trial would then divert a client for nothing. */
-    private static boolean quickAgain(List<History> group, Kinds kinds, long lateNanos, long nowNanos) {
-        return History.since(group, nowNanos - ROUND_NANOS).stream()
-                        .filter(sample -> kinds.contains(sample.kind))
-                        .filter(sample -> sample.servedWithin(lateNanos) || sample.waitedNanos(nowNanos) > lateNanos)
-                        .sorted(Comparator.comparingLong(sample -> nowNanos - sample.sentNanos))
-                        .limit(FIRST_TRIALS)
-                        .filter(sample -> sample.servedWithin(lateNanos / 2))
-                        .count()
-                == FIRST_TRIALS;
-    }
-
-    /** A limit, or clients that wait, may keep all further requests from a slow endpoint. */
-    private static boolean lasts(Lateness found, boolean limited, long lateNanos, long nowNanos) {
-        long lastedNanos = found.spanNanos() + lateNanos;
-        if (limited || found.mostly(sample -> sample.state == Sample.State.WAITING)) {
-            lastedNanos = Math.max(lastedNanos, nowNanos - found.sinceNanos() - Sample.LATE_NANOS);
+    private String reason() {
+        String count = bad.size() + " of " + compared.size() + " sampled requests"
+                + (suspects.size() > 1 ? " to its zone" : "");
+        if (2 * Sample.count(bad, sample -> sample.waitedNanos(nowNanos) <= Sample.LATE_NANOS) > bad.size()) {
+            return SlowDetector.FAILING + count + " failed; other endpoints served " + goodElsewhere.size() + " of "
+                    + (goodElsewhere.size() + badElsewhere);
         }
-        boolean mild = found.mostly(sample -> sample.servedWithin(3 * lateNanos));
-        return lastedNanos >= (mild ? MILD_LASTING_NANOS : LASTING_NANOS);
-    }
-
-    /** Whether the suspects were still late when the others served in time. If not, all may have recovered together. */
-    private boolean coincides(Lateness found, long lateNanos, boolean sheds, long nowNanos) {
-        List<Sample> elsewhere = History.since(others, found.sinceNanos());
-        trials.forEach(trial -> elsewhere.add(trial.sample()));
-        elsewhere.removeIf(
-                sample -> sample.state == Sample.State.UNSENT || !found.kinds().contains(sample.kind));
-        long wellNanos = Sample.mostlyInTimeForNanos(elsewhere, lateNanos, nowNanos);
-        long lateBefore = elsewhere.stream()
-                .filter(sample -> nowNanos - sample.sentNanos > wellNanos && sample.waitedNanos(nowNanos) > lateNanos)
-                .count();
-        // After a shared slowdown, the endpoints that had the traffic must first finish their old requests.
-        boolean shared = pauseNanos > 0 || lateBefore >= FIRST_TRIALS;
-        return wellNanos >= (shared ? ROUND_NANOS : CONTRAST_NANOS)
-                && found.continuedAfter(nowNanos - wellNanos, lateNanos, sheds && wellNanos >= ROUND_NANOS);
-    }
-
-    private void offer(Trial.Terms round, int most, List<Trial> wanted) {
-        trials.removeIf(trial -> !trial.taken.getAndSet(true));
-        for (int i = 0; i < FIRST_TRIALS && trials.size() < most; i++) {
-            Trial trial = new Trial(others.get(trials.size() % others.size()).sampler, round);
-            trials.add(trial);
-            wanted.add(trial);
-        }
-    }
-
-    void end() {
-        if (trials.stream().anyMatch(trial -> trial.taken.get())) {
-            pauseNanos = Math.min(LONGEST_PAUSE_NANOS, Math.max(ROUND_NANOS, 2 * pauseNanos));
-        }
-        compared = null;
-        others = List.of();
-        trials.clear();
-    }
-
-    /** A G-test of the two shares of late requests, of which the others' must be at most half. */
-    private static boolean differs(Lateness here, List<Sample> elsewhere, long lateNanos) {
-        long inTime = elsewhere.stream()
-                .filter(sample -> sample.servedWithin(lateNanos))
-                .count();
-        long late = elsewhere.size() - inTime;
-        long lateHere = here.late().size();
-        double ratio = logLikelihood(lateHere, here.inTime())
-                + logLikelihood(late, inTime)
-                - logLikelihood(lateHere + late, here.inTime() + inTime);
-        return ratio >= SIGNIFICANT && 2 * late * (lateHere + here.inTime()) <= lateHere * elsewhere.size();
-    }
-
-    private static double logLikelihood(long late, long inTime) {
-        double all = (double) late + inTime;
-        return late == 0 || inTime == 0 ? 0 : late * Math.log(late / all) + inTime * Math.log(inTime / all);
-    }
-
-    private String reason(Lateness proof, long lateNanos) {
-        return proof.late().size() + " of " + (proof.late().size() + proof.inTime()) + " sampled requests"
-                + (proof.members().size() > 1 ? " to its zone" : "") + " waited over "
-                + TimeUnit.NANOSECONDS.toMillis(lateNanos) + " ms; other endpoints take "
-                + Math.max(1, TimeUnit.NANOSECONDS.toMillis(usualNanos)) + " ms";
+        return SlowDetector.SLOW + count + " waited over "
+                + TimeUnit.NANOSECONDS.toMillis(Collections.min(badAfterNanos.values())) + " ms; other endpoints take "
+                + Math.max(1, TimeUnit.NANOSECONDS.toMillis(Sample.servedNanos(goodElsewhere, 0.5))) + " ms";
     }
 }

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 public final class EndpointSampler {
 
     final AtomicReference<@Nullable Sample> requests = new AtomicReference<>();
-    final AtomicReference<@Nullable Sample> responses = new AtomicReference<>();
 
     /** The latency of the first response since the health loop has reset it to 0. */
     final AtomicLong servedInNanos = new AtomicLong();
 
     final AtomicBoolean asked = new AtomicBoolean();
     final AtomicBoolean tried = new AtomicBoolean();
+    final LongAdder revoked = new LongAdder();
     final LongAdder inTime = new LongAdder();
     final LongAdder delayed = new LongAdder();
     final LongAdder later = new LongAdder();
@@ -35,12 +35,9 @@ public final class EndpointSampler {
         return take(requests);
     }
 
-    /**
-     * A sample for a good response whose request had none; null if none is wanted. It finds the quick responses among
-     * any number of long polls.
-     */
+    /** Always null: the samples of requests are all that the detector wants. It remains for programs that call it. */
     public @Nullable Sample sampleResponse(long tookNanos) {
-        return tookNanos <= Sample.LATE_NANOS ? take(responses) : null;
+        return null;
     }
 
     /** The application has responded to a client. An accepted connection does not show that. */
@@ -56,6 +53,11 @@ public final class EndpointSampler {
         } else {
             later.increment();
         }
+    }
+
+    /** A response that counted as {@link #served} has stalled or failed. */
+    public void notServed() {
+        revoked.increment();
     }
 
     private void noteFirst(long tookNanos) {

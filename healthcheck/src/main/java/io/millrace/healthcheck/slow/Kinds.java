@@ -1,50 +1,49 @@
 package io.millrace.healthcheck.slow;
 
-import java.util.Arrays;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/** A set of request kinds, see {@link Sample#sent}. Threading: immutable. */
+/**
+ * Sorts requests into classes that can be compared: by their kind, and by what a trial would cost them. All rare kinds count
+ * as one. Threading: immutable.
+ */
 @NullMarked
 final class Kinds {
+    static final int RARE = 0;
 
-    /** For traffic whose paths hardly ever repeat. */
-    static final Kinds ALL = new Kinds(List.of());
+    private static final int MAX_COMMON = 16;
+    private static final int MIN_SAMPLES = 4;
 
-    private final int[] sorted;
+    record Key(int kind, Trial.Cost cost) {}
 
-    /** An empty collection stands for all kinds. */
-    Kinds(Collection<Integer> kinds) {
-        sorted = kinds.stream().mapToInt(Integer::intValue).sorted().toArray();
+    private final Set<Integer> common;
+
+    Kinds(Set<Integer> common) {
+        this.common = common;
     }
 
-    private boolean all() {
-        return sorted.length == 0;
+    static Kinds of(List<Sample> samples) {
+        Map<Integer, Integer> counts = new HashMap<>();
+        samples.forEach(sample -> counts.merge(sample.kind, 1, Integer::sum));
+        counts.values().removeIf(count -> count < Math.max(MIN_SAMPLES, samples.size() / MAX_COMMON));
+        return new Kinds(counts.keySet());
     }
 
-    boolean contains(int kind) {
-        return all() || Arrays.binarySearch(sorted, kind) >= 0;
+    Key key(int kind, Trial.Cost cost) {
+        return new Key(common.contains(kind) ? kind : RARE, cost);
     }
 
-    /** Those of them with at least {@code lead} more samples served in time than not; null for none. */
-    @Nullable
-    Kinds mostlyServed(List<Sample> samples, long withinNanos, int lead) {
-        Map<Integer, Integer> leads = new HashMap<>();
+    Map<Key, List<Sample>> sort(List<Sample> samples) {
+        Map<Key, List<Sample>> classes = new LinkedHashMap<>();
         for (Sample sample : samples) {
-            if (contains(sample.kind)) {
-                leads.merge(all() ? 0 : sample.kind, sample.servedWithin(withinNanos) ? 1 : -1, Integer::sum);
-            }
+            classes.computeIfAbsent(key(sample.kind, sample.cost), key -> new ArrayList<>())
+                    .add(sample);
         }
-        leads.values().removeIf(each -> each < lead);
-        return leads.isEmpty() ? null : all() ? ALL : new Kinds(leads.keySet());
-    }
-
-    /** One of them, or 0 for all. */
-    int example() {
-        return all() ? 0 : sorted[0];
+        return classes;
     }
 }

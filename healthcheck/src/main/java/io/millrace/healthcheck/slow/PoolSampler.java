@@ -1,7 +1,7 @@
 package io.millrace.healthcheck.slow;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,9 @@ public final class PoolSampler {
 
     final List<EndpointSampler> members;
     final Limits limits;
-    final AtomicBoolean shed = new AtomicBoolean();
+    final LongAdder shed = new LongAdder();
+    volatile List<Integer> slow = List.of();
+    volatile List<Integer> failing = List.of();
     volatile List<Trial> trials = List.of();
     volatile List<String> untestedSlowZones = List.of();
 
@@ -37,9 +39,12 @@ public final class PoolSampler {
 
     /** A request has ended in the pool's queue, or found no room there. */
     public void onShed() {
-        if (!shed.get()) {
-            shed.set(true);
-        }
+        shed.increment();
+    }
+
+    /** The demoted members that serve their clients slowly, or with {@code losing} those that serve only some. */
+    public List<Integer> demoted(boolean losing) {
+        return losing ? failing : slow;
     }
 
     /** The zones that have become slow while another is idle, and whose requests cannot be trials. */
@@ -57,7 +62,7 @@ public final class PoolSampler {
         List<Trial> open = trials;
         for (int i = 0; i < open.size(); i++) {
             Trial trial = open.get(i);
-            if (!trial.taken.get() && trial.terms.accept(kind, cost, nowNanos) && !trial.taken.getAndSet(true)) {
+            if (trial.tryTake(kind, cost, nowNanos)) {
                 trial.target().tried.set(true);
                 return trial;
             }

@@ -1,105 +1,106 @@
 package io.millrace.healthcheck.slow;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/** The ejection of one slow endpoint, with the series of trials that can end it. Threading: the health loop. */
+/**
+ * The demotion of one endpoint, and the sequential test that ends it. Its trials count, and so does whatever else it still gets.
+ *
+ * <p>Threading: the health loop.
+ */
 @NullMarked
 final class Probation {
+    /** The log-likelihood ratio for a return: six good requests if most were bad, and 20 if 30 % were. */
+    private static final double PASSING = 7;
 
-    /** How many more trials must be in time than late. A series fails when it loses its lead. */
-    private static final int LEAD = 6;
-
-    private static final int MAX_TRIALS = 32;
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(20);
-    static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     enum Outcome {
         PENDING,
         PASSED,
-        FAILED,
-        /** No request came that could be a trial. */
-        UNTESTED
+        FAILED
     }
 
-    final String reason;
-    final Kinds kinds;
-    final long beganNanos;
+    final Comparison.Fault fault;
 
-    /** When its last series began; before the first, when that may begin. */
+    /** When its last series of trials began; before the first, when that may begin. */
     long turnNanos;
 
-    private final EndpointSampler target;
-    private @Nullable Trial trial;
-    private long untakenNanos;
-    private int lead;
-    private int trials;
+    /** When the last request that has counted was sent. */
+    long testedNanos;
 
-    Probation(EndpointSampler target, String reason, Kinds kinds, long beganNanos, long turnNanos) {
-        this.target = target;
-        this.reason = reason;
-        this.kinds = kinds;
-        this.beganNanos = beganNanos;
+    private long seenNanos;
+
+    boolean testing;
+
+    /** Until it loses clients, it keeps its sticky sessions. */
+    boolean losesClients;
+
+    private final History member;
+    private double score;
+
+    Probation(History member, Comparison.Fault fault, long turnNanos, long nowNanos) {
+        this.member = member;
+        this.fault = fault;
         this.turnNanos = turnNanos;
+        this.testedNanos = nowNanos;
+        this.seenNanos = nowNanos;
     }
 
-    boolean testing() {
-        return trial != null;
+    /** The share of its clients that it has served since the fault began, however slowly. */
+    double servedShare(long nowNanos) {
+        List<Sample> own = History.between(List.of(member), fault.sinceNanos(), nowNanos);
+        own.removeIf(sample -> sample.trial || !fault.affects(sample.kind));
+        long hangingNanos = Math.max(RECENT_NANOS / 2, 2 * Sample.servedNanos(own, 1));
+        int served = Sample.count(own, sample -> sample.state == Sample.State.SERVED);
+        return (double) served / Math.max(1, served + Sample.count(own, sample -> sample.bad(hangingNanos, nowNanos)));
     }
 
-    void beginSeries(List<History> serving, long nowNanos) {
-        lead = 0;
-        trials = 0;
-        turnNanos = nowNanos;
-        nextTrial(allowedNanos(serving, nowNanos), nowNanos);
+    boolean hasLostClients(long nowNanos) {
+        List<Sample> own = History.between(
+                List.of(member), Math.max(fault.sinceNanos() - nowNanos, -3 * RECENT_NANOS) + nowNanos, nowNanos);
+        long hangingNanos = Math.max(RECENT_NANOS, 2 * Sample.servedNanos(own, 1));
+        int lost = Sample.count(
+                own, sample -> !sample.trial && fault.affects(sample.kind) && sample.bad(hangingNanos, nowNanos));
+        return fault.losesClients() || lost >= Math.max(2, Comparison.MANY_LOST * own.size());
     }
 
-    void endSeries() {
-        trial = null;
-    }
-
-    private Trial nextTrial(long timeoutNanos, long nowNanos) {
-        trials++;
-        untakenNanos = nowNanos;
-        trial = new Trial(target, Trial.Terms.harmless(kinds, timeoutNanos, nowNanos, false));
-        return trial;
-    }
-
-    /** Continues the series, and adds the trial that it wants to {@code wanted}. */
+    /** Counts the new requests, and adds the trial that it wants to {@code wanted}. */
     Outcome advance(List<History> serving, List<Trial> wanted, long nowNanos) {
-        Trial current = Objects.requireNonNull(trial);
-        if (!current.taken.get()) {
-            untakenNanos = nowNanos;
-            wanted.add(current);
-            return nowNanos - current.terms.sinceNanos() < LONGEST_WAIT_NANOS ? Outcome.PENDING : Outcome.UNTESTED;
-        }
-        Sample sample = current.sample();
-        Sample.State state = sample.state;
-        if (state == Sample.State.UNSENT) {
-            return nowNanos - untakenNanos < RECENT_NANOS ? Outcome.PENDING : Outcome.FAILED;
-        }
-        long allowedNanos = allowedNanos(serving, nowNanos);
-        if (state == Sample.State.WAITING && sample.waitedNanos(nowNanos) <= allowedNanos) {
+        List<Sample> fresh = History.between(List.of(member), seenNanos + 1, nowNanos);
+        fresh.removeIf(sample -> !fault.affects(sample.kind));
+        if (nowNanos - turnNanos < 0 || (fresh.isEmpty() && !testing)) {
             return Outcome.PENDING;
         }
-        lead += sample.servedWithin(allowedNanos) ? 1 : -1;
-        if (lead == LEAD) {
-            return Outcome.PASSED;
+        List<Sample> elsewhere = History.between(serving, nowNanos - 3 * RECENT_NANOS, nowNanos);
+        elsewhere.removeIf(sample -> !fault.affects(sample.kind));
+        // Less than what would be late now, so that an endpoint at the threshold does not flap.
+        long allowedNanos = Comparison.lateNanos(elsewhere) * 3 / 4;
+        double faulty = Math.min(fault.badShare(), 0.7);
+        double healthy = (double) Sample.count(elsewhere, sample -> sample.bad(allowedNanos, nowNanos))
+                / Math.max(1, elsewhere.size());
+        healthy = Math.max(0.02, Math.min(healthy, faulty / 3));
+        for (Sample sample : fresh) {
+            boolean bad = sample.bad(allowedNanos, nowNanos);
+            if (!bad && (sample.open() || (!sample.trial && nowNanos - sample.sentNanos < Sample.MATURE_NANOS))) {
+                return Outcome.PENDING;
+            }
+            seenNanos = sample.sentNanos;
+            if (bad || sample.state == Sample.State.SERVED) {
+                testedNanos = sample.sentNanos;
+                score = Math.max(0, score + Math.log(bad ? healthy / faulty : (1 - healthy) / (1 - faulty)));
+            }
         }
-        if (lead <= 0 || trials == MAX_TRIALS) {
+        if (score >= PASSING) {
+            return Outcome.PASSED;
+        } else if (testing && score == 0 && !fresh.isEmpty()) {
             return Outcome.FAILED;
         }
-        wanted.add(nextTrial(allowedNanos, nowNanos));
+        for (int i = 0; testing && i <= score / 2; i++) {
+            wanted.add(member.offer(
+                    (kind, cost) -> cost == Trial.Cost.LOW && fault.affects(kind) ? allowedNanos : 0, false));
+        }
         return Outcome.PENDING;
-    }
-
-    /** Three quarters of what would be late now, so that an endpoint at the threshold does not flap. */
-    private long allowedNanos(List<History> serving, long nowNanos) {
-        List<Sample> elsewhere = History.since(serving, nowNanos - RECENT_NANOS);
-        elsewhere.removeIf(sample -> sample.state != Sample.State.SERVED || !kinds.contains(sample.kind));
-        return Math.max(Sample.LATE_NANOS, Comparison.FACTOR * Sample.medianNanos(elsewhere)) * 3 / 4;
     }
 }

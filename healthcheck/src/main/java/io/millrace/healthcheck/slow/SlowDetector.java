@@ -3,38 +3,38 @@ package io.millrace.healthcheck.slow;
 import io.millrace.healthcheck.outlier.Decision;
 import io.millrace.healthcheck.outlier.OngoingEjection;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ejects the endpoints of one pool that stay slow while others are not, and returns them when trials are quick again.
+ * Demotes the endpoints of one pool that fail, stall or delay requests which others serve, and returns them when they serve again.
  *
- * <p>Threading: the health loop.
- * <br>Limits: about {@value #SAMPLES_PER_TICK} sampled requests in a tick, and {@value #MAX_COMPARISONS} comparisons of
- * single endpoints at a time.
+ * <p>Threading: the health loop. Limits: about {@value #SAMPLES_PER_TICK} sampled requests in a tick.
  */
 @NullMarked
 public final class SlowDetector {
 
-    private static final String REASON = "slow: ";
+    static final String SLOW = "slow: ";
+    static final String FAILING = "failing: ";
+
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(240);
     private static final int SAMPLES_PER_TICK = 128;
     private static final int SAMPLES_PER_ENDPOINT = 4;
-    private static final int MAX_COMPARISONS = 8;
 
-    /** A failed series of trials pauses its zone for this long, and for {@value #SAMPLES_PER_SERIES} requests. */
+    /** A failed series of trials pauses its zone for this long. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final int SAMPLES_PER_SERIES = 50;
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** An endpoint that no request can test returns after this long, and later with each relapse. */
+    private static final long UNTESTED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Each relapse within {@link #MEMORY_NANOS} delays the first trial by this much more. */
     private static final long RELAPSE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -49,6 +49,14 @@ public final class SlowDetector {
         /** Whether a member could take new traffic if it were not slow. */
         boolean usable(int member);
 
+        /** Whether an earlier demotion has shown that the pool does better with this member. */
+        default boolean spared(int member, long nowNanos) {
+            return false;
+        }
+
+        /** A demoted member has begun to lose clients. */
+        default void onLosesClients(int member) {}
+
         void onEjected(int member, String reason, long sinceNanos, long nowNanos);
 
         void onReturned(int member, String reason, long nowNanos);
@@ -56,18 +64,18 @@ public final class SlowDetector {
 
     private static final class Zone {
         final List<History> members = new ArrayList<>();
-        final Comparison comparison;
         long failedNanos;
+        long testedNanos;
 
         Zone(long nowNanos) {
-            comparison = new Comparison(nowNanos);
             failedNanos = nowNanos;
+            testedNanos = nowNanos;
         }
     }
 
     private final Pool pool;
     private final Map<String, Zone> zones = new LinkedHashMap<>();
-    private final Map<History, Comparison> comparisons = new HashMap<>();
+    private final FaultSearch search = new FaultSearch(this::demote);
     private List<History> members = List.of();
     private @Nullable PoolSampler sampler;
     private boolean ejects;
@@ -75,11 +83,12 @@ public final class SlowDetector {
     private long ticks;
     private long meanPauseNanos;
 
-    /** Whether the pool has shed a request since the previous tick. */
-    private boolean sheds;
+    private long shed;
+    private long shedNanos;
 
     public SlowDetector(Pool pool, long nowNanos) {
         this.pool = pool;
+        this.shedNanos = nowNanos - PAUSE_NANOS;
         this.tickedNanos = nowNanos - TICK_NANOS;
     }
 
@@ -94,6 +103,8 @@ public final class SlowDetector {
         members.forEach(member -> known.put(member.sampler, member));
         if (sampler != null) {
             sampler.trials = List.of();
+            sampler.slow = List.of();
+            sampler.failing = List.of();
             sampler.untestedSlowZones = List.of();
         }
         sampler = next;
@@ -113,7 +124,6 @@ public final class SlowDetector {
                     .add(member);
         }
         zones.values().removeIf(zone -> zone.members.isEmpty());
-        comparisons.keySet().retainAll(new HashSet<>(members));
     }
 
     public boolean ejected(int member) {
@@ -143,17 +153,20 @@ public final class SlowDetector {
         }
         tickedNanos = nowNanos;
         ticks++;
-        sheds = shared.shed.getAndSet(false);
+        long newlyShed = shared.shed.sumThenReset();
+        shed += newlyShed;
+        shedNanos = newlyShed > 0 ? nowNanos : shedNanos;
         int each = Math.max(1, Math.min(SAMPLES_PER_ENDPOINT, SAMPLES_PER_TICK / members.size()));
         int period = (members.size() + SAMPLES_PER_TICK - 1) / SAMPLES_PER_TICK;
         List<History> serving = new ArrayList<>();
         for (History member : members) {
             member.observe(shared.limits.pressure(member.index, nowNanos), nowNanos);
             member.collect((ticks + member.index) % period == 0 ? each : 0, nowNanos);
-            if (serves(member) && !member.queued) {
+            if (serves(member)) {
                 serving.add(member);
-            } else {
-                member.forget();
+            }
+            if (!serves(member) || member.queued) {
+                member.excuse(nowNanos);
             }
         }
         meanPauseNanos = (long) members.stream()
@@ -162,134 +175,94 @@ public final class SlowDetector {
                 .average()
                 .orElse(0);
         if (ejects) {
+            search.turnIfDue(serving, nowNanos - shedNanos < PAUSE_NANOS, nowNanos);
+            serving.removeIf(member -> member.probation != null);
             List<Trial> wanted = new ArrayList<>();
-            for (Zone zone : zones.values()) {
-                compare(zone, serving, wanted, nowNanos);
-                test(zone, serving, wanted, nowNanos);
-            }
-            // A round can outlast the endpoints that it began with.
-            wanted.removeIf(trial -> {
-                int member = shared.memberOf(trial);
-                return member < 0 || !pool.usable(member);
-            });
+            search.offerTrials(serving, wanted);
+            zones.values().forEach(zone -> test(zone, serving, wanted, nowNanos));
             shared.trials = wanted;
-            shared.untestedSlowZones = zones.entrySet().stream()
-                    .filter(zone -> zone.getValue().comparison.slowAndUntested(nowNanos))
-                    .map(Map.Entry::getKey)
-                    .toList();
+            shared.untestedSlowZones = search.untested;
+            shared.slow = demoted(false);
+            shared.failing = demoted(true);
         }
+    }
+
+    private List<Integer> demoted(boolean losing) {
+        return members.stream()
+                .filter(each ->
+                        each.probation != null && each.probation.losesClients == losing && pool.usable(each.index))
+                .map(each -> each.index)
+                .toList();
+    }
+
+    /** How many requests have ended in the pool's queue. */
+    public long shed() {
+        return shed;
+    }
+
+    /** The share of its clients that a demoted member has served since its fault began. */
+    public double servedShare(int member, long nowNanos) {
+        return Objects.requireNonNull(members.get(member).probation).servedShare(nowNanos);
     }
 
     private boolean serves(History member) {
         return member.probation == null && pool.usable(member.index);
     }
 
-    // ---- ejection
-
-    private void compare(Zone zone, List<History> serving, List<Trial> wanted, long nowNanos) {
-        List<History> group = zone.members.stream()
-                .filter(member -> serves(member) && !member.queued)
-                .toList();
-        Lateness ofZone = group.isEmpty() ? null : Comparison.suspicion(group, nowNanos);
-        if (ofZone != null && !zone.comparison.running()) {
-            zone.comparison.begin(ofZone, serving, true, nowNanos);
-        }
-        advance(zone.comparison, group, serving, wanted, nowNanos);
-        long running = comparisons.values().stream().filter(Comparison::running).count();
-        for (int i = 0; i < zone.members.size(); i++) {
-            History member = zone.members.get((int) ((ticks + i) % zone.members.size()));
-            Comparison comparison = comparisons.get(member);
-            if (comparison != null && comparison.running()) {
-                advance(comparison, List.of(member), serving, wanted, nowNanos);
-            } else if (group.size() > 1 && running < MAX_COMPARISONS && !member.requests.isEmpty()) {
-                Lateness own = Comparison.suspicion(List.of(member), nowNanos);
-                if (own != null) {
-                    comparisons
-                            .computeIfAbsent(member, added -> new Comparison(nowNanos))
-                            .begin(own, serving, ofZone == null && running == 0, nowNanos);
-                    running++;
-                }
+    private void demote(List<History> guilty, Comparison.Fault fault) {
+        for (History member : guilty) {
+            if (!pool.spared(member.index, tickedNanos)) {
+                boolean relapse = member.ejections > 0 && tickedNanos - member.returnedNanos < MEMORY_NANOS;
+                member.ejections = relapse ? member.ejections + 1 : 1;
+                eject(member, fault, tickedNanos);
             }
         }
     }
 
-    private void advance(
-            Comparison comparison, List<History> group, List<History> serving, List<Trial> wanted, long nowNanos) {
-        Comparison.Result result = comparison.running()
-                ? comparison.advance(group, new HashSet<>(serving), sheds, wanted, nowNanos)
-                : null;
-        if (result == null) {
-            return;
-        }
-        for (History member : result.lateness().members()) {
-            member.ejections = nowNanos - member.returnedNanos < MEMORY_NANOS ? member.ejections + 1 : 1;
-            eject(
-                    member,
-                    REASON + result.reason(),
-                    result.lateness().kinds(),
-                    result.lateness().sinceNanos(),
-                    nowNanos);
-        }
-        serving.removeIf(member -> member.probation != null);
-    }
-
-    private void eject(History member, String reason, Kinds kinds, long sinceNanos, long nowNanos) {
+    private void eject(History member, Comparison.Fault fault, long nowNanos) {
         long delayNanos = Math.min(MEMORY_NANOS / 2, (member.ejections - 1) * RELAPSE_NANOS);
-        member.probation = new Probation(member.sampler, reason, kinds, sinceNanos, sinceNanos + delayNanos);
-        member.forget();
+        member.probation = new Probation(member, fault, fault.sinceNanos() + delayNanos, nowNanos);
         Objects.requireNonNull(zones.get(member.zone)).failedNanos = nowNanos;
-        pool.onEjected(member.index, reason, sinceNanos, nowNanos);
+        pool.onEjected(member.index, fault.reason(), fault.sinceNanos(), nowNanos);
     }
 
-    // ---- return
-
-    /** A zone tests one endpoint at a time, and two more for each that returns. */
+    /** A zone gives trials to one endpoint at a time, and to three more for each that returns. */
     private void test(Zone zone, List<History> serving, List<Trial> wanted, long nowNanos) {
         List<Probation> waiting = new ArrayList<>();
         boolean testing = false;
         int starts = 0;
         for (History member : zone.members) {
             Probation probation = member.probation;
-            if (probation == null) {
+            if (probation == null || !pool.usable(member.index)) {
                 continue;
             }
-            if (!pool.usable(member.index)) {
-                probation.endSeries();
-            } else if (probation.testing()) {
-                testing = true;
-                switch (probation.advance(serving, wanted, nowNanos)) {
-                    case PENDING -> {}
-                    case PASSED -> giveBack(member, "trial requests are served in time", nowNanos);
-                    case UNTESTED -> {
-                        // The others would each wait as long for their turn.
-                        zone.members.stream()
-                                .filter(each -> each.probation != null
-                                        && nowNanos - each.probation.turnNanos >= Probation.LONGEST_WAIT_NANOS)
-                                .forEach(each -> giveBack(each, "no request came that could test it", nowNanos));
-                        return;
-                    }
-                    case FAILED -> {
-                        probation.endSeries();
-                        zone.failedNanos = nowNanos;
-                    }
-                }
-                starts += member.probation == null ? 2 : 0;
-            } else if (nowNanos - probation.turnNanos >= 0) {
+            if (!probation.losesClients && probation.hasLostClients(nowNanos)) {
+                probation.losesClients = true;
+                pool.onLosesClients(member.index);
+            }
+            Probation.Outcome outcome = probation.advance(serving, wanted, nowNanos);
+            long untestedNanos = Math.min(nowNanos - probation.testedNanos, nowNanos - zone.testedNanos);
+            zone.testedNanos = nowNanos - untestedNanos;
+            if (outcome == Probation.Outcome.PASSED) {
+                giveBack(member, "trial requests are served in time", nowNanos);
+                starts += 3;
+            } else if (outcome == Probation.Outcome.FAILED) {
+                probation.testing = false;
+                zone.failedNanos = nowNanos;
+            } else if (untestedNanos > Math.min(member.ejections * UNTESTED_NANOS, MEMORY_NANOS / 2 + PAUSE_NANOS)) {
+                giveBack(member, "no request came that could test it", nowNanos);
+            } else if (!probation.testing && nowNanos - probation.turnNanos >= 0) {
                 waiting.add(probation);
             }
-        }
-        if (!testing && !waiting.isEmpty() && pauseIsOver(zone, serving, nowNanos)) {
-            starts = 1;
+            testing |= probation.testing;
         }
         waiting.sort(Comparator.comparingLong(probation -> probation.turnNanos - nowNanos));
-        waiting.stream().limit(starts).forEach(probation -> probation.beginSeries(serving, nowNanos));
-    }
-
-    private static boolean pauseIsOver(Zone zone, List<History> serving, long nowNanos) {
-        long pausedNanos = nowNanos - zone.failedNanos;
-        return pausedNanos >= LONGEST_PAUSE_NANOS
-                || (pausedNanos >= PAUSE_NANOS
-                        && History.since(serving, zone.failedNanos).size() >= SAMPLES_PER_SERIES);
+        waiting.stream()
+                .limit(starts + (!testing && nowNanos - zone.failedNanos >= PAUSE_NANOS ? 1L : 0))
+                .forEach(probation -> {
+                    probation.testing = true;
+                    probation.turnNanos = nowNanos;
+                });
     }
 
     private void giveBack(History member, String reason, long nowNanos) {
@@ -306,7 +279,7 @@ public final class SlowDetector {
     }
 
     public void returnAll(String reason, long nowNanos) {
-        members.forEach(History::forget);
+        members.forEach(member -> member.excuse(nowNanos));
         members.stream()
                 .filter(member -> member.probation != null)
                 .forEach(member -> giveBack(member, reason, nowNanos));
@@ -324,10 +297,10 @@ public final class SlowDetector {
                         member.name,
                         member.zone,
                         Decision.Cause.LATENCY,
-                        out.reason,
-                        out.kinds.example(),
+                        out.fault.reason(),
+                        Collections.max(out.fault.affected()),
                         member.ejections,
-                        out.beganNanos,
+                        out.fault.sinceNanos(),
                         0));
             }
         }
@@ -337,10 +310,19 @@ public final class SlowDetector {
     /** Continues one of another detector's {@link #ongoing} ejections, unless its member is not here or ejection is off. */
     public void resume(OngoingEjection ejection, long nowNanos) {
         for (History member : members) {
-            if (ejects && ejection.reason().startsWith(REASON) && member.name.equals(ejection.member())) {
+            if (ejects && ejection.lastingNanos() == 0 && member.name.equals(ejection.member())) {
                 member.ejections = ejection.times();
-                Kinds kinds = ejection.path() == 0 ? Kinds.ALL : new Kinds(List.of(ejection.path()));
-                eject(member, ejection.reason(), kinds, ejection.beganNanos(), nowNanos);
+                Set<Integer> kind = Set.of(ejection.path());
+                eject(
+                        member,
+                        new Comparison.Fault(
+                                ejection.reason(),
+                                new Kinds(kind),
+                                kind,
+                                0.5,
+                                ejection.reason().startsWith(FAILING),
+                                ejection.beganNanos()),
+                        nowNanos);
             }
         }
     }

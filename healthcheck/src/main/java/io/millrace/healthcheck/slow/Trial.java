@@ -1,8 +1,6 @@
 package io.millrace.healthcheck.slow;
 
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 
 /** An order to send one client request to an endpoint that it would not go to. Threading: any thread. */
@@ -22,60 +20,57 @@ public final class Trial {
         UNREPEATABLE
     }
 
-    /**
-     * Which requests a trial accepts.
-     *
-     * @param waits for each kind; the workers call it
-     * @param comparison whether it takes only every other request, since a suspect needs the rest to prove itself
-     */
-    record Terms(Kinds kinds, IntFunction<ClientWaits> waits, long sinceNanos, boolean comparison) {
+    /** Which requests a trial accepts. The workers call it. */
+    interface Terms {
+        /** The time for the trial of such a request; 0 if it may not be one. */
+        long timeoutNanos(int kind, Cost cost);
 
-        /** The wait for each further {@link Cost}. */
-        private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-        /** For requests whose usual endpoints serve them. */
-        static Terms harmless(Kinds kinds, long timeoutNanos, long sinceNanos, boolean comparison) {
-            ClientWaits served = new ClientWaits(ClientWaits.Service.SERVED, timeoutNanos);
-            return new Terms(kinds, kind -> served, sinceNanos, comparison);
-        }
-
-        boolean accept(int kind, Cost cost, long nowNanos) {
-            long steps = (nowNanos - sinceNanos) / STEP_NANOS;
-            int needed = switch (cost) {
-                case LOW -> 0;
-                case HIGH -> 1;
-                case STICKY -> 2;
-                case HIGH_AND_STICKY, UNREPEATABLE -> 3;
-            };
-            return kinds.contains(kind)
-                    && steps >= needed
-                    && waits.apply(kind).allows(cost)
-                    && (!comparison || Long.bitCount(nowNanos * 0x9E3779B97F4A7C15L) % 2 == 0);
+        /** Whether a redirect counts as served. It may lead to a login, so it proves nothing against an endpoint that serves. */
+        default boolean redirectServes(int kind, Cost cost) {
+            return false;
         }
     }
 
-    final Terms terms;
+    private final Terms terms;
+
+    /** Whether it takes only every other request, since a suspect needs the rest to prove itself. */
+    private final boolean comparison;
+
+    private long timeoutNanos;
     final AtomicBoolean taken = new AtomicBoolean();
     private final Sample sample = new Sample(null);
     private final EndpointSampler target;
 
-    Trial(EndpointSampler target, Terms terms) {
+    Trial(EndpointSampler target, Terms terms, boolean comparison) {
+        this.comparison = comparison;
+        sample.trial = true;
         this.target = target;
         this.terms = terms;
+    }
+
+    boolean tryTake(int kind, Cost cost, long nowNanos) {
+        boolean skipped = comparison && Long.bitCount(nowNanos * 0x9E3779B97F4A7C15L) % 2 != 0;
+        long nanos = skipped || taken.get() ? 0 : terms.timeoutNanos(kind, cost);
+        if (nanos == 0 || taken.getAndSet(true)) {
+            return false;
+        }
+        timeoutNanos = nanos;
+        sample.kind = kind;
+        sample.cost = cost;
+        return true;
     }
 
     public EndpointSampler target() {
         return target;
     }
 
-    /** After this time a request of this kind is to leave the trial for its usual endpoint, if it can be sent again. */
-    public long timeoutNanos(int kind) {
-        return terms.waits().apply(kind).timeoutNanos();
+    /** After this time the request is to leave the trial for its usual endpoint, if it can be sent again. */
+    public long timeoutNanos() {
+        return timeoutNanos;
     }
 
-    /** Whether only a complete success counts as served, because it could move clients that are being served. */
-    public boolean needsSuccess(int kind) {
-        return terms.comparison() && !terms.waits().apply(kind).allows(Cost.HIGH);
+    public boolean redirectServes() {
+        return terms.redirectServes(sample.kind, sample.cost);
     }
 
     /** The request that has taken the trial must end it. */

@@ -57,4 +57,9 @@ public record TierPolicy(
 
     /** A number of endpoints, or a share of a tier's weight in percent. */
     public record MinAvailable(int value, boolean percent) {}
+
+    /** Whether two tiers may serve at once, and traffic may return without an operator. A standby database allows neither. */
+    public boolean sharesTraffic() {
+        return overprovisioning > 0 && !manualFailback;
+    }
 }

@@ -18,34 +18,34 @@ class TrialTargetsTest implements SlowDetector.Pool {
     private long nowNanos;
 
     @BeforeEach
-    void letStickyRequestsHang() {
-        apply(suspect);
-        for (int i = 0; i < 200 && !suspectGetsTrials(); i++) {
+    void letRequestsHang() {
+        apply(backup);
+        for (int i = 0; i < 200 && !backupGetsTrials(); i++) {
             Sample sample = suspect.sampleRequest();
             if (sample != null) {
-                sample.sent(1, true, nowNanos);
+                sample.sent(1, false, nowNanos);
             }
             tick();
         }
-        assertTrue(suspectGetsTrials());
+        assertTrue(backupGetsTrials());
     }
 
     @Test
-    void aRemovedSuspectGetsNone() {
+    void aRemovedBackupGetsNone() {
         apply(new EndpointSampler());
         tick();
-        assertFalse(suspectGetsTrials());
+        assertFalse(backupGetsTrials());
     }
 
     @Test
-    void aDrainedSuspectGetsNone() {
+    void aDrainedBackupGetsNone() {
         drained = true;
         tick();
-        assertFalse(suspectGetsTrials());
+        assertFalse(backupGetsTrials());
     }
 
-    private void apply(EndpointSampler primary) {
-        sampler = new PoolSampler(List.of(primary, backup), (member, now) -> PoolSampler.Pressure.NONE);
+    private void apply(EndpointSampler second) {
+        sampler = new PoolSampler(List.of(suspect, second), (member, now) -> PoolSampler.Pressure.NONE);
         detector.apply(
                 sampler,
                 List.of(new SlowDetector.Member("a1", "a", 0), new SlowDetector.Member("b1", "b", 1)),
@@ -58,13 +58,13 @@ class TrialTargetsTest implements SlowDetector.Pool {
         detector.tick(nowNanos);
     }
 
-    private boolean suspectGetsTrials() {
-        return sampler.trials.stream().anyMatch(trial -> trial.target().equals(suspect));
+    private boolean backupGetsTrials() {
+        return sampler.trials.stream().anyMatch(trial -> trial.target().equals(backup));
     }
 
     @Override
     public boolean usable(int member) {
-        return member != 0 || !drained;
+        return member != 1 || !drained;
     }
 
     @Override

@@ -10,20 +10,16 @@ public final class OfferedTrials {
     private OfferedTrials() {}
 
     /** Offers a trial of a comparison, which takes every other request. Returns whether it has counted as served. */
-    public static BooleanSupplier compare(PoolSampler pool, int member, long nowNanos) {
+    public static BooleanSupplier compare(PoolSampler pool, int member) {
         Trial trial = new Trial(
-                pool.members.get(member),
-                Trial.Terms.harmless(Kinds.ALL, Duration.ofMinutes(1).toNanos(), nowNanos, true));
+                pool.members.get(member), (kind, cost) -> Duration.ofMinutes(1).toNanos(), true);
         pool.trials = List.of(trial);
         return () -> trial.sample().state == Sample.State.SERVED;
     }
 
     /** Offers one trial of a member, for any kind of request. {@code losing} is whether its clients would be lost. */
-    public static void offer(PoolSampler pool, int member, Duration timeout, boolean losing, long nowNanos) {
-        ClientWaits waits =
-                new ClientWaits(losing ? ClientWaits.Service.LOST : ClientWaits.Service.SERVED, timeout.toNanos());
-        long sinceNanos = nowNanos - Duration.ofMinutes(1).toNanos();
-        pool.trials = List.of(
-                new Trial(pool.members.get(member), new Trial.Terms(Kinds.ALL, kind -> waits, sinceNanos, false)));
+    public static void offer(PoolSampler pool, int member, Duration timeout, boolean losing) {
+        Trial.Terms terms = (kind, cost) -> losing || cost == Trial.Cost.LOW ? timeout.toNanos() : 0;
+        pool.trials = List.of(new Trial(pool.members.get(member), terms, false));
     }
 }

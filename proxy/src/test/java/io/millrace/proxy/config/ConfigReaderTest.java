@@ -83,7 +83,7 @@ public final class ConfigReaderTest {
             Duration.ofSeconds(2), Duration.ofSeconds(1), 2, 3, 10, Duration.ofMillis(500), Duration.ofSeconds(10));
 
     private static final OutlierPolicy EJECTION = new OutlierPolicy(
-            5, 0, 50, 50, 3, 50, 3, 5, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofMinutes(5), 10);
+            5, 0, 50, 50, 3, 50, 3, 5, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofMinutes(5), 10, true);
 
     private static final TierPolicy TIERS = new TierPolicy(
             1.4,

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param enforced whether the endpoint has shown a queue, and requests above the limit wait now
  * @param limit concurrent requests; 0 if the endpoint has never been overloaded
- * @param baseNanos the latency of its quick responses when they do not queue; 0 if unknown
+ * @param baseNanos the typical latency of its responses when they do not queue; 0 if unknown
  * @param saturatedPerSecond the responses that this node got when the endpoint was last saturated; 0 if unknown
  */
 @NullMarked

@@ -1,7 +1,6 @@
 package io.millrace.proxy.backend.overload;
 
-import java.util.Arrays;
-import java.util.Objects;
+import io.millrace.proxy.backend.overload.Marks.Mark;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -9,335 +8,314 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches an endpoint without a limit for the mark of a growing queue: even its quickest responses get steadily slower, while it
- * gets more requests than it finishes. A sudden step to a higher latency, or a burst that is being worked off, lacks one of these.
+ * Watches an endpoint without a limit. It reports a queue when most responses are delayed or missing, and open requests pile up in
+ * a surge, or are answered in order and ever later, or lose their clients.
  *
  * <p>Threading: any thread, without a lock. It samples at most one response every 2 ms, and a thread that finds another at work
- * skips its sample.
+ * skips its turn.
  */
 @NullMarked
 final class QueueDetector {
 
-    /**
-     * A queue at the endpoint.
-     *
-     * @param serviceNanos the mean latency without it
-     * @param load requests for each response
-     * @param floorNanos the latency of the quickest recent response
-     */
-    record Backlog(double limit, double load, long serviceNanos, long floorNanos, long kinds) {
+    /** A response up to this stretch is prompt. */
+    static final double PROMPT = Math.log(1.25);
 
-        /** How long a request that is sent now would take. */
-        long waitNanos() {
-            return (long) (floorNanos * Math.min(load, MAX_LOAD));
-        }
-
-        /** Whether a response belongs to a request that had left the queue long before. */
-        boolean outlastedBy(long latencyNanos, long sinceNanos) {
-            return latencyNanos > Math.max(floorNanos + sinceNanos, 3 * floorNanos);
-        }
-
-        /** Whether a response, {@code sinceNanos} later, is too quick to have waited in this queue. */
-        boolean disprovedBy(long kind, long latencyNanos, long sinceNanos) {
-            return (kinds & kind) != 0
-                    && latencyNanos >= InstantResponses.MAX_NANOS
-                    && latencyNanos < (floorNanos + sinceNanos * (1 - 1 / load) / 2) / GROWTH;
-        }
-    }
-
-    private record LongPolls(long seenNanos, long latencyNanos, long kinds) {}
-
-    private record Counts(long atNanos, long sent, long answered, long latencyNanos) {
-
-        long sentNanos() {
-            return atNanos - latencyNanos;
-        }
-    }
-
+    static final int SEVERAL = 6;
+    private static final double HEADROOM = 1.25;
     private static final long SAMPLE_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long NOTICEABLE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long HARMFUL_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-    private static final long MAX_GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long LONG_POLL_MEMORY_NANOS = TimeUnit.HOURS.toNanos(1);
-    private static final long RATE_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
 
-    /** The base latency rises this slowly, so that it does not follow a queue. */
-    private static final long BASE_MEMORY_NANOS = TimeUnit.MINUTES.toNanos(2);
+    /** A shorter delay harms nobody. */
+    static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private static final double GROWTH = 1.3;
-    private static final double SLOW_RISE = 0.1;
-    private static final int BASE_SAMPLES = 16;
-    private static final int MIN_RISEN_SAMPLES = 2;
-    private static final int HEAVY_LOAD = 4;
-    private static final int MAX_LOAD = 20;
-    private static final int MIN_EXCESS = 8;
+    private static final long LONG_POLL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** A run of delayed responses outlasts this many quick responses of other kinds for each of its own. */
-    private static final int QUICK_PER_DELAYED = 2;
-
-    private static final int MAX_CREDIT = 8 * QUICK_PER_DELAYED;
-
+    final Baseline baseline = new Baseline();
     private final LongAdder sent = new LongAdder();
-    private final LongAdder answered = new LongAdder();
+    private final LongAdder costly = new LongAdder();
+    final LongAdder answered = new LongAdder();
+    final LongAdder withdrawn = new LongAdder();
+    private final LongAdder left = new LongAdder();
     private final AtomicBoolean sampling = new AtomicBoolean();
     private volatile long sampledNanos;
-    private volatile long baseNanos;
+    private volatile long nextMarkNanos;
+    private volatile long patienceNanos;
     private volatile boolean restarted;
-    private volatile long gapNanos;
-    private volatile long inOrderNanos;
-    private volatile long inOrderSentNanos;
-    private volatile @Nullable LongPolls longPolls;
+
+    /** The limit that fits its present throughput. */
+    volatile double fittingLimit;
+
+    /** How many requests its present throughput and latency keep open. */
+    volatile double steadyOpen;
 
     // Guarded by `sampling`.
-    private final Latencies recent = new Latencies(BASE_SAMPLES);
-    private final long[] newestAnsweredNanos = new long[Long.SIZE];
+    private final Marks marks = new Marks();
+    private final UsualLoad usual = new UsualLoad(baseline);
+    private final Responses responses;
 
-    /** The latency at which a slow rise last called for a limit; 0 once a response has been prompt again. */
-    private long testedNanos;
+    /** The stretch before the present surge. */
+    private double calmStretch;
 
-    private final InstantResponses instant = new InstantResponses();
-    private long samples;
-    private final long createdNanos;
-    private long baseUpdatedNanos;
-    private @Nullable Run run;
+    /** Whether hardly any of the latest responses was prompt. */
+    private boolean queued;
+
+    /** Whether requests piled up before any surge, so that one which follows is made of retries. */
+    private boolean slowedFirst;
+
+    /** The most open requests beside which it has lately responded promptly. */
+    private double harmlessOpen;
 
     QueueDetector(long nowNanos) {
         sampledNanos = nowNanos - SAMPLE_GAP_NANOS;
-        baseUpdatedNanos = nowNanos;
-        createdNanos = nowNanos;
-        Arrays.fill(newestAnsweredNanos, nowNanos);
+        nextMarkNanos = nowNanos;
+        responses = new Responses(nowNanos);
     }
 
-    void countSent() {
-        sent.increment();
+    long open() {
+        return -answered.sum() - withdrawn.sum() + sent.sum();
     }
 
-    /** A request has ended without a response. Left in the count, it would look like one that still waits. */
-    void countWithdrawn() {
-        sent.decrement();
-    }
-
-    /** Whether a request that was sent later than this has had its response. */
-    boolean answeredSince(long sentNanos) {
-        return inOrderNanos > 0 && inOrderSentNanos - sentNanos > 0;
-    }
-
-    void countAnswered() {
-        answered.increment();
-    }
-
-    long answered() {
-        return answered.sum();
-    }
-
-    /** The latency of quick responses without a queue; 0 before the first response. */
-    long baseNanos() {
-        return baseNanos;
-    }
-
-    /** The usual time between responses. */
-    long gapNanos() {
-        return gapNanos;
-    }
-
-    /** The latency of the last response that no later request had overtaken; 0 for none. */
-    long inOrderNanos() {
-        return inOrderNanos;
-    }
-
-    /** Whether requests of this kind have lately taken about so long by nature. */
-    boolean longPoll(long kind, long waitedNanos, long nowNanos) {
-        LongPolls seen = recentLongPolls(nowNanos);
-        return seen != null && RequestKinds.covers(seen.kinds, kind) && waitedNanos < 3 * seen.latencyNanos / 2;
-    }
-
-    private @Nullable LongPolls recentLongPolls(long nowNanos) {
-        LongPolls seen = longPolls;
-        return seen != null && nowNanos - seen.seenNanos < LONG_POLL_MEMORY_NANOS ? seen : null;
-    }
-
-    private void noteLongPoll(long kind, long latencyNanos, long nowNanos) {
-        if (latencyNanos > RATE_WINDOW_NANOS + 4 * inOrderNanos) {
-            LongPolls seen = Objects.requireNonNullElse(recentLongPolls(nowNanos), new LongPolls(nowNanos, 0, 0));
-            longPolls = new LongPolls(seen.seenNanos, Math.max(seen.latencyNanos, latencyNanos), seen.kinds | kind);
-        }
-    }
-
-    /** Forgets the evidence so far. */
-    void restart(long nextBaseNanos) {
-        baseNanos = nextBaseNanos;
+    /** Forgets the evidence so far, but not what is usual. */
+    void restart() {
         restarted = true;
     }
 
-    private boolean delayed(long latencyNanos) {
-        return latencyNanos > clearlyAbove(baseNanos) + NOTICEABLE_DELAY_NANOS;
+    void onSent(long kind) {
+        sent.increment();
+        if (baseline.costly(kind)) {
+            costly.increment();
+        }
     }
 
-    /** The margin is smaller for a long latency, which may be close to the clients' patience already. */
-    private static long clearlyAbove(long nanos) {
-        return Math.min((long) (GROWTH * nanos), nanos + nanos / 10 + NOTICEABLE_DELAY_NANOS);
+    void onLeft(long waitedNanos) {
+        left.increment();
+        patienceNanos = Math.max(waitedNanos, patienceNanos - patienceNanos / 16);
     }
 
-    @Nullable
-    Backlog sample(long kind, long latencyNanos, long nowNanos) {
+    void onServed(long kind, long latencyNanos, long nowNanos) {
         if (nowNanos - sampledNanos < SAMPLE_GAP_NANOS || !sampling.compareAndSet(false, true)) {
-            return null;
+            return;
         }
         try {
-            gapNanos = (3 * gapNanos + Math.min(nowNanos - sampledNanos, MAX_GAP_NANOS)) / 4;
             sampledNanos = nowNanos;
-            if (restarted) {
-                restarted = false;
-                run = null;
-                recent.clear();
-                baseUpdatedNanos = nowNanos;
+            if (responses.beginsBatch(nowNanos)) {
+                responses.beginBatch(answered.sum(), open(), nowNanos);
             }
-            if (instant.isException(latencyNanos, inOrderNanos)) {
-                return null;
+            if (usual.telling(latencyNanos)) {
+                double stretch = baseline.stretch(kind, latencyNanos);
+                responses.add(stretch, stretch < PROMPT + Math.min(0, calmStretch + PROMPT), latencyNanos, nowNanos);
             }
-            learnBase(latencyNanos, nowNanos);
-            if (overtaken(kind, nowNanos - latencyNanos)) {
-                noteLongPoll(kind, latencyNanos, nowNanos);
-                return null;
-            }
-            inOrderSentNanos = nowNanos - latencyNanos;
-            inOrderNanos = latencyNanos;
-            if (!delayed(latencyNanos)) {
-                testedNanos = 0;
-                run = run != null && run.survivesQuick(kind) ? run : null;
-                return null;
-            }
-            if (run == null) {
-                run = new Run(latencyNanos, counts(latencyNanos, nowNanos));
-            }
-            return run.add(kind, latencyNanos, counts(latencyNanos, nowNanos));
+            baseline.observe(kind, latencyNanos);
+            usual.addResponse(kind, latencyNanos, nowNanos);
         } finally {
             sampling.set(false);
         }
     }
 
-    /** Whether a later request of this kind has been answered already, so that this one was slow by nature. */
-    private boolean overtaken(long kind, long sentNanos) {
-        int index = Long.numberOfTrailingZeros(kind);
-        if (sentNanos - newestAnsweredNanos[index] < 0) {
-            return true;
+    /** Looks at the open requests, before one more is sent. */
+    @Nullable
+    Backlog look(long nowNanos) {
+        if (nowNanos - nextMarkNanos < 0 || !sampling.compareAndSet(false, true)) {
+            return null;
         }
-        newestAnsweredNanos[index] = sentNanos;
-        return false;
+        try {
+            if (restarted) {
+                restarted = false;
+                marks.clear();
+                queued = false;
+                slowedFirst = false;
+                responses.stretch = 0;
+                responses.meanNanos = usual.serviceNanos();
+            }
+            Mark now = new Mark(
+                    nowNanos,
+                    sent.sum(),
+                    costly.sum(),
+                    open(),
+                    answered.sum(),
+                    left.sum(),
+                    responses.sampled,
+                    responses.prompt,
+                    responses.overtaken,
+                    responses.stretch,
+                    responses.floorNanos);
+            marks.add(now);
+            responses.floorNanos = Long.MAX_VALUE;
+            nextMarkNanos =
+                    nowNanos + Math.max(MIN_STEP_NANOS, Math.max(usual.serviceNanos(), responses.meanNanos / 2) / 8);
+            return judge(now);
+        } finally {
+            sampling.set(false);
+        }
     }
 
-    private Counts counts(long latencyNanos, long nowNanos) {
-        return new Counts(nowNanos, sent.sum(), answered.sum(), latencyNanos);
+    private @Nullable Backlog judge(Mark now) {
+        double natural = Math.abs(calmStretch) > 2 * PROMPT ? calmStretch : 0;
+        long serviceNanos = usual.serviceNanos(natural);
+        Mark several = marks.back(now, mark -> now.sampled() - mark.sampled() >= 3 * SEVERAL);
+        queued = now.sampled() - several.sampled() < 2 * SEVERAL ? queued : now.delayedSince(several, 0.2);
+        long gapsNanos =
+                now.sampled() == 0 ? 0 : (long) Math.min(SEVERAL * usual.gapNanos(), UsualLoad.MEMORY_NANOS / 2.0);
+        Mark recent = marks.before(now, Math.max(serviceNanos / 2 + SLACK_NANOS, gapsNanos));
+        boolean buried = followSurge(now, recent, serviceNanos);
+
+        boolean fresh = now.nanosSince(several) < 2 * Math.max(serviceNanos, responses.meanNanos);
+        Mark measured = fresh ? marks.back(recent, mark -> mark.sampled() <= several.sampled()) : recent;
+        double perNano = now.responsesPerNano(measured);
+        double bestPerNano = Math.max(perNano, usual.known() ? usual.perNano() : 0);
+        steadyOpen = perNano * responses.meanNanos
+                + (double) (now.left() - measured.left()) * patienceNanos / now.nanosSince(measured);
+        fittingLimit = limitFor(bestPerNano, serviceNanos);
+
+        long spanNanos = Math.max(SLACK_NANOS, responses.meanNanos / 4);
+        if (now.open() < Math.max(3 * responses.batch, queued ? 0 : HEADROOM * harmlessOpen)) {
+            return null;
+        } else if (buried) {
+            return backlog(fittingLimit, now, perNano, bestPerNano, natural, 0);
+        } else if (grows(now, spanNanos) || grows(now, 4 * spanNanos)) {
+            double limit = Math.max(
+                    limitFor(perNano, usual.serviceNanos(usual.unqueuedStretch())),
+                    Math.min(2 * usual.open(), now.open() / 3.0));
+            return backlog(limit, now, perNano, perNano, usual.unqueuedStretch(), 0);
+        }
+        return judgeLosses(now, perNano);
     }
 
-    private void learnBase(long latencyNanos, long nowNanos) {
-        long base = baseNanos == 0 || (samples < BASE_SAMPLES && latencyNanos < baseNanos) ? latencyNanos : baseNanos;
-        recent.add(latencyNanos);
-        if (++samples % BASE_SAMPLES == 0) {
-            long quickNanos = recent.quickNanos();
-            double rise = (double) (nowNanos - baseUpdatedNanos) / (BASE_MEMORY_NANOS + 100 * base);
-            base = quickNanos < base ? quickNanos : base + (long) ((quickNanos - base) * Math.min(rise, 0.5));
-            baseUpdatedNanos = nowNanos;
-        }
-        baseNanos = base;
+    private static double limitFor(double perNano, long serviceNanos) {
+        return HEADROOM * perNano * (serviceNanos + Baseline.JITTER_NANOS);
     }
 
-    /** Delayed responses in a row. */
-    private final class Run {
+    /** Learns what is usual. Returns whether a surge has left more requests open than their age explains. */
+    private boolean followSurge(Mark now, Mark recent, long serviceNanos) {
+        Mark last = marks.before(now, 1);
+        Mark due = marks.before(now, serviceNanos + SLACK_NANOS);
+        Mark earlier = marks.before(now, 3 * usual.serviceNanos() + 12 * SLACK_NANOS);
+        boolean surge = usual.known() && (usual.exceeded(due, now) || usual.exceeded(earlier, now));
+        double expected = (now.sent() - due.sent())
+                * (serviceNanos + SLACK_NANOS + 2 * usual.standardErrorNanos())
+                / now.nanosSince(due);
+        boolean piles = usual.known()
+                && now.delayedSince(recent, now.stretch() > responses.deviation ? 0.7 : 0.45)
+                && now.open() > Math.max(expected + SEVERAL / 2.0, 1.1 * due.open());
 
-        /** Those since the last one that was about as quick as {@link #lowestNanos}. */
-        private final Latencies risen = new Latencies(8);
-
-        private final long beganNanos;
-        private Counts beforeRise;
-        private Counts rateStart;
-        private Counts nextRateStart;
-        private long newestSentNanos;
-        private long quartileBeforeNanos;
-        private long lowestNanos;
-        private long kinds;
-        private int credit;
-
-        Run(long latencyNanos, Counts now) {
-            newestSentNanos = now.sentNanos();
-            beganNanos = now.atNanos;
-            quartileBeforeNanos = recent.lowerQuartileNanos();
-            lowestNanos = latencyNanos;
-            beforeRise = now;
-            rateStart = now;
-            nextRateStart = now;
+        if (now.prompt() > last.prompt() && !now.delayedSince(recent, 0.6) && !(surge && piles)) {
+            harmlessOpen = Math.max(harmlessOpen, (double) due.open());
         }
+        double kept = usual.addTime(last, now, (surge && now.open() > HEADROOM * earlier.open()) || queued || piles);
+        harmlessOpen *= kept;
+        responses.longPollNanos *= Math.pow(kept, 0.02);
+        boolean settled = calmStretch > 2 * PROMPT && now.stretch() - calmStretch < PROMPT;
+        slowedFirst = (slowedFirst || (piles && !surge)) && !settled && now.open() > 4 * (harmlessOpen + SEVERAL);
+        calmStretch += surge ? 0 : (earlier.stretch() - calmStretch) / 12;
+        return surge && piles && !slowedFirst;
+    }
 
-        boolean survivesQuick(long kind) {
-            credit--;
-            return credit > 0 && (kinds & kind) == 0;
+    /** Whether open requests pile up over two spans, and even the quickest responses get as much later as a queue would make them. */
+    private boolean grows(Mark now, long spanNanos) {
+        Mark third = spanBefore(now, spanNanos);
+        Mark second = spanBefore(third, spanNanos);
+        Mark first = spanBefore(second, spanNanos);
+        double excess = (double) now.open() - second.open();
+        double byChance = 2 + 2 * Math.sqrt((double) Math.max(now.open(), now.answered() - second.answered()));
+        if (second.sampled() - first.sampled() < SEVERAL || excess <= byChance) {
+            return false;
         }
+        boolean inOrder = 4 * (now.overtaken() - third.overtaken()) <= now.sampled() - third.sampled();
+        boolean steadyRate = now.responsesPerNano(third) > 0.4 * third.responsesPerNano(first)
+                && third.responsesPerNano(second) > 0.4 * second.responsesPerNano(first)
+                && now.responsesPerNano(third) < 1.5 * third.responsesPerNano(second)
+                && third.responsesPerNano(second) < 2 * second.responsesPerNano(first);
+        long firstNanos = marks.floorNanos(first, second);
+        long secondNanos = marks.floorNanos(second, third);
+        long thirdNanos = marks.floorNanos(third, now);
+        double slope = excess / Math.max(1, now.sent() - second.sent()) / 2;
+        return inOrder
+                && steadyRate
+                && thirdNanos > Math.max(HEADROOM * firstNanos, (double) baseline.typicalNanos() + SLACK_NANOS)
+                && thirdNanos - secondNanos > slope * third.nanosSince(second)
+                && secondNanos - firstNanos > slope * second.nanosSince(first);
+    }
 
-        @Nullable
-        Backlog add(long kind, long latencyNanos, Counts now) {
-            if (now.sentNanos() - newestSentNanos < 0) {
-                return null;
-            }
-            newestSentNanos = now.sentNanos();
-            kinds |= kind;
-            credit = Math.min(credit + QUICK_PER_DELAYED, MAX_CREDIT);
-            lowestNanos = Math.min(lowestNanos, latencyNanos);
-            if (now.atNanos - nextRateStart.atNanos > RATE_WINDOW_NANOS / 2 + 2 * baseNanos
-                    && now.answered - nextRateStart.answered >= BASE_SAMPLES) {
-                rateStart = nextRateStart;
-                nextRateStart = now;
-            }
-            if (latencyNanos < clearlyAbove(lowestNanos)) {
-                risen.clear();
-                beforeRise = now;
-                quartileBeforeNanos = recent.lowerQuartileNanos();
-                return null;
-            }
-            risen.add(latencyNanos);
-            int needed = longPoll(kind, latencyNanos, now.atNanos) ? 3 * MIN_RISEN_SAMPLES : MIN_RISEN_SAMPLES;
-            return risen.size() < needed ? null : backlog(now);
-        }
+    private Mark spanBefore(Mark end, long nanos) {
+        return marks.back(marks.before(end, nanos), mark -> end.sampled() - mark.sampled() >= SEVERAL);
+    }
 
-        private @Nullable Backlog backlog(Counts now) {
-            long[] latest = risen.sorted(Math.max(MIN_RISEN_SAMPLES, risen.size() / 2));
-            long floorNanos = latest[0];
-            long meanNanos = Math.min(Arrays.stream(latest).sum() / latest.length, 4 * floorNanos);
-            double responses = (double) Math.max(1, now.answered - rateStart.answered);
-            double perNano = responses / (now.atNanos - rateStart.atNanos);
-            double load = (now.sent - rateStart.sent) / responses;
-            long waitNanos = (long) (floorNanos * load);
-            long excess = (now.sent - beforeRise.sent) - (now.answered - beforeRise.answered);
-            // Three standard deviations of the requests in flight, when they arrive at random.
-            long inFlightBefore = Math.min(beforeRise.sent - beforeRise.answered, MIN_EXCESS);
-            double variance = Math.max(perNano * meanNanos, 2.0 * inFlightBefore);
-            double byChance = Math.max(MIN_EXCESS, 3 * Math.sqrt(variance));
-            if (load <= 1 || excess < byChance || waitNanos - baseNanos < HARMFUL_WAIT_NANOS) {
-                return null;
-            }
-            // A queue delays all requests alike. Where most take far longer, the quickest ones vary by chance.
-            if (recent.lowerQuartileNanos() > GROWTH * floorNanos
-                    || floorNanos < clearlyAbove(quartileBeforeNanos)
-                    || (risen.size() == MIN_RISEN_SAMPLES && load < HEAVY_LOAD)) {
-                return null;
-            }
-            // A queue answers in order, so the requests that were sent between two responses have had theirs too.
-            double sentBetween = (now.sentNanos() - rateStart.sentNanos()) * perNano * load;
-            if (sentBetween > Math.min((1 + load) / 2, 2) * responses + MIN_EXCESS * Math.min(load - 1, 1)) {
-                return null;
-            }
-            long serviceNanos = baseNanos + meanNanos - floorNanos;
-            if (floorNanos - beforeRise.latencyNanos < SLOW_RISE * (now.atNanos - beforeRise.atNanos)) {
-                // The service may just be slowing down. A mild limit tells, and delays little if so.
-                if (floorNanos < 3 * testedNanos) {
-                    return null;
-                }
-                testedNanos = floorNanos;
-                serviceNanos = Math.max(serviceNanos, floorNanos / 2);
-            }
-            // An endpoint that has queued from the start must empty its queue once, to show its base latency.
-            boolean baseKnown = beganNanos - createdNanos > RATE_WINDOW_NANOS + 5 * lowestNanos;
-            double limit = baseKnown ? LimitSearch.limitFor(perNano * 1e9, serviceNanos) : perNano * serviceNanos / 2;
-            return new Backlog(limit, load, serviceNanos, floorNanos, kinds);
+    private @Nullable Backlog judgeLosses(Mark now, double perNano) {
+        // After a sudden silence, patient clients get the time to show that the others are just impatient.
+        boolean gradual = responses.latestNanos > patienceNanos / 2;
+        long silenceNanos = Math.max(
+                Math.min(SEVERAL * responses.gapNanos, UsualLoad.MEMORY_NANOS / 3),
+                gradual ? 0 : Math.min(2 * patienceNanos, LONG_POLL_NANOS));
+        Mark losing = marks.back(
+                marks.before(now, Math.max(4 * SLACK_NANOS, silenceNanos)),
+                mark -> now.left() - mark.left() >= SEVERAL);
+        long lost = now.left() - losing.left();
+        long others = now.answered() - losing.answered();
+        if (lost < Math.max(SEVERAL, others / 5) || showsImpatience(responses.latestNanos, patienceNanos)) {
+            return null;
+        } else if (now.sampled() > losing.sampled()) {
+            return worsens(now, losing)
+                    ? backlog(
+                            now.open() / 2.0,
+                            now,
+                            perNano,
+                            perNano,
+                            usual.unqueuedStretch(),
+                            (double) lost / (lost + others))
+                    : null;
         }
+        boolean collapsed = longPolls(now)
+                ? gradual && queued && now.open() > 4 * usual.open() && responses.latestNanos > responses.longPollNanos
+                : gradual || now.atNanos() - responses.lastAtNanos > patienceNanos + silenceNanos;
+        double limit = Math.max(2, Math.min(usual.open(), now.open() / 16.0));
+        return collapsed
+                ? new Backlog(
+                        limit, 1, now.open(), usual.perNano(), patienceNanos, usual.unqueuedStretch(), Double.NaN, true)
+                : null;
+    }
+
+    /** Requests that are slow by nature lose a steady share of their clients. A queue loses ever more, and delays all. */
+    private boolean worsens(Mark now, Mark losing) {
+        if (!queued
+                || now.stretch() - usual.unqueuedStretch() <= 2 * PROMPT
+                || (now.sampled() - losing.sampled() < SEVERAL && longPolls(now))) {
+            return false;
+        }
+        Mark second = marks.before(now, Math.max(patienceNanos, now.nanosSince(losing)));
+        Mark first = marks.before(second, now.nanosSince(second));
+        boolean fewer = now.responsesPerNano(second) < 0.7 * second.responsesPerNano(first);
+        boolean later = Math.min(now.stretch() - second.stretch(), second.stretch() - first.stretch())
+                > PROMPT / 2 + responses.deviation / 4;
+        return marks.floorNanos(losing, now) > 0.7 * patienceNanos
+                || (second.left() - first.left() >= SEVERAL && (fewer || later));
+    }
+
+    /** Whether requests have taken about this long by nature, or their clients wait long and do not pile up. */
+    private boolean longPolls(Mark now) {
+        boolean piledUp = usual.open() > 0 && now.open() > 2 * SEVERAL * usual.open();
+        return !piledUp
+                && (patienceNanos < 2 * responses.longPollNanos
+                        || patienceNanos > Math.max(LONG_POLL_NANOS, 2 * responses.latestNanos));
+    }
+
+    /** Whether a response has come a little later than other clients leave. */
+    static boolean showsImpatience(long latencyNanos, long leftAfterNanos) {
+        return latencyNanos > leftAfterNanos * 5 / 4 && latencyNanos < 4 * leftAfterNanos;
+    }
+
+    /** The first limit is no less than half of what the latest responses show, so that a false alarm costs little. */
+    private Backlog backlog(double limit, Mark now, double perNano, double drainPerNano, double natural, double lost) {
+        double harmless = Math.min(harmlessOpen, usual.perNano() * baseline.typicalNanos());
+        double half = Math.min(perNano * responses.meanNanos, (double) now.open()) / 2;
+        double stretch = lost > 0 || half >= limit ? now.stretch() + Round.LOSS_STRETCH * lost : Double.NaN;
+        return new Backlog(
+                Math.max(limit, half),
+                harmless,
+                now.open(),
+                drainPerNano,
+                Math.max(responses.meanNanos, usual.serviceNanos()),
+                natural,
+                stretch,
+                false);
     }
 }

@@ -3,24 +3,20 @@ package io.millrace.proxy.backend.overload;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Sorts requests into 64 kinds by a hash of their route and path, so that a limit can spare the kinds that are not slow. A kind is one bit, and a
- * {@code long} is a set of them.
+ * Sorts requests into {@value #COUNT} kinds by a hash of their route and path, so that a limit can spare the kinds that are not slow. No kind is 0.
  */
 @NullMarked
 public final class RequestKinds {
 
-    static final long ALL = -1;
-
-    /** If more kinds than this are slow, the whole endpoint is. */
-    private static final int FEW = 3;
+    static final int COUNT = 256;
 
     private RequestKinds() {}
 
     public static long of(int hash) {
-        return 1L << ((hash * 0x9E3779B9) >>> 26);
+        return 1L + ((hash * 0x9E3779B9) >>> 24);
     }
 
-    static boolean covers(long slowKinds, long kind) {
-        return (slowKinds & kind) != 0 || Long.bitCount(slowKinds) > FEW;
+    static int index(long kind) {
+        return (int) kind - 1;
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.backend.pool;
 
 import io.millrace.healthcheck.pool.Routing.Lane;
+import io.millrace.healthcheck.slow.PoolSampler;
 import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.backend.pool.EndpointSlot.State;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -9,6 +10,7 @@ import io.millrace.proxy.config.EndpointLimits;
 import io.millrace.proxy.config.Priority;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,9 @@ public final class EndpointLimiter {
 
     private volatile boolean engaged;
     private long engagedNanos;
+
+    /** When a waiter last had all endpoints searched for room. */
+    private long reviewedNanos;
 
     /** The time of the call that holds the monitor. */
     private long nowNanos;
@@ -187,7 +192,7 @@ public final class EndpointLimiter {
         }
         boolean unserved = slot.state == State.QUEUED || (slot.permit != null && slot.permit.abandoned());
         if (unserved && slot.waitedNanos(nowNanos) >= SHORT_WAIT_NANOS) {
-            queue.lineOf(slot).countLost();
+            queue.lineOf(slot).onLeft(slot.waitedNanos(nowNanos), nowNanos);
         }
         Endpoint held = slot.held;
         slot.held = null;
@@ -210,13 +215,22 @@ public final class EndpointLimiter {
     synchronized boolean tryExpire(EndpointSlot slot, boolean timedOut) {
         nowNanos = slot.nowNanos();
         if (slot.state == State.QUEUED && controlled(slot)) {
-            serve(slot.preferred());
+            if (Math.abs(nowNanos - reviewedNanos) > SHORT_WAIT_NANOS / 10 || hasRoom(slot, slot.preferred())) {
+                reviewedNanos = nowNanos;
+                serve(slot.preferred());
+            }
             // A limit does not apply to all waiters alike, so this one may be free to go while the first is not.
             if (slot.state == State.QUEUED && current().keeps(slot.preferred()) && hasRoom(slot, slot.preferred())) {
                 wake(slot, slot.preferred());
             }
         }
         if (slot.state != State.QUEUED || !(timedOut || waitsInVain(slot))) {
+            return false;
+        }
+        int lastChance = slot.pinnedTo == null ? findDemoted(current(), slot, true) : ALL_FULL;
+        if (lastChance >= 0) {
+            queue.lineOf(slot).countLost();
+            wake(slot, current().endpoints().get(lastChance));
             return false;
         }
         countShed(slot);
@@ -259,33 +273,42 @@ public final class EndpointLimiter {
     private boolean hasRoom(EndpointSlot slot, Endpoint endpoint) {
         EndpointLimits limits = current().config().connections().limits();
         return (limits == null || inUse.freeze(endpoint.address()) < limits.perEndpoint())
-                && (!needsPermit(slot, endpoint)
-                        || endpoint.learnedLimit().hasRoom(slot.priority == Priority.HIGH, nowNanos));
-    }
-
-    private boolean needsPermit(EndpointSlot slot, Endpoint endpoint) {
-        return controlled(slot)
-                && (overflows(slot, endpoint)
-                        || endpoint.learnedLimit().applies(slot.kind, slot.waitedNanos(nowNanos), nowNanos));
+                && (!controlled(slot)
+                        || endpoint.learnedLimit()
+                                .hasRoom(
+                                        slot.kind,
+                                        slot.priority == Priority.HIGH,
+                                        slot.waitedNanos(nowNanos),
+                                        nowNanos));
     }
 
     private boolean overflows(EndpointSlot slot, Endpoint to) {
-        return !to.equals(slot.preferred) && slot.preferred().learnedLimit().enforced(nowNanos);
+        Pool pool = current();
+        if (to.equals(slot.preferred)
+                || !slot.preferred().learnedLimit().enforced(nowNanos)
+                || !pool.has(to)
+                || !pool.has(slot.preferred())) {
+            return false;
+        }
+        // An endpoint that is demoted, or waits for its failback, has carried this traffic before.
+        return pool.tierOf(to) >= pool.tierOf(slot.preferred()) && pool.lanes().contain(pool.placeOf(to));
     }
 
     private Endpoint hold(EndpointSlot slot, Endpoint endpoint) {
         inUse.add(endpoint.address(), 1);
         slot.held = endpoint;
-        if (needsPermit(slot, endpoint)) {
+        if (controlled(slot) && overflows(slot, endpoint)) {
             endpoint.learnedLimit().limitOverflowFrom(slot.preferred().learnedLimit(), nowNanos);
-            slot.permit = endpoint.learnedLimit().issue(nowNanos);
+        }
+        if (controlled(slot)) {
+            slot.permit = endpoint.learnedLimit().issue(slot.kind, nowNanos);
         }
         return endpoint;
     }
 
     /**
      * The place of the least loaded endpoint with room. A spare tier counts only if no endpoint before it is usable, or with
-     * {@code spill}. A tier that waits for its failback gets no spill.
+     * {@code spill}. A tier that waits for an automatic failback, and then the slow endpoints, take what finds no room.
      */
     private int findFree(Pool pool, EndpointSlot slot) {
         Lanes lanes = pool.lanes();
@@ -293,19 +316,37 @@ public final class EndpointLimiter {
         for (int index = 0; index < lanes.count(); index++) {
             Lane lane = lanes.lane(index);
             boolean spills = fullTier != Integer.MAX_VALUE && lane.share() == 0;
-            if (spills && !(slot.isRequest() && pool.spills() && lane.tier() >= fullTier)) {
+            boolean open = lane.tier() >= fullTier
+                    ? pool.spills()
+                    : pool.config().tiers().sharesTraffic();
+            if (spills && !(slot.isRequest() && open)) {
                 continue;
             }
             int place = findFree(pool, lane, slot);
             if (place >= 0) {
-                spilled += spills ? 1 : 0;
+                spilled += spills && lane.tier() >= fullTier ? 1 : 0;
                 return place;
             }
             if (place == ALL_FULL) {
                 fullTier = Math.min(fullTier, lane.tier());
             }
         }
-        return fullTier == Integer.MAX_VALUE ? NONE_USABLE : ALL_FULL;
+        return fullTier == Integer.MAX_VALUE ? NONE_USABLE : findDemoted(pool, slot, false);
+    }
+
+    private int findDemoted(Pool pool, EndpointSlot slot, boolean losing) {
+        PoolSampler sampler = pool.samplerOrNull();
+        if (sampler == null
+                || !slot.isRequest()
+                || !pool.config().tiers().sharesTraffic()
+                || sampler.demoted(losing).isEmpty()) {
+            return ALL_FULL;
+        }
+        int[] members =
+                sampler.demoted(losing).stream().mapToInt(Integer::intValue).toArray();
+        int[] weights = new int[members.length];
+        Arrays.fill(weights, 1);
+        return Math.max(ALL_FULL, findFree(pool, new Lane(0, 0, members, weights), slot));
     }
 
     private int findFree(Pool pool, Lane lane, EndpointSlot slot) {
@@ -317,10 +358,12 @@ public final class EndpointLimiter {
             if (endpoint.passOver().passedOver(nowNanos) || (slot.tried != null && slot.tried.contains(endpoint))) {
                 continue;
             }
-            double load = inFileOrder ? i : (inUse.freeze(endpoint.address()) + 1.0) / lane.weights()[i];
             if (!hasRoom(slot, endpoint)) {
                 best = Math.max(best, ALL_FULL);
-            } else if (load < bestLoad) {
+                continue;
+            }
+            double load = inFileOrder ? i : (inUse.freeze(endpoint.address()) + 1.0) / lane.weights()[i];
+            if (load < bestLoad) {
                 best = lane.members()[i];
                 bestLoad = load;
             }
@@ -384,7 +427,6 @@ public final class EndpointLimiter {
             return false;
         }
         EndpointSlot displaced = queue.displacedBy(newcomer);
-        queue.lineOf(displaced == null ? newcomer : displaced).countLost();
         if (displaced != null) {
             displaced.displaced = true;
             countShed(displaced);
@@ -400,8 +442,9 @@ public final class EndpointLimiter {
         LearnedLimit limit = slot.preferred().learnedLimit();
         long usualNanos = limit.usualNanos(nowNanos);
         WaitingLine line = queue.lineOf(slot);
-        line.review(usualNanos, limit.provisional(nowNanos), nowNanos);
+        line.review(usualNanos, limit.patienceNanos(nowNanos), nowNanos);
         return line.standing()
+                && slot.waitedNanos(nowNanos) >= line.hopeNanos(slot.priority, nowNanos)
                 && !limit.unproven(nowNanos)
                 && slot.waitedNanos(nowNanos)
                         >= SHORT_WAIT_NANOS + (slot.priority == Priority.HIGH ? usualNanos : usualNanos / 3);

@@ -31,7 +31,7 @@ public final class LoadReporter {
         begunNanos = nowNanos;
         connectNanos = 0;
         unanswered = false;
-        limit.onSent(nowNanos);
+        limit.onSent(kind, nowNanos);
         if (limit.enforced(nowNanos)) {
             pool.counters().limiter().engage(nowNanos);
         }
@@ -42,9 +42,7 @@ public final class LoadReporter {
     }
 
     public void onResponse(int status, long sentNanos, long nowNanos) {
-        if (limit != null && unanswered) {
-            limit.onLateResponse(connectNanos + nowNanos - sentNanos, nowNanos);
-        } else if (limit != null) {
+        if (limit != null && !unanswered) {
             limit.onResponse(permit(), kind, Math.max(1, connectNanos + nowNanos - sentNanos), status < 400, nowNanos);
             if (slot != null) {
                 slot.onResponse();

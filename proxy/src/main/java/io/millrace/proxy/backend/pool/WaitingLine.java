@@ -1,5 +1,6 @@
 package io.millrace.proxy.backend.pool;
 
+import io.millrace.proxy.config.Priority;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -8,8 +9,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiters of one priority for one endpoint, or for any. It is first in, first out until it <i>stands</i>: it has not emptied for
- * three intervals, and either grows or loses its clients. A standing line serves the newest first and sheds the rest.
+ * The waiters of one priority for one endpoint, or for any. It is first in, first out until it <i>stands</i>: waiting in it loses
+ * clients. A standing line serves the newest first and sheds the rest.
  *
  * <p>Threading: under the monitor of its {@link EndpointLimiter}.
  */
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class WaitingLine {
 
     private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int INTERVALS_TO_STAND = 3;
 
     /** For so many intervals after it has stood, one bad interval makes it stand again. */
     private static final int RELAPSE_INTERVALS = 15;
@@ -27,15 +27,18 @@ final class WaitingLine {
 
     private final TreeSet<EndpointSlot> waiters = new TreeSet<>(Comparator.comparingLong(slot -> slot.sequence));
     private boolean standing;
+
+    /** A slow service wastes much on a client who then leaves, so the newest go first until the oldest has shown its patience. */
+    private boolean cautious;
+
     private boolean hasStood;
     private long stoodNanos;
     private long intervalNanos = MIN_INTERVAL_NANOS;
     private long intervalStartNanos;
-    private long occupiedSinceNanos;
-    private int intervalsOccupied;
+    private long firstStoodNanos;
 
-    /** The most that waited at first. A burst, or a fixed number of clients, does not grow beyond it. */
-    private int burstSize;
+    /** How long the clients who left had waited. */
+    private long patienceNanos;
 
     private int joined;
     private int lost;
@@ -56,20 +59,17 @@ final class WaitingLine {
     /** The waiter to serve first. */
     @Nullable
     EndpointSlot first() {
-        return standing && !waiters.isEmpty() ? waiters.last() : oldest();
+        return (standing || cautious) && !waiters.isEmpty() ? waiters.last() : oldest();
     }
 
     @Nullable
     EndpointSlot after(EndpointSlot slot) {
-        return standing ? waiters.lower(slot) : waiters.higher(slot);
+        return standing || cautious ? waiters.lower(slot) : waiters.higher(slot);
     }
 
     void add(EndpointSlot slot, long nowNanos) {
         if (waiters.isEmpty()) {
             standing &= nowNanos - intervalStartNanos < 2 * intervalNanos;
-            intervalsOccupied = 0;
-            burstSize = 0;
-            occupiedSinceNanos = nowNanos;
             if (!standing) {
                 beginInterval(nowNanos);
             }
@@ -87,30 +87,39 @@ final class WaitingLine {
         lost++;
     }
 
-    /**
-     * Decides once in each interval whether the line stands. Only pools with {@code overload} call it.
+    /** A client that is much less patient than those who still wait says nothing about them. */
+    void onLeft(long waitedNanos, long nowNanos) {
+        EndpointSlot oldest = oldest();
+        lost += standing || oldest == null || 2 * waitedNanos > oldest.waitedNanos(nowNanos) ? 1 : 0;
+        patienceNanos = Math.max(waitedNanos, standing ? patienceNanos : patienceNanos - patienceNanos / 16);
+    }
+
+    /** How long a waiter may still hope that the line stops standing. That time shrinks while it stands. */
+    long hopeNanos(Priority priority, long nowNanos) {
+        return priority == Priority.HIGH
+                ? patienceNanos / 2
+                : Math.min(3 * patienceNanos / 4, 3 * patienceNanos / 2 - (nowNanos - firstStoodNanos));
+    }
+
+    /** Decides once in each interval whether the line stands. Only pools with {@code overload} call it.
      *
-     * @param provisional whether the limit in front of which it waits is still being found
+     * @param leftAfterNanos the wait after which clients have left the endpoint itself; 0 if none has
      */
-    void review(long usualNanos, boolean provisional, long nowNanos) {
+    void review(long usualNanos, long leftAfterNanos, long nowNanos) {
         intervalNanos = Math.max(MIN_INTERVAL_NANOS, 2 * usualNanos);
-        boolean loses = lost >= Math.max(FEW, joined / 10);
-        if (nowNanos - intervalStartNanos < (loses ? MIN_INTERVAL_NANOS : intervalNanos)) {
+        EndpointSlot oldest = oldest();
+        long longestNanos = oldest == null ? 0 : oldest.waitedNanos(nowNanos);
+        cautious = longestNanos > Math.max(usualNanos / 2, 3 * MIN_INTERVAL_NANOS) && longestNanos < 3 * usualNanos;
+        boolean doomed =
+                leftAfterNanos > 0 && longestNanos > Math.max(leftAfterNanos / 4, leftAfterNanos - 2 * usualNanos);
+        patienceNanos = Math.max(patienceNanos, leftAfterNanos);
+        boolean loses = doomed || lost >= Math.max(Math.min(FEW, 1 + joined / 2), joined / 10);
+        if (nowNanos - intervalStartNanos < (loses ? MIN_INTERVAL_NANOS / 4 : intervalNanos)) {
             return;
         }
-        EndpointSlot oldest = oldest();
-        boolean waitsLong = oldest != null && oldest.waitedNanos(nowNanos) > intervalNanos;
-        if (provisional || intervalsOccupied < INTERVALS_TO_STAND - 1) {
-            burstSize = Math.max(burstSize, waiters.size());
-        }
-        boolean grows = waitsLong && waiters.size() > burstSize + burstSize / 5 + FEW;
-        intervalsOccupied = Math.min(intervalsOccupied + 1, INTERVALS_TO_STAND);
-        boolean relapses = hasStood
-                && nowNanos - stoodNanos < RELAPSE_INTERVALS * intervalNanos
-                && (lost > 0 || (oldest != null && oldest.waitedNanos(nowNanos) > intervalNanos / 2));
-        standing = relapses
-                || (intervalsOccupied == INTERVALS_TO_STAND && grows)
-                || (loses && nowNanos - occupiedSinceNanos >= INTERVALS_TO_STAND * MIN_INTERVAL_NANOS);
+        boolean lately = hasStood && nowNanos - stoodNanos < RELAPSE_INTERVALS * intervalNanos;
+        standing = loses || (lately && (lost > 0 || longestNanos > intervalNanos / 2));
+        firstStoodNanos = lately ? firstStoodNanos : nowNanos;
         if (standing) {
             hasStood = true;
             stoodNanos = nowNanos;

@@ -2,8 +2,8 @@ package io.millrace.proxy.traffic.http;
 
 import static java.util.Objects.requireNonNull;
 
-import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
+import io.millrace.healthcheck.slow.Sample;
 import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.LoadReporter;
@@ -105,7 +105,7 @@ final class Attempt {
     void responded(ResponseHead head, long nowNanos) {
         state = State.RECEIVING;
         long sentNanos = passage.sentNanos();
-        passage.answered(Answer.ofStatus(head.status()), nowNanos);
+        passage.responded(head.status(), head.status() >= 500 && sampling.sticky(), nowNanos);
         endpoint().answered(sentNanos);
         exchange.course().answered(head.status(), sentNanos, nowNanos);
         int status = judge(head.status(), EndpointErrors.grpcStatus(head), false, nowNanos);
@@ -131,8 +131,10 @@ final class Attempt {
         if (status >= 500 || (status >= 400 && call.pool().keyRuleOrNull() == null)) {
             passage.countError();
         }
+        passage.judged(status);
         if (status >= 500 && httpStatus < 400) {
             exchange.recorder.outcome.grpcError(headSent, nowNanos);
+            sampling.onUnserved(status);
         }
         return status;
     }
@@ -140,6 +142,8 @@ final class Attempt {
     /** The network path has failed, so the endpoint is not to blame for whatever follows. */
     void linkDown() {
         passage.excuse();
+        // As for a client error, the sample counts neither way.
+        sampling.endSample(400);
     }
 
     /** The client may have left while the attempt goes on, as for the cache. */
@@ -148,12 +152,6 @@ final class Attempt {
             sampling.endSample(0);
             load.onUnanswered(passage.sentNanos(), call.worker.nowNanos());
         }
-    }
-
-    /** Whether it goes on without its client because overload control needs its response time. */
-    boolean outlivesClient() {
-        return state == State.WAITING
-                && endpoint().learnedLimit().awaitsLateResponse(passage.sentNanos(), call.worker.nowNanos());
     }
 
     /**
@@ -192,9 +190,18 @@ final class Attempt {
                 && passage.ageNanos(call.worker.nowNanos()) >= exchange.requestNanos() / 2;
     }
 
+    /** Whether the client has been waiting for the next byte of a body of known length. */
+    boolean stalled() {
+        return state == State.RECEIVING
+                && call.answering()
+                && exchange.body() == ResponseBody.SIZED
+                && owesBody()
+                && exchange.quietNanos() >= Sample.LATE_NANOS * 3 / 4;
+    }
+
     /** A stream may be quiet, and any response may wait for the client. */
     private boolean owesBody() {
-        return exchange.body() != ResponseBody.STREAM && call.sender.sentAll() && exchange.downstream.writable();
+        return exchange.body() != ResponseBody.STREAM && call.sender.sentAll() && exchange.responder.awaitsSource();
     }
 
     /** Only the first end counts. A tap shows {@code failure}. */
@@ -203,9 +210,19 @@ final class Attempt {
             return;
         }
         boolean unanswered = state == State.WAITING;
+        if (why == End.CANCELLED && stalled()) {
+            sampling.onUnserved(0);
+        } else if (why != End.COMPLETE && why != End.CANCELLED) {
+            sampling.onUnserved(why == End.REFUSED ? 503 : 502);
+        }
         state = State.ENDED;
         switch (why) {
-            case COMPLETE, CANCELLED -> {}
+            case COMPLETE -> {}
+            case CANCELLED -> {
+                if (exchange.bodyStalled()) {
+                    passage.countError();
+                }
+            }
             case FAILED -> passage.failed(call.worker.nowNanos());
             case REFUSED, STALLED -> passage.countError();
             case TIMED_OUT -> onTimeout(unanswered, call.worker.nowNanos());
@@ -216,16 +233,13 @@ final class Attempt {
         }
         passage.end();
         load.end();
-        sampling.endSample(0);
+        sampling.endSample(why == End.COMPLETE && !unanswered ? 200 : 0);
         exchange.tap.finishStep(failure);
     }
 
     /** With {@code overload}, a request that only waited behind others does not count towards an ejection. */
     private void onTimeout(boolean unanswered, long nowNanos) {
         boolean sampled = unanswered && call.pool().samplerOrNull() != null;
-        if (sampled) {
-            sampling.onTimeout();
-        }
         if (sampled && (endpoint().learnedLimit().backlogged(nowNanos) || passage.othersWereAnswered())) {
             passage.countError();
         } else {

@@ -31,7 +31,7 @@ public final class ClientClose extends Deadline {
         exchange.backend().repeats.clientClosed = windowNanos > 0;
         boolean answering = exchange.answering();
         boolean left = delayNanos >= windowNanos || (answering && exchange.body() == ResponseBody.STREAM);
-        if (windowNanos > 0 && left && !exchange.backend().attempt.outlivesClient()) {
+        if (windowNanos > 0 && left) {
             exchange.fail(Failure.CLIENT_GONE);
         } else if (!answering) {
             exchange.recorder.outcome.inputEnded(

@@ -54,9 +54,9 @@ final class EndpointErrors {
         return -1;
     }
 
-    /** The class of a gRPC error: 500 for the server's, 400 for the client's. */
+    /** The class of a gRPC error: 503 for RESOURCE_EXHAUSTED, 500 for the server's others, 400 for the client's. */
     static int httpStatus(int grpcError) {
-        return ((GRPC_SERVER_ERRORS >> grpcError) & 1) != 0 ? 500 : 400;
+        return ((GRPC_SERVER_ERRORS >> grpcError) & 1) == 0 ? 400 : grpcError == 8 ? 503 : 500;
     }
 
     private static int parseCode(byte[] bytes, int from, int to) {

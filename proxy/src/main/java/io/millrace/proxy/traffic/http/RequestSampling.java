@@ -1,19 +1,22 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.healthcheck.slow.EndpointSampler;
 import io.millrace.healthcheck.slow.PoolSampler;
 import io.millrace.healthcheck.slow.Sample;
 import io.millrace.healthcheck.slow.Trial;
+import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.pool.Affinity;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Priority;
+import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.CredentialHeaders;
 import io.millrace.proxy.traffic.wire.CredentialParameters;
+import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the worker of the client's connection. It takes no lock, and allocates only for trials.
  */
 @NullMarked
-final class RequestSampling {
+final class RequestSampling extends Deadline {
+
+    private static final HeaderName COOKIE = HeaderName.of("Cookie");
 
     private final BackendCall call;
     private final Exchange exchange;
@@ -36,8 +41,10 @@ final class RequestSampling {
     /** Null unless the request is a trial that can still be discarded. */
     private @Nullable TrialAttempt attempt;
 
-    /** Whether the sample of that trial stays open until {@link #onTrialSucceeded}. */
-    private boolean needsSuccess;
+    /** Whether the endpoint has been credited with this response. */
+    private boolean credited;
+
+    private boolean redirectServes;
 
     RequestSampling(BackendCall call, Exchange exchange) {
         this.call = call;
@@ -57,9 +64,9 @@ final class RequestSampling {
         Trial trial = sampler.takeTrial(kind, cost(), nowNanos);
         if (trial != null) {
             sample = trial.sample();
+            redirectServes = trial.redirectServes();
             trialTarget = pool.endpoints().get(sampler.memberOf(trial));
-            attempt = repeatable() ? new TrialAttempt(call, exchange, trial.timeoutNanos(kind)) : null;
-            needsSuccess = trial.needsSuccess(kind);
+            attempt = repeatable() ? new TrialAttempt(call, exchange, trial.timeoutNanos()) : null;
         }
         return trialTarget;
     }
@@ -110,16 +117,26 @@ final class RequestSampling {
     /* A standby, or a zone that waits for the operator, must get no writes. */
     private boolean mayBeTrial(Pool pool) {
         Affinity affinity = pool.affinityOrNull();
-        boolean oneWriter = pool.config().tiers().overprovisioning() == 0
-                || pool.config().tiers().manualFailback();
         return !call.upgradeRequested()
                 && !call.logsIn()
-                && (!oneWriter || call.head().method().safe())
+                && (pool.config().tiers().sharesTraffic()
+                        || call.head().method().safe())
                 && !(affinity != null && affinity.failsWhenDown() && call.bond.recognized());
     }
 
-    private boolean sticky() {
+    boolean sticky() {
         return call.bond.recognized() || call.pool().keyRuleOrNull() != null;
+    }
+
+    /** Tells sticky clients apart; 0 for others. */
+    private int session() {
+        if (!sticky()) {
+            return 0;
+        }
+        RequestHead head = call.head();
+        int cookie = head.find(COOKIE);
+        long cookies = cookie < 0 ? 0 : HashKey.of(head.bytes(), head.valueStart(cookie), head.valueEnd(cookie));
+        return Long.hashCode(cookies + request.client().sourceKey().hash()) | 1;
     }
 
     /** Whether the response must neither move nor start a sticky session. Only a write starts one where it was stored. */
@@ -136,7 +153,7 @@ final class RequestSampling {
             sample = call.upstream().endpoint().sampler().sampleRequest();
         }
         if (sample != null) {
-            sample.sent(kind(call.head()), sticky(), nowNanos);
+            sample.sent(kind(call.head()), session(), cost(), nowNanos);
         }
     }
 
@@ -144,22 +161,51 @@ final class RequestSampling {
         if (call.pool().samplerOrNull() == null) {
             return;
         }
-        EndpointSampler sampler = call.upstream().endpoint().sampler();
-        if (status < 500) {
-            sampler.served(nowNanos - sentNanos);
+        credited = status < 500 && status != 429;
+        if (credited) {
+            call.upstream().endpoint().sampler().served(nowNanos - sentNanos);
         }
-        if (sample == null && status < 400 && !call.upgradeRequested()) {
-            sample = sampler.sampleResponse(nowNanos - sentNanos);
-            if (sample != null) {
-                sample.sent(kind(call.head()), sticky(), sentNanos);
-            }
+        if (sample == null) {
+            return;
         }
-        if (sample != null && status < 400 && !TrialAttempt.isUsable(response)) {
+        if (status < 400 && (!TrialAttempt.isUsable(response) || ResponseBody.isStream(response))) {
             sample.unfitForTrial();
         }
-        if (attempt == null || !needsSuccess || status >= 400) {
+        if (status >= 400) {
             endSample(status);
+        } else if (attempt != null && status >= 300 && status != 304) {
+            endSample(redirectServes ? status : 400);
+        } else if (attempt == null) {
+            sample.ended(status, nowNanos);
+            if (response.contentLength() > 0) {
+                call.worker.setDeadline(this, Sample.LATE_NANOS);
+            }
         }
+    }
+
+    /** Watches the body of a sampled response, until it has resumed after a stall. */
+    @Override
+    protected void onDeadline() {
+        Sample watched = Objects.requireNonNull(sample);
+        if (call.attempt.stalled()) {
+            watched.stalled();
+        } else if (watched.open()) {
+            watched.resumed();
+            return;
+        }
+        call.worker.setDeadline(this, Sample.LATE_NANOS / 2);
+    }
+
+    /** The endpoint has not served the client, whatever its response head said. */
+    void onUnserved(int status) {
+        if (credited) {
+            credited = false;
+            call.attempt.endpoint().sampler().notServed();
+        }
+        if (sample != null) {
+            sample.ended(status, call.worker.nowNanos());
+        }
+        endSample(status);
     }
 
     /** The body of a successful trial has arrived. Its time is still that of the head. */
@@ -167,12 +213,6 @@ final class RequestSampling {
         if (sample != null) {
             sample.ended(exchange.course().status(), headNanos);
             sample = null;
-        }
-    }
-
-    void onTimeout() {
-        if (sample != null) {
-            sample.timedOut();
         }
     }
 
@@ -189,10 +229,17 @@ final class RequestSampling {
         trialTarget = null;
     }
 
-    /** The status is 0 without a response. */
+    /** Keeps the result that the sample has, if any. The status is 0 without a response. */
     void endSample(int status) {
+        credited = false;
         if (sample != null) {
-            sample.ended(status, call.worker.nowNanos());
+            if (status == 200) {
+                sample.resumed();
+            }
+            if (sample.open()) {
+                sample.ended(status, call.worker.nowNanos());
+            }
+            call.worker.cancelDeadline(this);
             sample = null;
         }
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.healthcheck.slow.OfferedTrials;
 import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.control.admin.AdminNode;
-import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -85,7 +84,7 @@ final class TrialsIT {
     }
 
     private void offer(Duration timeout, boolean losing) {
-        OfferedTrials.offer(node.node().inForce().pools().get(0).samplerOrNull(), 1, timeout, losing, NanoClock.now());
+        OfferedTrials.offer(node.node().inForce().pools().get(0).samplerOrNull(), 1, timeout, losing);
     }
 
     private WireResponse send(String line, String rest) throws IOException {
@@ -168,7 +167,7 @@ final class TrialsIT {
     private boolean countsAsServed(String response) throws IOException {
         backup.script(BackendScript.once(response));
         BooleanSupplier served =
-                OfferedTrials.compare(node.node().inForce().pools().get(0).samplerOrNull(), 1, NanoClock.now());
+                OfferedTrials.compare(node.node().inForce().pools().get(0).samplerOrNull(), 1);
         for (int i = 0; i < 100; i++) {
             if (send("GET /", "~").fields().one("Trial").matches("is (used|discarded)")) {
                 return served.getAsBoolean();

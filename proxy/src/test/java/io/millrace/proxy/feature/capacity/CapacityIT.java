@@ -3,8 +3,9 @@ package io.millrace.proxy.feature.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.backend.overload.LimitState;
-import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.backend.overload.Permit;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.node.Node;
@@ -21,6 +22,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.AbstractMap;
+import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,17 +109,30 @@ class CapacityIT {
         try (AdminNode one = start("n0", text.formatted(0, ports[0], ports[1]));
                 AdminNode two = start("n1", text.formatted(1, ports[1], ports[0]))) {
             await(one, "/capacity", check -> {
-                saturate(one.node(), 30);
+                saturate(one.node(), 40);
                 saturate(two.node(), 10);
-                return check.at("/pools/0/zones/0/capacity/requests").asDouble() == 40;
+                return check.at("/pools/0/zones/0/capacity/requests").asDouble() == 50;
             });
             await(one, "/status", status -> status.has("capacity"));
         }
     }
 
-    static void saturate(Node node, double perSecond) {
-        Endpoint endpoint = node.context().active().pools().get(0).endpoints().get(0);
-        endpoint.learnedLimit().restore(new LimitState(true, 4, 100_000_000, perSecond), NanoClock.now());
+    /** Tells the limit of four seconds, up to now, in which its endpoint was full. */
+    static void saturate(Node node, int perSecond) {
+        LearnedLimit limit =
+                node.context().active().pools().get(0).endpoints().get(0).learnedLimit();
+        long stepNanos = 1_000_000_000L / perSecond;
+        long nowNanos = NanoClock.now() - 4L * perSecond * stepNanos;
+        limit.restore(new LimitState(true, 1, stepNanos, 0), nowNanos);
+        ArrayDeque<Map.Entry<Permit, Long>> queue = new ArrayDeque<>();
+        for (int i = 0; i < 4 * perSecond; i++) {
+            while (limit.hasRoom(1, false, 0, nowNanos)) {
+                queue.add(new AbstractMap.SimpleEntry<>(limit.issue(1, nowNanos), nowNanos));
+            }
+            nowNanos += stepNanos;
+            Map.Entry<Permit, Long> oldest = queue.remove();
+            limit.onResponse(oldest.getKey(), 1, nowNanos - oldest.getValue(), true, nowNanos);
+        }
     }
 
     @Test

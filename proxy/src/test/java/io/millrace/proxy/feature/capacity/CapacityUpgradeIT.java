@@ -51,7 +51,15 @@ final class CapacityUpgradeIT {
                 CapacityIT.saturate(node.node(), 40);
                 return node.part(NodeCapacity.class).latest() != null;
             });
-            CapacityIT.saturate(node.node(), 0);
+            node.node()
+                    .context()
+                    .active()
+                    .pools()
+                    .get(0)
+                    .endpoints()
+                    .get(0)
+                    .learnedLimit()
+                    .forgetSaturation();
             node.upgrade();
             NodeCapacity capacity = node.part(NodeCapacity.class);
             assertThat(CapacityText.lines(capacity.check())).anyMatch(line -> line.contains("40 requests/s (learned)"));

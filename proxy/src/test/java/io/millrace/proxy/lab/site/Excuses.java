@@ -12,7 +12,7 @@ record Excuses(History history) {
     /** The time that health checks take to mark a backend DOWN: at most 4.2 s in HEALTH.md. */
     private static final long CHECKS_MILLIS = 4_200;
 
-    /** The time that {@code overload} takes to eject a slow backend: at most 15 s in SLOW-ZONES.md. */
+    /** The time that {@code overload} takes to eject a slow backend: twice that in SLOW-ZONES.md. */
     private static final long SLOW_EJECTION_MILLIS = 15_000;
 
     /** The longest pause between a node's attempts to reach the registry or the identity provider. */

@@ -19,7 +19,7 @@ final class Judge {
     /** Fewer requests give no meaningful share. */
     private static final int MIN_REQUESTS = 10;
 
-    /** The most trials of one round, from SLOW-ZONES.md. */
+    /** Far more trials than one session needs to give for a comparison. */
     private static final int MAX_TRIALS = 48;
 
     private final History history;

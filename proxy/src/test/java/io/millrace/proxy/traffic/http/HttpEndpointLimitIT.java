@@ -265,7 +265,8 @@ final class HttpEndpointLimitIT {
                 .get(0)
                 .learnedLimit()
                 .restore(new LimitState(true, 1, 60_000_000_000L, 0), NanoClock.now());
-        assertThat(node.exchange(get("/", "")).status()).isEqualTo(200);
+        // The first request only shows the pool that there is a limit.
+        hold("");
         hold("");
         RawClient waiter = queue(get("/", ""), 1);
 

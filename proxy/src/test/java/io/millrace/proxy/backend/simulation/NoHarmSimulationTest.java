@@ -1,8 +1,7 @@
-package io.millrace.proxy.backend.overload;
+package io.millrace.proxy.backend.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.backend.overload.SimulatedSite.Clients;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,11 +14,10 @@ final class NoHarmSimulationTest {
 
     private static final int SPARE = 10_000;
 
-    private static void assertAllServed(int workers, BiConsumer<SimulatedSite, Clients> situation) {
+    private static void assertAllServed(int workers, BiConsumer<Site, Clients> situation) {
         for (int seed = 0; seed < 6; seed++) {
-            SimulatedSite site =
-                    new SimulatedSite(seed, 1 + seed % 3, workers, "overload: on, " + SimulatedSite.endpoints(1));
-            Clients clients = site.clients("/", random -> random.nextDouble(0.098, 0.102));
+            Site site = new Site(seed, 1 + seed % 3).zone(1, workers, false).start("overload: on");
+            Clients clients = site.clients(1, 0, random -> random.nextDouble(0.098, 0.102));
             situation.accept(site, clients);
             assertThat(clients.servedShare()).as("seed %d: %s", seed, clients).isOne();
         }
@@ -43,7 +41,7 @@ final class NoHarmSimulationTest {
             clients.cost = random -> random.nextDouble() < 0.3 ? 1.2 : 0.1;
             clients.rate(90);
             site.run(seconds);
-            assertThat(site.pool().counters().limiter().enqueued()).isZero();
+            assertThat(site.node().pool.counters().limiter().enqueued()).isZero();
         });
     }
 
@@ -111,7 +109,7 @@ final class NoHarmSimulationTest {
     @CsvSource({"/report, 0.5, 0.5", "/, 2, 0.5", "/, 20, 0.02"})
     void aFewClientsAbandonManyRequests(String path, double othersPerSecond, double patience) {
         assertAllServed(SPARE, (site, clients) -> {
-            Clients impatient = site.clients(path, random -> 5);
+            Clients impatient = site.clients(path.length(), 0, random -> 5);
             impatient.patience = patience;
             impatient.rate(50);
             clients.rate(othersPerSecond);
@@ -123,7 +121,7 @@ final class NoHarmSimulationTest {
     @ValueSource(ints = {1, 30})
     void oneRouteHasRunOutOfItsOwnWorkers(int othersPerSecond) {
         assertAllServed(4, (site, clients) -> {
-            site.clients("/report", random -> 0.5).rate(30);
+            site.clients(3, 0, random -> 0.5).rate(30);
             clients.needsWorker = false;
             clients.rate(othersPerSecond);
             site.run(60);
@@ -136,7 +134,7 @@ final class NoHarmSimulationTest {
             clients.rate(2);
             site.run(20);
             for (int path = 0; path < 60; path++) {
-                Clients impatient = site.clients("/search/" + path, random -> 3);
+                Clients impatient = site.clients(2 + path, 0, random -> 3);
                 impatient.patience = 1.2;
                 impatient.rate(0.5);
             }
@@ -155,7 +153,7 @@ final class NoHarmSimulationTest {
             clients.cost = random -> 1000;
             site.run(30);
             assertThat(clients.shed).isZero();
-            assertThat(site.pool().counters().limiter().waiting()).isZero();
+            assertThat(site.node().pool.counters().limiter().waiting()).isZero();
 
             clients.cost = random -> random.nextDouble(2);
             site.run(renewalSeconds + 1);
@@ -164,11 +162,10 @@ final class NoHarmSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 1", "false, 6"})
-    void patientClientsOfASlowDatabaseAreServedThoughMostLeave(boolean fin, int patientPerSecond) {
+    @CsvSource({"3", "6"})
+    void patientClientsOfASlowDatabaseAreServedThoughMostLeave(int patientPerSecond) {
         assertAllServed(SPARE, (site, clients) -> {
-            Clients impatient = site.clients("/", clients.cost);
-            impatient.leavesWithFin = fin;
+            Clients impatient = site.clients(1, 0, clients.cost);
             impatient.rate(30);
             clients.patience = 6;
             clients.rate(patientPerSecond);
@@ -183,7 +180,7 @@ final class NoHarmSimulationTest {
     @Test
     void abandonedRequestsAmongVaryingLatenciesAreNoQueue() {
         assertAllServed(SPARE, (site, clients) -> {
-            Clients impatient = site.clients("/", random -> 5);
+            Clients impatient = site.clients(1, 0, random -> 5);
             impatient.patience = 0.7;
             impatient.rate(20);
             clients.patience = 20;

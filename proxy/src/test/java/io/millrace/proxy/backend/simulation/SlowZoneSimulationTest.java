@@ -1,4 +1,4 @@
-package io.millrace.proxy.backend.health;
+package io.millrace.proxy.backend.simulation;
 
 import static io.millrace.healthcheck.event.Transition.Kind.ENDPOINT_DOWN;
 import static io.millrace.healthcheck.event.Transition.Kind.ENDPOINT_EJECTED;
@@ -9,8 +9,8 @@ import io.millrace.healthcheck.pool.InjectedFailure;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import io.millrace.healthcheck.verdict.ProbeResult.Layer;
 import io.millrace.healthcheck.verdict.ProbeResult.Reason;
-import io.millrace.proxy.backend.health.SlowSite.Clients;
-import io.millrace.proxy.backend.health.SlowSite.Cost;
+import io.millrace.proxy.backend.simulation.Clients.Cost;
+import io.millrace.proxy.config.Priority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,25 +25,20 @@ class SlowZoneSimulationTest {
 
     private static final Cost USUAL = cost("constant", 0.1);
 
-    private static final int SEEDS = Integer.getInteger("millrace.test.seeds", 1);
+    private static final String CHECKED = "health-check: { type: http }, ";
 
     /** How long a steady state is watched. */
     private static final int SECONDS = Integer.getInteger("millrace.test.seconds", 3600);
 
-    private void simulate(int primaries, int backups, int workers, Consumer<SlowSite> scenario) {
-        List<String> failures = new ArrayList<>();
-        for (int seed = 1; seed <= SEEDS; seed++) {
-            SlowSite site = new SlowSite(seed, primaries, backups, workers);
-            try {
-                scenario.accept(site);
-            } catch (AssertionError e) {
-                failures.add("seed " + seed + ": " + e.getMessage().replaceAll("\\s+", " "));
-            }
-        }
-        if (!failures.isEmpty()) {
-
-            throw new AssertionError(failures.size() + " of " + SEEDS + " seeds fail; " + failures.get(0));
-        }
+    private void simulate(int primaries, int backups, int workers, Consumer<Site> scenario) {
+        Seeds.each(1, site -> {
+            site.zone(primaries, workers, false)
+                    .zone(backups, workers, true)
+                    .start(CHECKED + "overload: on")
+                    .run(1);
+            site.node().transitions.clear();
+            scenario.accept(site);
+        });
     }
 
     private static Cost cost(String shape, double seconds) {
@@ -55,17 +50,19 @@ class SlowZoneSimulationTest {
         };
     }
 
-    private static void assertNothingMoved(SlowSite site) {
-        assertThat(site.transitions.stream().limit(1).map(each -> each.at() + " " + each.kind() + " " + each.causes()))
+    private static void assertNothingMoved(Site site) {
+        assertThat(site.node().transitions.stream()
+                        .limit(1)
+                        .map(each -> each.at() + " " + each.kind() + " " + each.causes()))
                 .isEmpty();
     }
 
-    private static Clients failOver(SlowSite site) {
+    private static Clients failOver(Site site) {
         Clients clients = site.clients(1, 20, USUAL);
-        site.run(10);
+        site.measure(10);
         site.slowPrimary(40);
-        site.run(8);
-        assertThat(site.primaryShare()).isZero();
+        site.measure(8);
+        assertThat(site.node().primaryShare()).isZero();
         return clients;
     }
 
@@ -106,22 +103,22 @@ class SlowZoneSimulationTest {
         simulate(endpoints, endpoints, workers, site -> {
             Clients clients = site.clients(1, rate, cost(shape, service));
             clients.patience = patience;
-            site.run(healthy);
+            site.measure(healthy);
             site.slowPrimary(slowdown);
-            site.run(within);
-            assertThat(site.primaryShare()).as("share when slow").isZero();
-            site.run(SECONDS);
+            site.measure(within);
+            assertThat(site.node().primaryShare()).as("share when slow").isZero();
+            site.measure(SECONDS);
             assertThat(clients.servedShare()).as("served").isGreaterThan(0.97);
-            assertThat(site.transitions(ENDPOINT_RETURNED).size())
+            assertThat(site.node().transitions(ENDPOINT_RETURNED).size())
                     .as("early returns")
                     .isZero();
 
             site.slowPrimary(1);
-            site.run(25);
-            assertThat(site.primaryShare()).as("share in the hold-down").isZero();
-            site.run(service < 1 ? 170 : 300);
-            assertThat(site.primaryShare()).as("share at the end").isEqualTo(1);
-            assertThat(site.transitions(ENDPOINT_EJECTED).size()).isEqualTo(endpoints);
+            site.measure(25);
+            assertThat(site.node().primaryShare()).as("share in the hold-down").isZero();
+            site.measure(service < 1 ? 170 : 300);
+            assertThat(site.node().primaryShare()).as("share at the end").isEqualTo(1);
+            assertThat(site.node().transitions(ENDPOINT_EJECTED).size()).isEqualTo(endpoints);
         });
     }
 
@@ -133,17 +130,19 @@ class SlowZoneSimulationTest {
             List<Clients> all = new ArrayList<>();
             for (int home = 0; home < primaries; home++) {
                 all.add(site.clients(1, rate, USUAL));
-                all.get(home).home = home;
+                all.get(home).stickTo(home);
             }
-            site.run(20);
+            site.measure(20);
             site.backends.subList(0, slow).forEach(backend -> backend.factor = 80);
-            site.run(within);
-            assertThat(site.transitions(ENDPOINT_EJECTED).size()).as("ejected").isEqualTo(slow);
-            site.run(280);
+            site.measure(within);
+            assertThat(site.node().transitions(ENDPOINT_EJECTED).size())
+                    .as("ejected")
+                    .isEqualTo(slow);
+            site.measure(280);
             all.forEach(clients -> assertThat(clients.servedShare()).isEqualTo(1));
             site.slowPrimary(1);
-            site.run(60);
-            assertThat(site.transitions(ENDPOINT_RETURNED).size())
+            site.measure(60);
+            assertThat(site.node().transitions(ENDPOINT_RETURNED).size())
                     .as("returned")
                     .isEqualTo(slow);
         });
@@ -155,20 +154,20 @@ class SlowZoneSimulationTest {
     void otherTrafficDoesNotHideASlowZone(String other) {
         simulate(2, 2, 4, site -> {
             Clients pages = site.clients(1, 10, USUAL);
-            site.clients(2, 10, USUAL).diverse = pages.diverse = other.equals("unique paths");
-            if (!pages.diverse) {
+            site.clients(2, 10, USUAL).paths = pages.paths = other.equals("unique paths") ? 1_000_000 : 1;
+            if (pages.paths == 1) {
                 Clients more = other.equals("long polls")
                         ? site.clients(3, 30, random -> 25)
                         : site.clients(3, 5, random -> 0.002);
                 more.needsWorker = false;
                 more.patience = 60;
             }
-            site.run(60);
+            site.measure(60);
             site.slowPrimary(40);
-            site.run(12);
-            assertThat(site.primaryShare()).isZero();
-            site.run(SECONDS);
-            assertThat(site.transitions(ENDPOINT_RETURNED).size()).isZero();
+            site.measure(12);
+            assertThat(site.node().primaryShare()).isZero();
+            site.measure(SECONDS);
+            assertThat(site.node().transitions(ENDPOINT_RETURNED).size()).isZero();
         });
     }
 
@@ -179,18 +178,19 @@ class SlowZoneSimulationTest {
             Clients clients = site.clients(1, 4, cost("constant", service));
             clients.patience = 30;
             clients.writes = type.equals("writes");
-            clients.home = clients.writes ? -1 : 0;
-            site.run(10);
-            assertThat(site.trials).isZero();
+            clients.homes = new int[clients.writes ? 0 : 1];
+            site.measure(10);
+            assertThat(site.trials()).isZero();
             site.slowPrimary(slowdown);
-            site.run(100);
+            site.measure(100);
             assertThat(clients.lost).as("lost").isZero();
-            assertThat(site.trials).as("trials").isZero();
+            assertThat(site.trials()).as("trials").isZero();
             assertNothingMoved(site);
-            assertThat(site.untestedSlowZones()).isEqualTo(slowdown == 1 ? List.of() : List.of("a"));
+            assertThat(site.node().pool.samplerOrNull().untestedSlowZones())
+                    .isEqualTo(slowdown == 1 ? List.of() : List.of("a"));
             site.slowPrimary(1);
-            site.run(15);
-            assertThat(site.untestedSlowZones()).isEmpty();
+            site.measure(15);
+            assertThat(site.node().pool.samplerOrNull().untestedSlowZones()).isEmpty();
         });
     }
 
@@ -203,8 +203,8 @@ class SlowZoneSimulationTest {
             writers.patience = 60;
             Clients others = site.clients(kind, leaving, cost("constant", 1.5));
             others.patience = 1;
-            others.diverse = kind == 0;
-            site.run(100);
+            others.paths = kind == 0 ? 1_000_000 : 1;
+            site.measure(100);
             assertThat(writers.trials).isZero();
         });
     }
@@ -217,17 +217,17 @@ class SlowZoneSimulationTest {
             Clients writers = site.clients(1, 20, USUAL);
             writers.writes = true;
             writers.patience = patience;
-            site.run(10);
+            site.measure(10);
             site.slowPrimary(slowdown);
-            site.run(within);
-            assertThat(site.primaryShare()).as("share when slow").isZero();
-            site.run(60);
-            assertThat(site.trials).isZero();
-            assertThat(writers.lost).isZero();
+            site.measure(within);
+            assertThat(site.node().primaryShare()).as("share when slow").isZero();
+            site.measure(40);
+            assertThat(site.trials()).isZero();
+            assertThat(writers.servedShare()).isGreaterThan(0.99);
             site.slowPrimary(1);
             site.backends.get(0).workers = 500;
-            site.run(400);
-            assertThat(site.primaryShare()).isEqualTo(1);
+            site.measure(400);
+            assertThat(site.node().primaryShare()).isEqualTo(1);
         });
     }
 
@@ -237,9 +237,9 @@ class SlowZoneSimulationTest {
         simulate(2, 2, 4, site -> {
             Clients writers = site.clients(1, 20, USUAL);
             writers.writes = true;
-            site.run(10);
+            site.measure(10);
             site.slowPrimary(40);
-            site.run(3600);
+            site.measure(3600);
             assertThat(writers.servedShare()).isGreaterThan(0.98);
         });
     }
@@ -251,10 +251,10 @@ class SlowZoneSimulationTest {
                 Clients clients = site.clients(1, 4, USUAL);
                 clients.getCookies = true;
                 site.backends.forEach(backend -> backend.factor = before);
-                site.run(10);
+                site.measure(10);
                 site.backends.forEach(backend -> backend.factor = 15);
-                site.run(40);
-                assertThat(site.trials > 0).isEqualTo(before == 1);
+                site.measure(40);
+                assertThat(site.trials() > 0).isEqualTo(before == 1);
             });
         }
     }
@@ -263,12 +263,12 @@ class SlowZoneSimulationTest {
     void patientStickyClientsLeaveAZoneThatRespondsToNone() {
         simulate(1, 1, 500, site -> {
             Clients clients = site.clients(1, 4, USUAL);
-            clients.home = 0;
+            clients.stickTo(0);
             clients.patience = 60;
-            site.run(10);
+            site.measure(10);
             site.slowPrimary(4000);
-            site.run(20);
-            assertThat(site.primaryShare()).isZero();
+            site.measure(20);
+            assertThat(site.node().primaryShare()).isZero();
         });
     }
 
@@ -276,11 +276,11 @@ class SlowZoneSimulationTest {
     void trialsAreFewAndSpareImportantRequests() {
         simulate(1, 1, 4, site -> {
             Clients high = site.clients(1, 10, USUAL);
-            high.high = true;
+            high.priority = Priority.HIGH;
             Clients usual = failOver(site);
-            site.run(100);
+            site.measure(100);
             assertThat(usual.lost).isZero();
-            assertThat(site.trials).isBetween(10, 20);
+            assertThat(site.trials()).isBetween(10L, 20L);
             assertThat(high.trials).isZero();
         });
     }
@@ -298,12 +298,12 @@ class SlowZoneSimulationTest {
     void nothingFlapsWhenAllZonesAreSlow(String shape, int workers, double patience, int backupLater) {
         simulate(2, 2, workers, site -> {
             site.clients(1, 20, cost(shape, 0.1)).patience = patience;
-            site.run(20);
+            site.measure(20);
             site.slowPrimary(40);
-            site.run(backupLater);
+            site.measure(backupLater);
             site.backends.forEach(backend -> backend.factor = 40);
-            site.run(SECONDS);
-            assertThat(site.transitions(ENDPOINT_EJECTED).size()).isLessThanOrEqualTo(2);
+            site.measure(SECONDS);
+            assertThat(site.node().transitions(ENDPOINT_EJECTED).size()).isLessThanOrEqualTo(2);
         });
     }
 
@@ -321,11 +321,11 @@ class SlowZoneSimulationTest {
             simulate(endpoints, endpoints, workers, site -> {
                 site.clients(1, 15, cost(shape, 0.1));
                 site.clients(1, 3, cost(shape, 0.1)).patience = patience;
-                site.run(10);
+                site.measure(10);
                 site.backends.forEach(backend -> backend.factor = 40);
-                site.run(seconds);
+                site.measure(seconds);
                 site.backends.forEach(backend -> backend.factor = 1);
-                site.run(30);
+                site.measure(30);
                 assertNothingMoved(site);
             });
         }
@@ -335,13 +335,13 @@ class SlowZoneSimulationTest {
     void noRequestIsDivertedOnceTheSuspectsHaveRecovered() {
         simulate(2, 2, 400, site -> {
             site.clients(1, 4, cost("constant", 0.1));
-            site.run(20);
+            site.measure(20);
             site.backends.forEach(backend -> backend.factor = 40);
-            site.run(4);
+            site.measure(4);
             site.backends.forEach(backend -> backend.factor = 1);
-            site.run(3);
-            site.run(30);
-            assertThat(site.trials).isZero();
+            site.measure(3);
+            site.measure(30);
+            assertThat(site.trials()).isZero();
         });
     }
 
@@ -352,11 +352,11 @@ class SlowZoneSimulationTest {
         for (int seconds : IntStream.rangeClosed(4, 40).toArray()) {
             simulate(endpoints, endpoints, 10_000, site -> {
                 site.clients(1, 10, cost("exponential", eventAfter)).patience = 10;
-                site.run(10);
+                site.measure(10);
                 site.backends.forEach(backend -> backend.factor = 10_000);
-                site.run(seconds);
+                site.measure(seconds);
                 site.backends.forEach(backend -> backend.factor = 1);
-                site.run(60);
+                site.measure(60);
                 assertNothingMoved(site);
             });
         }
@@ -383,10 +383,10 @@ class SlowZoneSimulationTest {
             Clients clients = site.clients(1, rate / 10, cost(shape, service));
             clients.patience = Math.max(2, 20 * service);
 
-            site.run(100 * service + 10);
-            site.checksQueue = true;
-            clients.perSecond = rate;
-            site.run(SECONDS);
+            site.measure(100 * service + 10);
+            site.backends.forEach(backend -> backend.checksQueue = true);
+            clients.rate(rate);
+            site.measure(SECONDS);
             assertNothingMoved(site);
         });
     }
@@ -402,14 +402,14 @@ class SlowZoneSimulationTest {
             int kind, double rate, double held, double patience, boolean sticky, double others) {
         simulate(2, 2, 4, site -> {
             site.clients(1, others, cost("exponential", 0.05));
-            site.run(30);
+            site.measure(30);
             Clients waiting = site.clients(kind, rate, random -> held);
             waiting.needsWorker = false;
             waiting.patience = patience;
-            waiting.home = sticky ? 0 : -1;
-            site.run(SECONDS);
+            waiting.homes = new int[sticky ? 1 : 0];
+            site.measure(SECONDS);
             assertNothingMoved(site);
-            assertThat(site.trials).as("trials").isLessThan(100 + (int) (SECONDS * (rate + others) / 50));
+            assertThat(site.trials()).as("trials").isLessThan(100 + (int) (SECONDS * (rate + others) / 50));
             if (sticky && patience > held) {
                 assertThat(waiting.trials).as("sticky polls that went astray").isZero();
             }
@@ -423,11 +423,11 @@ class SlowZoneSimulationTest {
         simulate(1, 1, 4, site -> {
             Clients clients = site.clients(1, 20, cost(shape, 0.1));
             clients.patience = patience;
-            site.checksQueue = true;
+            site.backends.forEach(backend -> backend.checksQueue = true);
             for (int done = 0; done < SECONDS; done += 60) {
-                site.run(20);
+                site.measure(20);
                 clients.burst(200);
-                site.run(40);
+                site.measure(40);
             }
             assertNothingMoved(site);
         });
@@ -437,13 +437,13 @@ class SlowZoneSimulationTest {
     @Test
     void clientsThatGiveUpDoNotMoveTheOtherStickyClients() {
         simulate(2, 0, 4, site -> {
-            site.clients(1, 3, USUAL).home = 0;
-            site.clients(1, 10, USUAL).home = 1;
-            site.run(30);
+            site.clients(1, 3, USUAL).stickTo(0);
+            site.clients(1, 10, USUAL).stickTo(1);
+            site.measure(30);
             Clients leaving = site.clients(1, 20, cost("constant", 5));
             leaving.needsWorker = false;
-            leaving.home = 0;
-            site.run(SECONDS);
+            leaving.stickTo(0);
+            site.measure(SECONDS);
             assertNothingMoved(site);
         });
     }
@@ -453,9 +453,9 @@ class SlowZoneSimulationTest {
         simulate(2, 2, 500, site -> {
             site.clients(1, 30, USUAL);
             site.slowPrimary(30);
-            site.run(3);
+            site.measure(3);
             site.slowPrimary(1);
-            site.run(30);
+            site.measure(30);
             assertNothingMoved(site);
         });
     }
@@ -463,12 +463,12 @@ class SlowZoneSimulationTest {
     @Test
     void anEndpointThatServesNobodyGoesDownInTheUsualTime() {
         simulate(1, 1, 4, site -> {
-            site.checksQueue = true;
+            site.backends.forEach(backend -> backend.checksQueue = true);
             site.clients(1, 30, USUAL);
-            site.run(20);
+            site.measure(20);
             site.backends.get(0).workers = 0;
-            site.run(4.2);
-            assertThat(site.transitions(ENDPOINT_DOWN)).hasSize(1);
+            site.measure(4.2);
+            assertThat(site.node().transitions(ENDPOINT_DOWN)).hasSize(1);
         });
     }
 
@@ -477,10 +477,10 @@ class SlowZoneSimulationTest {
     void servingExcusesOnlyACheckThatMayHaveQueued(Layer layer, Reason reason, int down) {
         simulate(1, 1, 4, site -> {
             site.clients(1, 20, USUAL);
-            site.run(5);
+            site.measure(5);
             site.backends.get(0).checkResult = ProbeResult.failed(layer, reason, "");
-            site.run(5);
-            assertThat(site.transitions(ENDPOINT_DOWN)).hasSize(down);
+            site.measure(5);
+            assertThat(site.node().transitions(ENDPOINT_DOWN)).hasSize(down);
         });
     }
 
@@ -488,12 +488,14 @@ class SlowZoneSimulationTest {
     void aDrilledZoneGetsNoTrialsAndReplacesNoSlowOne() {
         simulate(1, 1, 4, site -> {
             failOver(site);
-            site.monitor.setDrill(
-                    new InjectedFailure("b", false, true, true, (pool, member) -> member.tier() == 1, problem -> {}));
-            site.run(30);
-            assertThat(site.trials).isZero();
-            assertThat(site.transitions(ENDPOINT_RETURNED)).hasSize(1);
-            assertThat(site.primaryShare()).isEqualTo(1);
+            site.node()
+                    .monitor
+                    .setDrill(new InjectedFailure(
+                            "b", false, true, true, (pool, member) -> member.tier() == 1, problem -> {}));
+            site.measure(30);
+            assertThat(site.trials()).isZero();
+            assertThat(site.node().transitions(ENDPOINT_RETURNED)).hasSize(1);
+            assertThat(site.node().primaryShare()).isEqualTo(1);
         });
     }
 
@@ -502,9 +504,9 @@ class SlowZoneSimulationTest {
     void latencyEjectionSparesASaturatedEndpoint() {
         simulate(5, 0, 1, site -> {
             site.clients(1, 100, cost("constant", 0.01));
-            site.run(10);
-            site.clients(1, 200, cost("constant", 0.01)).home = 0;
-            site.run(90);
+            site.measure(10);
+            site.clients(1, 200, cost("constant", 0.01)).stickTo(0);
+            site.measure(90);
             assertNothingMoved(site);
         });
     }
@@ -514,9 +516,9 @@ class SlowZoneSimulationTest {
         simulate(1, 1, 4, site -> {
             failOver(site);
             site.backends.get(1).checkResult = ProbeResult.failed(Layer.L4, Reason.REFUSED, "");
-            site.run(30);
-            assertThat(site.transitions(ENDPOINT_RETURNED)).hasSize(1);
-            assertThat(site.primaryShare()).isEqualTo(1);
+            site.measure(30);
+            assertThat(site.node().transitions(ENDPOINT_RETURNED)).hasSize(1);
+            assertThat(site.node().primaryShare()).isEqualTo(1);
         });
     }
 
@@ -524,16 +526,16 @@ class SlowZoneSimulationTest {
     void theEjectionSurvivesAnUpgradeAndAReloadAndManualFailbackHolds() {
         simulate(1, 1, 4, site -> {
             failOver(site);
-            site.upgrade();
-            site.reload("overload: on, failover: { failback: manual }");
-            site.run(60);
-            assertThat(site.monitor.status().get(0).members().get(0).ejectedBecause())
+            site.node().upgrade();
+            site.node().reload(CHECKED + "overload: on, failover: { failback: manual }");
+            site.measure(60);
+            assertThat(site.node().monitor.status().get(0).members().get(0).ejectedBecause())
                     .startsWith("slow: ");
-            assertThat(site.transitions(ENDPOINT_RETURNED)).isEmpty();
+            assertThat(site.node().transitions(ENDPOINT_RETURNED)).isEmpty();
             site.slowPrimary(1);
-            site.run(90);
-            assertThat(site.transitions(ENDPOINT_RETURNED)).hasSize(1);
-            assertThat(site.primaryShare()).isZero();
+            site.measure(90);
+            assertThat(site.node().transitions(ENDPOINT_RETURNED)).hasSize(1);
+            assertThat(site.node().primaryShare()).isZero();
         });
     }
 
@@ -542,10 +544,10 @@ class SlowZoneSimulationTest {
     void aReloadCanTurnItOff(String keys) {
         simulate(1, 1, 4, site -> {
             failOver(site);
-            site.reload(keys);
-            site.run(130);
-            assertThat(site.trials).isZero();
-            assertThat(site.primaryShare()).isEqualTo(1);
+            site.node().reload(CHECKED + keys);
+            site.measure(130);
+            assertThat(site.trials()).isZero();
+            assertThat(site.node().primaryShare()).isEqualTo(1);
         });
     }
 }

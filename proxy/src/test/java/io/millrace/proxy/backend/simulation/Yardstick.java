@@ -1,0 +1,90 @@
+package io.millrace.proxy.backend.simulation;
+
+import io.millrace.healthcheck.AdminState;
+import io.millrace.healthcheck.event.Transition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Compares the settings of a pool in one {@link World}. */
+final class Yardstick {
+    static final String OFF = "ejection: off";
+    static final String DEFAULTS = "overload: off";
+    static final String OVERLOAD = "overload: on";
+
+    private static final int OPERATOR_SECONDS = 10;
+
+    static final double HARM = 0.02;
+    private static final double NEAR = 0.9;
+
+    /**
+     * The gains are served shares, less that with all reactions off.
+     *
+     * @param touched whether a reaction has failed a request of a healthy world, or moved a session or a write
+     * @param far whether {@code overload} misses 90 % of the best fixed setting
+     */
+    record Result(
+            boolean healthy, boolean touched, double defaultsGain, double overloadGain, boolean far, String world) {
+        boolean harmed() {
+            return Math.min(defaultsGain, overloadGain) < -HARM;
+        }
+    }
+
+    private Yardstick() {}
+
+    static Result measure(long seed) {
+        World off = new World(seed).simulate(OFF);
+        World defaults = new World(seed).simulate(DEFAULTS);
+        World overload = new World(seed).simulate(OVERLOAD);
+        boolean healthy = off.extent == World.Extent.NONE && off.score.failures() == 0;
+        return new Result(
+                healthy,
+                healthy
+                        && Stream.of(defaults, overload)
+                                .anyMatch(run -> run.score.failures() > 0 || movedMore(run, off)),
+                defaults.score.share() - off.score.share(),
+                overload.score.share() - off.score.share(),
+                fixedSettingExceeds(overload.score.settledShare() / NEAR, seed, off),
+                off.toString());
+    }
+
+    /** Health checks move sessions too, when a backend pauses. How many depends on chance, so only an ejection then counts. */
+    private static boolean movedMore(World run, World off) {
+        return run.moves() > off.moves()
+                && (off.moves() == 0
+                        || run.site.nodes.stream()
+                                .anyMatch(node -> !node.transitions(Transition.Kind.ENDPOINT_EJECTED)
+                                        .isEmpty()));
+    }
+
+    /** Tries a grid of fixed limits, with and without an operator who takes the faulty part out. */
+    private static boolean fixedSettingExceeds(double share, long seed, World off) {
+        List<String> grid = new ArrayList<>(List.of(OFF));
+        for (double perWorker : new double[] {1, 2.5}) {
+            for (double ofPatience : new double[] {0.1, 0.5}) {
+                grid.add(OFF
+                        + ", limits: { per-endpoint: %d, queue: 10000, queue-timeout: %dms }"
+                                .formatted((int) Math.ceil(perWorker * off.workers / off.site.nodeCount), (int)
+                                        (1000 * ofPatience * Math.min(off.patience, 60 + off.service))));
+            }
+        }
+        boolean partial = !off.faulty().isEmpty() && off.faulty().size() < off.site.backends.size();
+        Predicate<World> exceeds = run -> run.score.settledShare() > share;
+        return share < 1
+                && grid.stream()
+                        .anyMatch(setting -> exceeds.test(setting.equals(OFF) ? off : new World(seed).simulate(setting))
+                                || (partial
+                                        && exceeds.test(
+                                                withOperator(new World(seed)).simulate(setting))));
+    }
+
+    private static World withOperator(World world) {
+        Map.of(world.faultAt, AdminState.MAINTENANCE, world.returnAt, AdminState.READY)
+                .forEach((at, state) -> world.site.time.after(
+                        at + OPERATOR_SECONDS,
+                        () -> world.site.nodes.forEach(node -> node.override(world.faulty(), state))));
+        return world;
+    }
+}
