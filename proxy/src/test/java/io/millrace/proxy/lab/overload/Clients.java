@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
 /** Clients that arrive as a Poisson process, whatever the responses do. Each sends one request and waits a while. */
 final class Clients implements AutoCloseable {
@@ -31,7 +32,20 @@ final class Clients implements AutoCloseable {
 
     /** Sends requests for random targets to random nodes. Returns when the time is over, before the last responses. */
     Period send(int perSecond, int seconds, List<String> targets) {
-        List<CompletableFuture<Result>> results = new ArrayList<>();
+        return new Period(seconds, arrive(perSecond, seconds, () -> {
+            String target = targets.get(random.nextInt(targets.size()));
+            InetSocketAddress node = nodes.get(random.nextInt(nodes.size()));
+            return CompletableFuture.supplyAsync(() -> request(node, target), threads);
+        }));
+    }
+
+    /** The same for any blocking call. */
+    <T> List<CompletableFuture<T>> call(int perSecond, int seconds, Supplier<T> call) {
+        return arrive(perSecond, seconds, () -> CompletableFuture.supplyAsync(call, threads));
+    }
+
+    private <T> List<T> arrive(int perSecond, int seconds, Supplier<T> client) {
+        List<T> results = new ArrayList<>();
         long startNanos = System.nanoTime();
         long lengthNanos = Duration.ofSeconds(seconds).toNanos();
         // Given their number, Poisson arrivals are uniform. This way, even a short period has the stated rate.
@@ -39,20 +53,18 @@ final class Clients implements AutoCloseable {
                 .sorted()
                 .toArray();
         for (long offsetNanos : offsets) {
-            String target = targets.get(random.nextInt(targets.size()));
-            InetSocketAddress node = nodes.get(random.nextInt(nodes.size()));
             pauseUntil(startNanos + offsetNanos);
-            results.add(CompletableFuture.supplyAsync(() -> request(node, target), threads));
+            results.add(client.get());
         }
         pauseUntil(startNanos + lengthNanos);
-        return new Period(seconds, results);
+        return results;
     }
 
     private static void pauseUntil(long nanos) {
         Pace.pause(Duration.ofNanos(nanos - System.nanoTime()));
     }
 
-    private Result request(InetSocketAddress node, String target) {
+    Result request(InetSocketAddress node, String target) {
         long startNanos = System.nanoTime();
         String response;
         try (Socket socket = new Socket()) {

@@ -55,6 +55,14 @@ final class Gunicorn implements AutoCloseable {
         Files.delete(directory.resolve("slow"));
     }
 
+    void returnErrors(boolean on) throws IOException {
+        if (on) {
+            Files.createFile(directory.resolve("broken"));
+        } else {
+            Files.delete(directory.resolve("broken"));
+        }
+    }
+
     /** Kills the master first, because it would replace its workers. */
     void kill() {
         if (process.alive()) {

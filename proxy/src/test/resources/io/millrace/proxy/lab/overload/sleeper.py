@@ -1,6 +1,7 @@
 """A WSGI application that sleeps for the milliseconds in the query, or for 4 s while the file "slow" exists.
 
-/repeat returns the request's body as many times as the query says.
+/repeat returns the request's body as many times as the query says. A path that ends in /large has 9,000 bytes.
+Pages return 500 while the file "broken" exists.
 """
 import os
 import time
@@ -13,8 +14,12 @@ def application(request, start_response):
         return [body] * times
     if request["PATH_INFO"] != "/health":
         time.sleep(4 if os.path.exists("slow") else int(request["QUERY_STRING"]) / 1000)
-    start_response("200 OK", [("Content-Length", "0"), ("X-Port", request["SERVER_PORT"])])
-    return []
+        if os.path.exists("broken"):
+            start_response("500 Internal Server Error", [("Content-Length", "0")])
+            return []
+    body = b"x" * 9000 if request["PATH_INFO"].endswith("/large") else b""
+    start_response("200 OK", [("Content-Length", str(len(body))), ("X-Port", request["SERVER_PORT"])])
+    return [body]
 
 
 os.write(1, b"worker ready\n")
