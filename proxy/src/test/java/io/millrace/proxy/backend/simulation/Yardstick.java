@@ -50,13 +50,14 @@ final class Yardstick {
                 off.toString());
     }
 
-    /** Health checks move sessions too, when a backend pauses. How many depends on chance, so only an ejection then counts. */
+    /** A check that times out moves traffic with reactions off too. When that happens is chance, so only an ejection then counts. */
     private static boolean movedMore(World run, World off) {
         return run.moves() > off.moves()
-                && (off.moves() == 0
-                        || run.site.nodes.stream()
-                                .anyMatch(node -> !node.transitions(Transition.Kind.ENDPOINT_EJECTED)
-                                        .isEmpty()));
+                && (!had(run, Transition.Kind.ENDPOINT_DOWN) || had(run, Transition.Kind.ENDPOINT_EJECTED));
+    }
+
+    private static boolean had(World run, Transition.Kind kind) {
+        return run.site.nodes.stream().anyMatch(node -> !node.transitions(kind).isEmpty());
     }
 
     /** Tries a grid of fixed limits, with and without an operator who takes the faulty part out. */
