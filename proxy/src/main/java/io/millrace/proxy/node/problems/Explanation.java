@@ -34,6 +34,11 @@ record Explanation(String cause, String advice) {
                     ? of("a client's new flows are dropped at its flow limit", "raise udp.max-flows-per-source")
                     : of("flows are dropped at the flow limit", "raise udp.max-flows, or lower udp.idle-timeout");
         }
+        if (cause.word().equals("handshake_overload")) {
+            return of(
+                    "new clients arrive faster than this node can do TLS handshakes",
+                    "add cores or nodes, use an ECDSA certificate, or set connection-limit");
+        }
         if (!cause.equals(Cause.LISTENER_FULL)) {
             return of("new clients are turned away at the TLS handshake limit", "raise tls.max-handshakes");
         }

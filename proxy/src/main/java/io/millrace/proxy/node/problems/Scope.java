@@ -20,7 +20,7 @@ enum Scope {
     static Scope of(Cause cause) {
         return switch (cause.word()) {
             case "node_full", "out_of_memory", "out_of_resources", "bug" -> NODE;
-            case "listener_full", "too_many_handshakes", "source_full", "evicted" -> LISTENER;
+            case "listener_full", "too_many_handshakes", "handshake_overload", "source_full", "evicted" -> LISTENER;
             case "auth_failed", "auth_overloaded", "file_error", "files_overloaded", "body_unreadable", "slow_policy" ->
                 ROUTE;
             case "local_4xx",

@@ -45,6 +45,8 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
 
     /** How long each step may still take once the listener has ended, 1 s: enough for a handshake with the other side of the earth. */
     static final long LAST_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** How long a client may wait in the {@link HandshakeScheduler}. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** The heap of an entrance with its steps and its client. */
     private static final int OBJECT_BYTES = 768;
 
@@ -57,6 +59,8 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     private TcpSocket socket;
     private Client client;
     private Step step;
+    private long stepBegunNanos;
+    private HandshakeScheduler.Ticket ticketOrNull;
     private PoolRoute route;
     private String refusalOrNull;
     private boolean heard;
@@ -148,8 +152,35 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
             handOver();
             return;
         }
-        worker.setDeadline(deadline, draining ? Math.min(LAST_STEP_NANOS, step.limitNanos()) : step.limitNanos());
+        stepBegunNanos = worker.ranNanos();
+        limitStep(step.limitNanos());
         step.begin(this);
+    }
+
+    private void limitStep(long leftNanos) {
+        worker.setDeadline(deadline, draining ? Math.min(LAST_STEP_NANOS, leftNanos) : leftNanos);
+    }
+
+    /** Runs {@code handshake} when the worker has time for it. The wait does not count against the step's time. */
+    void schedule(Runnable handshake) {
+        long leftNanos = Math.max(0, step.limitNanos() - (worker.ranNanos() - stepBegunNanos));
+        worker.setDeadline(deadline, MAX_WAIT_NANOS);
+        ticketOrNull = HandshakeScheduler.of(worker)
+                .add(() -> resume(handshake, leftNanos), () -> fail(EntranceFailure.HANDSHAKE_OVERLOAD));
+    }
+
+    private void resume(Runnable handshake, long leftNanos) {
+        ticketOrNull = null;
+        limitStep(leftNanos);
+        try {
+            // A socket reports its close in a later turn.
+            if (socket.open()) {
+                handshake.run();
+            }
+        } catch (RuntimeException | Error fault) {
+            onFailed(fault);
+        }
+        worker.memory().enforce();
     }
 
     private void handOver() {
@@ -240,7 +271,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     /** Ends the connection, and counts why. What was written before still leaves where the socket can send it at once. */
     void fail(EntranceFailure failure) {
         if (!over) {
-            end(failure);
+            end(ticketOrNull == null ? failure : HandshakeScheduler.of(worker).cancel(ticketOrNull, failure));
             socket.close();
         }
     }
@@ -302,8 +333,8 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     /** A client that is about to ask is let in, and served once. */
     @Override
     public void drain() {
-        if (!over) {
-            draining = true;
+        draining = true;
+        if (!over && ticketOrNull == null) {
             worker.setDeadline(deadline, LAST_STEP_NANOS);
         }
     }

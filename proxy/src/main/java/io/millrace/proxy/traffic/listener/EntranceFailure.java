@@ -29,6 +29,8 @@ public enum EntranceFailure {
     HANDSHAKE_FAILED(By.RULES),
     /** As many handshakes were in progress as may be, and it was the one too many, or silent in the place of another. */
     TOO_MANY_HANDSHAKES(By.RESOURCES),
+    /** It left, or was dropped, while it waited for the worker to have time for its handshake. */
+    HANDSHAKE_OVERLOAD(By.RESOURCES),
     /** It was closed to keep the node within its memory budget. */
     OUT_OF_MEMORY(By.RESOURCES),
     /** The client ended the connection. */

@@ -11,6 +11,8 @@ import io.millrace.proxy.net.tls.TlsSocket;
 import io.millrace.proxy.net.tls.hello.Alert;
 import io.millrace.proxy.net.tls.hello.ClientHello;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.Arrays;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
@@ -24,11 +26,18 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
 
     /*
      *   HELLO: the entrance reads the first message, by which certificate and pool are chosen
+     *     │
+     *   QUEUED: in the HandshakeScheduler; the entrance reads on, to see whether the client leaves
      *     │ the message goes on to a TLS socket, put over the entrance's
      *   HANDSHAKE: the TLS socket reads; the entrance is its handler and hears of nothing but its end
      *     │ onHandshake
      *   done: the protocol reads from the TLS socket
      */
+    private static final byte[] NOTHING = new byte[0];
+
+    /** Reading pauses once a queued client has sent this much behind its ClientHello. */
+    private static final int MAX_EARLY_BYTES = 4096;
+
     private final ServerTls tls;
     private final ServerNames namesOrNull;
     private final Greeting greeting = new Greeting();
@@ -36,6 +45,8 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
     private String serverName;
     private SSLEngine engine;
     private boolean challenge;
+    private boolean queued;
+    private byte[] early = NOTHING;
     private HandshakeQueue inProgress;
 
     /** @param namesOrNull null where all clients go the same way */
@@ -74,17 +85,34 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
 
     @Override
     public void onData(Entrance owner, ByteBuf in) {
+        if (queued) {
+            keepEarly(in);
+            return;
+        }
         ClientHello hello = greeting.takeOrNull(entrance, in);
         if (hello == null) {
             return;
         }
         challenge = tls.answersChallenge(hello);
-        if ((challenge || namesOrNull == null || namesOrNull.choose(entrance, hello)) && takePlace()) {
-            shakeHands(hello);
+        if (challenge || namesOrNull == null || namesOrNull.choose(entrance, hello)) {
+            queued = true;
+            entrance.schedule(() -> shakeHands(hello));
         }
     }
 
+    /** A TLS 1.3 client may send ChangeCipherSpec and early data without waiting for the server. */
+    private void keepEarly(ByteBuf in) {
+        int kept = early.length;
+        early = Arrays.copyOf(early, kept + in.readableBytes());
+        in.readBytes(early, kept, in.readableBytes());
+        entrance.socket().reading(early.length < MAX_EARLY_BYTES);
+    }
+
     private void shakeHands(ClientHello hello) {
+        if (!takePlace()) {
+            return;
+        }
+        entrance.socket().reading(true);
         if (!challenge && !tls.speaksOneOf(hello.protocols())) {
             String reason = "none of the protocols that it offers is spoken here";
             Greeting.refuse(entrance, EntranceFailure.HANDSHAKE_FAILED, reason, Alert.NO_APPLICATION_PROTOCOL);
@@ -102,6 +130,7 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
         TcpSocket lower = entrance.socket();
         entrance.socket(new TlsSocket(entrance.worker(), lower, engine, this));
         entrance.passOnTo(lower, greeting.taken());
+        entrance.passOnTo(lower, Unpooled.wrappedBuffer(early));
     }
 
     @Override
@@ -133,7 +162,7 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
 
     @Override
     public int heldBytes() {
-        return greeting.heldBytes();
+        return greeting.heldBytes() + early.length;
     }
 
     @Override

@@ -168,6 +168,7 @@ class UnservedClientsTest {
         "SHED, queue_full, pool shop, its queue is full",
         "SHED, listener_full, listener web, max-connections",
         "SHED, too_many_handshakes, listener web, tls.max-handshakes",
+        "SHED, handshake_overload, listener web, ECDSA",
         "SHED, node_full, this node, limits.connections",
         "SHED, out_of_memory, this node, node.memory-budget",
         "SHED, out_of_resources, this node, file descriptor limit",
