@@ -22,8 +22,8 @@ import org.snakeyaml.engine.v2.nodes.Node;
  *
  * <p>Only a file that is not YAML ends at its first problem, since what follows cannot be told.
  *
- * <p>Limits: the size in {@link FileLimits}, 32 levels, 150,000 values with aliases followed (more in {@code gtm}), 1,000
- * listeners, 10,000 routes, 10,000 pools and 20,000 endpoints; what lies above is a problem, found before memory or time
+ * <p>Limits: the size and the values in {@link FileLimits}, 32 levels, and the numbers of listeners, routes, pools and
+ * endpoints in {@link ConfigSpec}; what lies above is a problem, found before memory or time
  * is spent on it. At most 100 problems are listed.
  *
  * <p>Errors: never thrown, always a value.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.proxy.config.schema.FileLimits;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("lab")
 final class ConfigLimitsTest {
     private static final Duration BOUND = Duration.ofSeconds(60);
+
+    /** For each mebibyte of text, rounded up. */
     private static final long MAX_ALLOCATED_BYTES = 1L << 30;
 
     @Test
@@ -56,13 +59,13 @@ final class ConfigLimitsTest {
     @Test
     void refusesMoreEndpointsInAllPoolsThanItsLimit() {
         String endpoints =
-                IntStream.rangeClosed(1, 10_001).mapToObj(i -> "10.0.0.1:" + i).collect(Collectors.joining(", "));
+                IntStream.rangeClosed(1, 25_001).mapToObj(i -> "10.0.0.1:" + i).collect(Collectors.joining(", "));
         List<String> problems =
                 bounded("listeners: [ { name: a, bind: 127.0.0.1:80, protocol: tcp, pool: p } ]\npools:\n"
                         + "  - { name: p, zones: &z [ { name: z, endpoints: [ " + endpoints + " ] } ] }\n"
                         + "  - { name: q, zones: *z }\n");
         assertThat(problems)
-                .containsExactly("t.yaml:4:5: pools[1]: too many endpoints in all pools (expected: at most 20000)");
+                .containsExactly("t.yaml:4:5: pools[1]: too many endpoints in all pools (expected: at most 50000)");
     }
 
     @Test
@@ -77,8 +80,9 @@ final class ConfigLimitsTest {
     }
 
     @Test
+    @Tag("config")
     void refusesMoreRoutesInAllListenersThanItsLimit() {
-        String routes = IntStream.rangeClosed(1, 5001)
+        String routes = IntStream.rangeClosed(1, 50_001)
                 .mapToObj(i -> "{ match: { path: /" + i + " }, pool: p }")
                 .collect(Collectors.joining(", "));
         List<String> problems = bounded("listeners:\n"
@@ -87,7 +91,7 @@ final class ConfigLimitsTest {
                 + "pools: [ { name: p, zones: [ { name: z, endpoints: [ 10.0.0.1:80 ] } ] } ]\n");
         assertThat(problems)
                 .containsExactly(
-                        "t.yaml:3:5: listeners[1]: too many routes in all listeners (expected: at most 10000)");
+                        "t.yaml:3:5: listeners[1]: too many routes in all listeners (expected: at most 100000)");
     }
 
     @Test
@@ -117,11 +121,12 @@ final class ConfigLimitsTest {
     }
 
     @Test
+    @Tag("config")
     void stopsAtTheNumberOfValuesInAFile() {
-        assertThat(bounded("[" + "a,".repeat(200_000) + "]"))
+        assertThat(bounded("[" + "a,".repeat(FileLimits.values()) + "]"))
                 .singleElement()
                 .asString()
-                .endsWith("too many values (expected: at most 150000)");
+                .contains("too many values (expected: at most " + FileLimits.values());
     }
 
     @ParameterizedTest
@@ -206,7 +211,8 @@ final class ConfigLimitsTest {
         return assertTimeoutPreemptively(BOUND, () -> {
             long before = threads.getCurrentThreadAllocatedBytes();
             List<String> problems = ConfigReaderTest.invalid(text);
-            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(MAX_ALLOCATED_BYTES);
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before)
+                    .isLessThan(MAX_ALLOCATED_BYTES * (1 + (text.length() >> 20)));
             return problems;
         });
     }

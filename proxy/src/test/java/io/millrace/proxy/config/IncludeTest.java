@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -245,10 +246,11 @@ final class IncludeTest {
     }
 
     @Test
+    @Tag("config")
     void theFilesShareTheLimits() throws IOException {
         List<String> names = List.of("sites/b.yaml", "sites/c.yaml");
         for (String name : names) {
-            write(name, "x-a: [" + "a,".repeat(76_000) + "]");
+            write(name, "x-a: [" + "a,".repeat(FileLimits.values() / 2) + "]");
         }
         assertThat(problems()).singleElement().asString().contains("sites/c.yaml:1:", "too many values");
         for (String name : names) {

@@ -26,7 +26,7 @@ import java.util.TreeSet;
  * @param complaints what had to be left out, in words
  */
 record Expansion(List<PoolConfig> pools, List<String> complaints) {
-    static final int MAX_ENDPOINTS = 20_000;
+    static final int MAX_ENDPOINTS = 50_000;
 
     static Expansion of(List<PoolConfig> pools, Map<String, KnownName> known) {
         return new Making(known).all(pools);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RecentAddresses {
     private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(15);
-    private static final int MAX_NAMES = 40_000;
+    private static final int MAX_NAMES = 2 * Expansion.MAX_ENDPOINTS;
 
     private record LastUse(List<InetAddress> addresses, long atNanos) {}
 

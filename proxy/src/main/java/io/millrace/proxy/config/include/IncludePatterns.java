@@ -28,7 +28,7 @@ import org.jspecify.annotations.NullMarked;
 /** Finds and reads the files that {@code include} names. Problems go to the reading. */
 @NullMarked
 public final class IncludePatterns {
-    private static final int MAX_FILES = 10_000;
+    private static final int MAX_FILES = 20_000;
     private static final int MAX_DIRECTORY_ENTRIES = 200_000;
     private static final Pattern WILDCARD = Pattern.compile("[*?\\[{]");
 

@@ -23,7 +23,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  */
 @NullMarked
 final class TreeEditor {
-    private static final int MAX_STEPS = 20 * Reading.MAX_VALUES;
+    private static final int STEPS_PER_VALUE = 20;
 
     private final Reading reading;
     private long steps;
@@ -113,12 +113,13 @@ final class TreeEditor {
     }
 
     private <T> List<T> counted(Node node, List<T> children) {
-        if (steps <= MAX_STEPS && steps + children.size() > MAX_STEPS) {
+        int maxSteps = STEPS_PER_VALUE * reading.maxValues();
+        if (steps <= maxSteps && steps + children.size() > maxSteps) {
             reading.refuse(
                     spot(node),
-                    "too many values once aliases are followed (expected: at most " + Reading.MAX_VALUES + ")");
+                    "too many values once aliases are followed (expected: at most " + reading.maxValues() + ")");
         }
         steps += children.size();
-        return steps > MAX_STEPS ? List.of() : children;
+        return steps > maxSteps ? List.of() : children;
     }
 }

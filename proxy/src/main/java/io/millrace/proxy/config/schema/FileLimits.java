@@ -21,6 +21,11 @@ public final class FileLimits {
     private static final int HEAP_PER_LIST_BYTE = 64;
 
     private static final int HEAP_PER_NODE = 160;
+
+    /** Routes and pools are compiled, and a reload holds them twice. */
+    private static final int HEAP_PER_VALUE = 640;
+
+    private static final int VALUES_PER_NODE = 10;
     private static final long HEAP = Runtime.getRuntime().maxMemory();
 
     private FileLimits() {}
@@ -29,9 +34,23 @@ public final class FileLimits {
         return mebibytes() << 20;
     }
 
-    /** The most keys, values and aliases as written. */
+    /** The most keys, values and aliases as written, in files with a large section. */
     static int nodes() {
-        return (int) Math.min(MAX_NODES, Math.max(Reading.MAX_VALUES, HEAP / HEAP_PER_NODE / 10_000 * 10_000));
+        return fitting(HEAP_PER_NODE);
+    }
+
+    /** The same in other files. */
+    public static int values() {
+        return fitting(HEAP_PER_VALUE);
+    }
+
+    /** The most values that aliases may make of these nodes, so that a small file is always cheap to read. */
+    static int expandedValues(int nodes) {
+        return Math.max(Reading.MAX_VALUES, Math.min(values(), VALUES_PER_NODE * nodes));
+    }
+
+    private static int fitting(int heapPerItem) {
+        return (int) Math.min(MAX_NODES, Math.max(Reading.MAX_VALUES, HEAP / heapPerItem / 10_000 * 10_000));
     }
 
     /** The size limit of a file that is parsed into many small objects, such as users or revoked certificates. */
@@ -45,7 +64,7 @@ public final class FileLimits {
     }
 
     static String tooManyNodes(int limit) {
-        return "too many values (expected: at most " + limit + heapHint(limit == nodes() && limit < MAX_NODES) + ")";
+        return "too many values (expected: at most " + limit + heapHint(limit < MAX_NODES) + ")";
     }
 
     private static int mebibytes() {

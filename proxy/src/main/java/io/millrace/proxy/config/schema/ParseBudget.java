@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /** What the files of one reading have used of the parser's limits, which they share. */
 @NullMarked
 final class ParseBudget {
-    int maxNodes = Reading.MAX_VALUES;
+    int maxNodes = FileLimits.values();
     int nodes;
     /** Sources and entries of merge keys. */
     int merged;

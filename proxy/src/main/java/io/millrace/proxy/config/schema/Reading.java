@@ -20,11 +20,13 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
  * One pass over a file and its includes: the problems found so far and the values it may still look at.
  *
  * <p>Limits: the first 100 problems are kept, the others counted; aliases let a small file name more values than it
- * holds, so every value that is looked at counts, and nothing is read after {@value #MAX_VALUES}. The address pools and
+ * holds, so every value that is looked at counts, and nothing is read after {@link #maxValues}. The address pools and
  * services of {@code gtm} are kept in a compact form, and have a larger limit of their own.
  */
 public final class Reading {
     static final int MAX_PROBLEMS = 100;
+
+    /** The limit for a small file or a small heap. */
     public static final int MAX_VALUES = 150_000;
 
     private final String file;
@@ -171,6 +173,16 @@ public final class Reading {
         }
     }
 
+    /** Raises the limit to suit the number of nodes in the files parsed so far. */
+    void onParsed(int nodes) {
+        maxValues = FileLimits.expandedValues(nodes);
+    }
+
+    /** The most values once aliases are followed. */
+    public int maxValues() {
+        return maxValues;
+    }
+
     /** Whether one more value may be looked at; the first refusal is a problem at that value. */
     public boolean tryVisit(Node node, String path) {
         values++;
@@ -185,14 +197,15 @@ public final class Reading {
     /** Runs a part of the reading whose values count against {@link FileLimits#nodes} and not against the usual limit. */
     public void withLargeLimit(Runnable part) {
         int outside = values;
-        if (outside > MAX_VALUES) {
+        int usual = maxValues;
+        if (outside > usual) {
             return;
         }
         values = 0;
         maxValues = FileLimits.nodes();
         part.run();
         values = outside;
-        maxValues = MAX_VALUES;
+        maxValues = usual;
     }
 
     /** Notes that the value of a node is nobody's business. */

@@ -63,6 +63,7 @@ public final class YamlTree {
             Parser parser = parser(text, settings, budget);
             Node root = onlyDocumentOrNull(new CompactComposer(settings, parser), expected, reading);
             boolean mayMerge = root != null && text.contains("<<");
+            reading.onParsed(budget.nodes);
             return mayMerge && !MergeKeys.resolve(root, budget, reading) ? null : root;
         } catch (TooMuch tooMuch) {
             reading.refuse(tooMuch.mark, tooMuch.getMessage());

@@ -35,13 +35,13 @@ import org.snakeyaml.engine.v2.nodes.Node;
  */
 public final class ConfigSpec {
     static final int MAX_LISTENERS = 1000;
-    public static final int MAX_POOLS = 10_000;
+    public static final int MAX_POOLS = 20_000;
 
     /** Of pools that say so: with those that flows have by themselves, no more than nodes can compare. */
     static final int MAX_TABLES = 500;
 
-    static final int MAX_ROUTES = 10_000;
-    public static final int MAX_ENDPOINTS = 20_000;
+    static final int MAX_ROUTES = 100_000;
+    public static final int MAX_ENDPOINTS = 50_000;
     static final int MAX_CONNECTIONS = 10_000_000;
 
     private static final List<FeatureSpec> FEATURES = Extensions.of(FeatureSpec.class);

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 
 /** The keys of {@code tls} of a listener. */
 public final class TlsSpec {
-    private static final int MAX_CERTIFICATES = 1000;
+    private static final int MAX_CERTIFICATES = 20_000;
     private static final int MAX_PROTOCOLS = 16;
 
     /** RFC 7301, section 3.1. */

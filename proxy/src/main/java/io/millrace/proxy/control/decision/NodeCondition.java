@@ -3,11 +3,11 @@ package io.millrace.proxy.control.decision;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.healthcheck.tier.FailbackProgress.Phase;
 import io.millrace.sessionsync.key.Mix;
+import io.millrace.sessionsync.shared.NodeReports;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -48,14 +48,16 @@ public record NodeCondition(
     public static final NodeCondition STARTING =
             new NodeCondition(State.UNSETTLED, 0, Set.of(), Set.of(), Map.of(), Map.of());
 
-    /** Each list is cut to this length, so that the three fit into one report. */
+    /** The most failbacks, and the most holds, in one report. The served pools get the room that they leave. */
     public static final int MAX_ITEMS = 6_000;
 
     private static final byte VERSION = 1;
     private static final List<State> STATES = List.of(State.UNSETTLED, State.WITHDRAWN, State.YIELDING, State.READY);
     private static final List<Phase> PHASES = List.of(Phase.FAILED, Phase.OPERATOR, Phase.HOLD_DOWN, Phase.RAMP);
     private static final int HEAD_BYTES = 16;
-    private static final int ITEM_BYTES = 9 + 16 + 13;
+    private static final int POOL_BYTES = 9;
+    private static final int TIER_BYTES = 16;
+    private static final int HOLD_BYTES = 13;
 
     /** Whether a node is ready, or why not. */
     public enum State {
@@ -108,7 +110,6 @@ public record NodeCondition(
     }
 
     byte[] encode() {
-        List<Long> served = servedPools.stream().sorted().limit(MAX_ITEMS).toList();
         List<Map.Entry<Long, FailbackProgress>> tiers = new TreeMap<>(failbacks)
                 .entrySet().stream()
                         .flatMap(pool -> pool.getValue().stream().map(tier -> Map.entry(pool.getKey(), tier)))
@@ -116,8 +117,12 @@ public record NodeCondition(
                         .toList();
         List<Map.Entry<Long, PolicyHold>> holds =
                 new TreeMap<>(policyHolds).entrySet().stream().limit(MAX_ITEMS).toList();
-        int longest = Math.max(served.size(), Math.max(tiers.size(), holds.size()));
-        ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + ITEM_BYTES * longest);
+        int otherBytes = HEAD_BYTES + TIER_BYTES * tiers.size() + HOLD_BYTES * holds.size();
+        List<Long> served = servedPools.stream()
+                .sorted()
+                .limit((NodeReports.MAX_BYTES - otherBytes) / POOL_BYTES)
+                .toList();
+        ByteBuffer out = ByteBuffer.allocate(otherBytes + POOL_BYTES * served.size());
         out.put(VERSION).put((byte) STATES.indexOf(state)).putLong(addresses).putShort((short) served.size());
         served.forEach(pool -> out.putLong(pool).put((byte) (confirmedPools.contains(pool) ? 1 : 0)));
         out.putShort((short) tiers.size());
@@ -132,7 +137,7 @@ public record NodeCondition(
             out.putLong(each.getKey()).put((byte) (each.getValue().proven() ? 1 : 0));
             out.putInt(holdDown == null ? -1 : seconds(holdDown.toNanos()));
         }
-        return Arrays.copyOf(out.array(), out.position());
+        return out.array();
     }
 
     private static int seconds(long nanos) {

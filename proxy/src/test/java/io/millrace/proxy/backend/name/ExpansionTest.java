@@ -69,13 +69,13 @@ final class ExpansionTest {
     @Test
     void staysWithinTheNumberOfEndpointsThatAConfigurationMayWrite() {
         String[] addresses = IntStream.range(0, 64).mapToObj(i -> "10.0.0." + i).toArray(String[]::new);
-        List<String> names = IntStream.range(0, 400)
+        List<String> names = IntStream.range(0, 800)
                 .mapToObj(i -> "n" + i + ".example:" + (i + 1))
                 .toList();
         names.forEach(name -> known(name.substring(0, name.indexOf(':')), addresses));
         Expansion expansion = Expansion.of(pools(String.join(", ", names)), known);
         assertThat(endpoints(expansion)).hasSize(Expansion.MAX_ENDPOINTS);
-        assertThat(expansion.complaints()).hasSize(400 - 20_000 / 64);
+        assertThat(expansion.complaints()).hasSize(800 - 50_000 / 64);
     }
 
     @Test

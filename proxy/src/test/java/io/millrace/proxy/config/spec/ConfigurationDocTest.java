@@ -56,10 +56,10 @@ final class ConfigurationDocTest {
                         "32 levels",
                         "150,000 values",
                         "1,000 listeners",
-                        "10,000 routes",
-                        "10,000 pools",
+                        "100,000 routes",
+                        "20,000 pools",
                         "64 zones",
-                        "20,000\nendpoints");
+                        "50,000 endpoints");
         assertThat(List.of(
                         YamlTree.MAX_DEPTH,
                         Reading.MAX_VALUES,
@@ -67,7 +67,7 @@ final class ConfigurationDocTest {
                         ConfigSpec.MAX_ROUTES,
                         ConfigSpec.MAX_POOLS,
                         ConfigSpec.MAX_ENDPOINTS))
-                .containsExactly(32, 150_000, 1000, 10_000, 10_000, 20_000);
+                .containsExactly(32, 150_000, 1000, 100_000, 20_000, 50_000);
     }
 
     @Test

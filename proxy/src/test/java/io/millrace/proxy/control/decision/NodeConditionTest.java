@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.healthcheck.tier.FailbackProgress.Phase;
+import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.control.decision.NodeCondition.PolicyHold;
 import io.millrace.proxy.control.decision.NodeCondition.State;
 import io.millrace.sessionsync.shared.NodeReports;
@@ -82,6 +83,15 @@ final class NodeConditionTest {
                 ids.stream().collect(Collectors.toMap(id -> id, id -> new PolicyHold(true, null))));
 
         assertThat(large.encode()).hasSizeLessThanOrEqualTo(NodeReports.MAX_BYTES);
-        assertThat(decode(large.encode()).servedPools()).hasSize(NodeCondition.MAX_ITEMS);
+        assertThat(decode(large.encode()).servedPools()).hasSize(7_331);
+    }
+
+    @Test
+    void reportsAllPoolsOfTheLargestConfiguration() {
+        Set<Long> pools =
+                Set.copyOf(LongStream.range(0, ConfigSpec.MAX_POOLS).boxed().toList());
+        NodeCondition large = new NodeCondition(NodeCondition.State.READY, 0, pools, pools, Map.of(), Map.of());
+
+        assertThat(decode(large.encode())).isEqualTo(large);
     }
 }
