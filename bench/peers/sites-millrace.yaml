@@ -8,7 +8,7 @@ listeners:
     tls:
       certificates:
 @EACH@
-        - certificate: @WORK@/sites/@HOST@.pem
+        - certificate: @WORK@/sites-@SIZE@/@HOST@.pem
 @END@
     routes:
 @EACH@

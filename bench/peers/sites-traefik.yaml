@@ -19,5 +19,5 @@ tls:
       defaultCertificate: { certFile: @WORK@/server.pem, keyFile: @WORK@/server.key }
   certificates:
 @EACH@
-    - { certFile: @WORK@/sites/@HOST@.pem, keyFile: @WORK@/sites/@HOST@.pem }
+    - { certFile: @WORK@/sites-@SIZE@/@HOST@.pem, keyFile: @WORK@/sites-@SIZE@/@HOST@.pem }
 @END@

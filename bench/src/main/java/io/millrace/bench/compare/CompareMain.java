@@ -1,5 +1,6 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.events.EventsStudy;
 import io.millrace.bench.compare.forwarding.FlowsStudy;
 import io.millrace.bench.compare.forwarding.ForwardingStudy;
 import io.millrace.bench.compare.host.CannotCompare;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench/compare",
         description = "Measures Millrace beside its peers, in turns on one machine, and prints a table.",
-        subcommands = {ForwardingStudy.class, FlowsStudy.class, KubernetesStudy.class},
+        subcommands = {ForwardingStudy.class, FlowsStudy.class, KubernetesStudy.class, EventsStudy.class},
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
 public final class CompareMain implements Callable<Integer> {

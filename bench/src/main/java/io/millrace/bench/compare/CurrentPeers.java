@@ -8,10 +8,10 @@ import org.jspecify.annotations.NullMarked;
 
 /** The peers that {@code bench/install-peers.sh} installs into {@code directory}. */
 @NullMarked
-record CurrentPeers(Path directory) {
+public record CurrentPeers(Path directory) {
     static final List<String> NAMES = List.of("haproxy-current", "nginx-current", "nginx-h3", "caddy", "traefik");
 
-    static CurrentPeers ofThisUser() {
+    public static CurrentPeers ofThisUser() {
         String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
         return new CurrentPeers(Path.of(cache.isEmpty() ? System.getenv("HOME") + "/.cache" : cache, "millrace-ci"));
     }
@@ -22,10 +22,7 @@ record CurrentPeers(Path directory) {
 
     /** The peer with one of {@link #NAMES}. Errors: {@link CannotCompare} if it is not installed. */
     Contender named(String name) {
-        String program = program(name).toString();
-        if (!isInstalled(name)) {
-            throw new CannotCompare("missing: " + program + "; run bench/install-peers.sh");
-        }
+        String program = installed(name);
         return switch (name) {
             case "haproxy-current" -> new Peer(name, Peer.Kind.HAPROXY, program);
             case "nginx-current" -> new Peer(name, Peer.Kind.NGINX, program);
@@ -34,6 +31,14 @@ record CurrentPeers(Path directory) {
             case "traefik" -> new Traefik(name, program);
             default -> throw new IllegalArgumentException("name: " + name + " (expected: one of " + NAMES + ")");
         };
+    }
+
+    /** The path of a peer's program. Errors: {@link CannotCompare} if it is not installed. */
+    public String installed(String name) {
+        if (!isInstalled(name)) {
+            throw new CannotCompare("missing: " + program(name) + "; run bench/install-peers.sh");
+        }
+        return program(name).toString();
     }
 
     private Path program(String name) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Many endpoints, each on a loopback address of its own and with the name of a site. One nginx serves them all. */
 @NullMarked
-record Fleet(int size) {
+public record Fleet(int size) {
     static final Fleet CHECKED = new Fleet(4000);
     static final Fleet SITES = new Fleet(1000);
     static final Fleet SCRAPED = new Fleet(5000);
@@ -48,8 +48,12 @@ record Fleet(int size) {
         return "site" + index + ".example.com";
     }
 
+    public List<String> hosts() {
+        return IntStream.range(0, size).mapToObj(Fleet::host).toList();
+    }
+
     /** The words of a template that differ from endpoint to endpoint. */
-    List<Map<String, String>> words() {
+    public List<Map<String, String>> words() {
         return IntStream.range(0, size)
                 .mapToObj(index -> Map.of(
                         "N", Integer.toString(index),

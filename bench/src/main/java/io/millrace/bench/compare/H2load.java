@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The load generator {@code h2load}: a closed loop of HTTP/1.1 or HTTP/2 with a thread on each core. */
 @NullMarked
-record H2load(List<Integer> cores) {
+public record H2load(List<Integer> cores) {
     private static final Pattern REQUESTS = Pattern.compile("(\\d+) succeeded, (\\d+) failed");
     private static final Pattern BODY_BYTES = Pattern.compile("\\((\\d+)\\) data");
 
@@ -23,6 +23,13 @@ record H2load(List<Integer> cores) {
 
     Load run(Traffic traffic, BrowserRequest request, int port, int seconds) {
         return parse(output(traffic, request, port, seconds), seconds);
+    }
+
+    /** The requests a second of the production workload with HTTP/1.1 over TLS. */
+    public long httpsPeak(int port, int seconds) {
+        return run(ProductionStudy.HTTP1_TLS, BrowserRequest.repeated(), port, seconds)
+                        .completed()
+                / seconds;
     }
 
     /** Runs h2load and returns its summary. */

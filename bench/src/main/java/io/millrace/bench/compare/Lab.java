@@ -55,6 +55,7 @@ final class Lab implements AutoCloseable {
     private final Map<String, Integer> firstPorts = new HashMap<>();
     private final Map<String, Jvm> jvms = new LinkedHashMap<>();
     private Cores cores;
+    private Fleet lastFleet = Fleet.SITES;
 
     /**
      * @param tree the folder that holds {@code bench/peers}
@@ -150,6 +151,7 @@ final class Lab implements AutoCloseable {
 
     /** Starts the backend of a fleet. Its port on 127.0.0.1 has the status page. */
     Server startFleet(Fleet fleet) {
+        lastFleet = fleet;
         int port = firstPort + FLEET_OFFSET;
         Path configuration = fill("fleet.conf", "fleet", port, fleet.words(), Map.of());
         List<String> command = List.of("nginx", "-c", configuration.toString());
@@ -185,8 +187,10 @@ final class Lab implements AutoCloseable {
         values.put("IF_DEFAULTS", Template.onlyIf(group == Door.Group.GOODPUT || group == Door.Group.RECOVERY));
         values.put(
                 "IF_TUNED", Template.onlyIf(group == Door.Group.GOODPUT_TUNED || group == Door.Group.RECOVERY_TUNED));
-        return fill(
-                group.template(suffix), contender, backendPort, Fleet.of(group).words(), values);
+        // There are as many sites as their backend has endpoints.
+        Fleet fleet = group == Door.Group.SITES ? lastFleet : Fleet.of(group);
+        values.put("SIZE", Integer.toString(fleet.size()));
+        return fill(group.template(suffix), contender, backendPort, fleet.words(), values);
     }
 
     private Path fill(

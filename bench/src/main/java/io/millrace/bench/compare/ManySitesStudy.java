@@ -32,7 +32,7 @@ import org.jspecify.annotations.NullMarked;
  * <p>Millrace then reloads a changed file several times, serves every site again, is scraped and is left idle.
  */
 @NullMarked
-record ManySitesStudy(String name, String title) implements Study.OnFresh {
+record ManySitesStudy(String name, String title, Fleet fleet) implements Study.OnFresh {
     /** One for each route in the templates. */
     private static final List<String> PATHS = List.of("/", "/api/a", "/admin/a", "/images/a", "/static/a");
 
@@ -64,18 +64,24 @@ record ManySitesStudy(String name, String title) implements Study.OnFresh {
         return figures().subList(0, 2);
     }
 
+    /** Beyond 1,000 sites, the only peers are HAProxy and nginx. */
+    @Override
+    public boolean suits(Contender contender) {
+        return contender.has(door())
+                && (fleet.equals(Fleet.SITES) || contender instanceof Millrace || contender instanceof Peer);
+    }
+
     @Override
     public Measured measure(Lab lab, Contender contender) {
-        int sites = Fleet.SITES.size();
-        if (!Files.exists(lab.file("sites"))) {
-            ServerCertificate.writeEach(
-                    lab.file("sites"),
-                    IntStream.range(0, sites).mapToObj(Fleet::host).toList());
+        int sites = fleet.size();
+        Path certificates = lab.file("sites-" + sites);
+        if (!Files.exists(certificates)) {
+            ServerCertificate.writeEach(certificates, fleet.hosts());
         }
         SSLContext tls = newClient();
         Path pauses = lab.file(contender.name() + "-safepoints.log");
         String logPauses = "-Xlog:safepoint:file=" + pauses + ":uptime";
-        try (Server backend = lab.startFleet(Fleet.SITES);
+        try (Server backend = lab.startFleet(fleet);
                 Server server = contender.start(lab, Door.Group.SITES, backend.port(Door.HTTP), logPauses)) {
             int port = server.port(Door.SITES);
             double millis = server.millisUntil(() -> isServed(tls, port, sites - 1), RETRY);
@@ -119,8 +125,8 @@ record ManySitesStudy(String name, String title) implements Study.OnFresh {
         }
     }
 
-    private static long countUnserved(SSLContext tls, int port) {
-        return IntStream.range(0, Fleet.SITES.size())
+    private long countUnserved(SSLContext tls, int port) {
+        return IntStream.range(0, fleet.size())
                 .filter(site -> !isServed(tls, port, site))
                 .count();
     }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  *
  * <p>Why: written by hand, as a charting library wants fonts and a windowing system's classes for a few rectangles.
  */
-final class Picture {
+public final class Picture {
     static final int COLUMNS = 3;
     static final int MARGIN = 16;
     static final int PANEL_WIDTH = 300;
@@ -27,9 +27,9 @@ final class Picture {
     private static final int BAR_HEIGHT = 12;
     private static final int LINE = 16;
 
-    static final String INK = "#222222";
-    static final String FAINT = "#666666";
-    static final String OURS = "#0b6e99";
+    public static final String INK = "#222222";
+    public static final String FAINT = "#666666";
+    public static final String OURS = "#0b6e99";
     private static final String BEST_PEER = "#6b757d";
     private static final String OTHER_PEER = "#c3c9ce";
 
@@ -73,13 +73,17 @@ final class Picture {
             }
             y += LINE;
         }
+        return document(WIDTH, y, parts);
+    }
+
+    public static String document(int width, int height, List<String> parts) {
         return String.format(
                 Locale.ROOT,
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %1$d %2$d\" width=\"%1$d\" height=\"%2$d\""
                         + " font-family=\"Helvetica, Arial, sans-serif\" font-size=\"12\">%n%3$s%n%4$s%n</svg>%n",
-                WIDTH,
-                y,
-                rect(0, 0, WIDTH, y, "#ffffff"),
+                width,
+                height,
+                rect(0, 0, width, height, "#ffffff"),
                 String.join("\n", parts));
     }
 
@@ -159,7 +163,7 @@ final class Picture {
                 : contender;
     }
 
-    static String rect(int x, int y, int width, int height, String fill) {
+    public static String rect(int x, int y, int width, int height, String fill) {
         return String.format(
                 Locale.ROOT,
                 "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>",
@@ -170,7 +174,7 @@ final class Picture {
                 fill);
     }
 
-    static String text(int x, int y, String text, String fill, String weight) {
+    public static String text(int x, int y, String text, String fill, String weight) {
         return String.format(
                 Locale.ROOT,
                 "<text x=\"%d\" y=\"%d\" fill=\"%s\" font-weight=\"%s\">%s</text>",

@@ -69,8 +69,9 @@ final class Server implements AutoCloseable {
 
     /** The time from its start until it has {@code responded}. Errors: {@link CannotCompare} with its log if it never does. */
     double millisUntil(BooleanSupplier responded, Duration retry) {
+        long askedNanos = System.nanoTime();
         while (!responded.getAsBoolean()) {
-            if (!process.isAlive() || System.nanoTime() - startNanos > FIRST_RESPONSE_NANOS) {
+            if (!process.isAlive() || System.nanoTime() - askedNanos > FIRST_RESPONSE_NANOS) {
                 throw new CannotCompare(name + " does not respond:\n" + Proc.read(log.toString()));
             }
             LockSupport.parkNanos(retry.toNanos());

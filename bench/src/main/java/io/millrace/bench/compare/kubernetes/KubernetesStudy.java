@@ -6,8 +6,8 @@ import io.millrace.bench.compare.Table;
 import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.compare.host.Commands;
 import io.millrace.bench.compare.host.Machine;
+import io.millrace.bench.compare.host.OwnNetwork;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +30,6 @@ import picocli.CommandLine.Spec;
         showDefaultValues = true)
 public final class KubernetesStudy implements Callable<Integer> {
 
-    private static final String ISOLATED = "millrace.compare.isolated";
     private static final int MAX_ROUTES = 15_000;
 
     @Option(names = "--contenders", split = ",", paramLabel = "NAME", description = "Who takes part.")
@@ -61,8 +60,8 @@ public final class KubernetesStudy implements Callable<Integer> {
             throw new CannotCompare(
                     "no Gateway API (expected: MILLRACE_GATEWAY_API names a directory with the standard CRDs in crds/)");
         }
-        if (!Boolean.getBoolean(ISOLATED)) {
-            return runIsolated();
+        if (!OwnNetwork.isEntered()) {
+            return OwnNetwork.rerun(spec, "-Xmx256m");
         }
         Commands.output(10, List.of("ip", "link", "set", "lo", "up"));
         Commands.output(10, List.of("ip", "address", "add", Cluster.POD_NETWORK, "dev", "lo"));
@@ -75,27 +74,6 @@ public final class KubernetesStudy implements Callable<Integer> {
             pods.stop(0);
         }
         return 0;
-    }
-
-    private int runIsolated() throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                "unshare",
-                "--net",
-                System.getProperty("java.home") + "/bin/java",
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-D" + ISOLATED + "=true",
-                "-cp",
-                System.getProperty("java.class.path"),
-                spec.root().userObject().getClass().getName()));
-        command.addAll(spec.root().commandLine().getParseResult().originalArgs());
-        Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
-        Runtime.getRuntime().addShutdownHook(new Thread(child::destroy));
-        child.inputReader(StandardCharsets.UTF_8)
-                .lines()
-                .forEach(spec.commandLine().getOut()::println);
-        return child.waitFor();
     }
 
     private Table compare(Programs programs, Cluster cluster) throws Exception {
