@@ -2,6 +2,7 @@ package io.millrace.proxy.cli.upgrade;
 
 import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.ReconnectPacer;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
@@ -51,6 +52,7 @@ final class Predecessor {
     private final List<UpgradePart> parts;
     private final SuccessorProcess successor;
     private final Consumer<String> progress;
+    private final List<ReconnectPacer> pacers;
     private String stage = "while it read the file and warmed up";
     private boolean aborted;
     private boolean committed;
@@ -61,6 +63,9 @@ final class Predecessor {
         this.parts = parts;
         this.successor = successor;
         this.progress = progress;
+        this.pacers = Stream.generate(ReconnectPacer::new)
+                .limit(node.context().workers().count())
+                .toList();
     }
 
     SuccessorProcess successor() {
@@ -142,6 +147,7 @@ final class Predecessor {
 
     /** Gives up the sockets, the cluster and the state directory. If it throws, there is still no way back. */
     void release() throws UpgradeFailure, InterruptedException {
+        node.context().workers().onEach(worker -> pacers.get(worker.index()).delay(worker));
         runAll(UpgradePart::release);
         try {
             successor.within(MAX_RELEASE);
@@ -169,6 +175,7 @@ final class Predecessor {
         for (boolean last = false; !last; ) {
             long elapsedNanos = NanoClock.now() - beganNanos;
             Handover.pause(elapsedNanos < QUICK_ROUNDS_NANOS ? QUICK_ROUND : SLOW_ROUND);
+            node.context().workers().onEach(worker -> pacers.get(worker.index()).release(elapsedNanos, limits.grace()));
             if (limits.extended() && elapsedNanos >= nextSweepNanos) {
                 nextSweepNanos = elapsedNanos + SWEEP_NANOS;
                 closeIdle(sweeps, elapsedNanos);

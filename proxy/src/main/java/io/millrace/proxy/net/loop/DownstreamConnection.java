@@ -9,6 +9,7 @@ public abstract class DownstreamConnection implements MemoryHolder {
 
     DownstreamConnection previous;
     DownstreamConnection next;
+    boolean reconnectDelayed;
 
     private ConnectionOwner owner;
     protected final Worker worker;
@@ -46,6 +47,20 @@ public abstract class DownstreamConnection implements MemoryHolder {
 
     /** A successor serves: sends the client there if that loses no request, and shortens nothing else. Called repeatedly. */
     public void drainForUpgrade() {}
+
+    /** Whether {@link #drainForUpgrade} costs the successor a handshake. */
+    protected boolean reconnectsWithTls() {
+        return false;
+    }
+
+    /** Whether its next request is to be its last, because the node sends its clients elsewhere. */
+    public final boolean endsKeepAlive() {
+        return worker.endsKeepAlive() && !reconnectDelayed;
+    }
+
+    final boolean hasEnded() {
+        return ended;
+    }
 
     /** Follows {@link #drainForUpgrade} after the grace period: takes no further request. Called repeatedly. */
     public void refuseNewRequests() {}

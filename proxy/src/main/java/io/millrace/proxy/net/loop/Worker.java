@@ -156,11 +156,15 @@ public final class Worker {
     /** Makes each HTTP connection end after its next request, for an upgrade. Threading: the worker. */
     public void drainForUpgrade() {
         endsKeepAlive = true;
-        connections.forEach(DownstreamConnection::drainForUpgrade);
+        connections.forEach(connection -> {
+            if (connection.endsKeepAlive()) {
+                connection.drainForUpgrade();
+            }
+        });
     }
 
     /** Whether {@link #endKeepAlive} or {@link #drainForUpgrade} was called. Threading: the worker. */
-    public boolean endsKeepAlive() {
+    boolean endsKeepAlive() {
         return endsKeepAlive;
     }
 

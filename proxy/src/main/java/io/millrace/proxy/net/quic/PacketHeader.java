@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.quic;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -55,6 +56,13 @@ final class PacketHeader {
                 .writeBytes(datagram, source, 1 + datagram.getUnsignedByte(source))
                 .writeBytes(datagram, destination, source - destination)
                 .writeInt(VERSION);
+    }
+
+    /** The source connection ID, in hexadecimal, of a datagram that has a {@link #tokenLengthIndex}. */
+    static String sourceId(ByteBuf initial) {
+        int destination = initial.readerIndex() + ID_LENGTH_OFFSET;
+        int source = destination + 1 + initial.getUnsignedByte(destination);
+        return ByteBufUtil.hexDump(initial, source + 1, initial.getUnsignedByte(source));
     }
 
     static boolean isInitial(ByteBuf datagram) {

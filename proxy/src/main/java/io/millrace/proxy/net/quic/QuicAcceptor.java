@@ -18,6 +18,9 @@ public interface QuicAcceptor {
     /** Whether so many of the listener's slots are taken that forged addresses must not get any. */
     boolean crowded();
 
+    /** Whether one more handshake may wait for its turn; counts a refusal. A refused client sends its packet again. */
+    boolean admitsHandshake();
+
     /** Takes a connection before its first packet is read. It sets a handler or refuses it. */
     void onOpened(QuicConnection connection);
 

@@ -40,6 +40,11 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
     private static final int USUAL_OVERHEAD_BYTES = 100;
 
     public interface Handler {
+        /** The ClientHello is complete. {@code proceed} starts the costly part of the handshake, now or later. */
+        default void onHello(Runnable proceed) {
+            proceed.run();
+        }
+
         /** The handshake is done. No stream was read yet. */
         default void onEstablished() {}
 
@@ -123,6 +128,14 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
             // quiche would keep waiting after a first packet that it cannot decrypt.
             if (count(QuicConnectionStats::recv) == 0) {
                 close();
+            }
+        });
+    }
+
+    void onHello(Runnable proceed) {
+        handler.onHello(() -> {
+            if (channel.isOpen()) {
+                proceed.run();
             }
         });
     }

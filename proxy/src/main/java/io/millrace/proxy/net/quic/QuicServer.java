@@ -14,8 +14,11 @@ import io.netty.handler.codec.quic.QuicSslEngine;
 import io.netty.handler.codec.quic.QuicTokenHandler;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** One of Netty's QUIC codecs: the connections of one worker on one local address, with one set of limits. */
 @NullMarked
@@ -29,6 +32,9 @@ final class QuicServer {
     /** quiche also takes this as the number of addresses that it remembers, and may not forget old ones. */
     private static final int CONNECTION_IDS = 32;
 
+    /** What all Initial packets of one connection have in common. */
+    private record Sender(InetSocketAddress address, String sourceId) {}
+
     private final QuicRouter router;
     private final QuicWorker shared;
     private final Worker worker;
@@ -39,6 +45,11 @@ final class QuicServer {
     private final MovedClients moved = new MovedClients();
     private final int number;
     private final Runnable turnEnd = this::onTurnEnd;
+    private final Map<Sender, QuicConnection> awaitingHello = new HashMap<>();
+
+    /** Set while the codec reads an Initial packet. */
+    private @Nullable Sender sender;
+
     private boolean turnEndDue;
     private boolean retryForced;
     private boolean retired;
@@ -62,6 +73,7 @@ final class QuicServer {
     private ChannelHandler codec() {
         return new QuicServerCodecBuilder()
                 .sslEngineProvider(this::prepare)
+                .sslTaskExecutor(this::onTlsTask)
                 .handler(new ChannelInitializer<QuicChannel>() {
                     @Override
                     protected void initChannel(QuicChannel opened) {
@@ -95,7 +107,22 @@ final class QuicServer {
         QuicConnection connection = opened.pipeline().get(QuicConnection.class);
         connections++;
         opened.closeFuture().addListener(unused -> worker.tryExecute(() -> onClosed(connection)));
+        Sender opener = sender;
+        if (opener != null) {
+            awaitingHello.put(opener, connection);
+            opened.closeFuture().addListener(unused -> awaitingHello.remove(opener, connection));
+        }
         connection.onOpened();
+    }
+
+    /** A connection's first task follows its ClientHello. Netty does not say whose task it is, but the packet does. */
+    private void onTlsTask(Runnable task) {
+        QuicConnection connection = awaitingHello.remove(sender);
+        if (connection == null) {
+            task.run();
+        } else {
+            connection.onHello(task);
+        }
     }
 
     private void onClosed(QuicConnection connection) {
@@ -118,7 +145,8 @@ final class QuicServer {
 
     /** The datagram remains the caller's, and may be changed. */
     void receive(InetSocketAddress from, ByteBuf datagram) {
-        if (PacketHeader.isInitial(datagram) && !mayOpen(from, datagram)) {
+        boolean initial = PacketHeader.isInitial(datagram);
+        if (initial && !mayOpen(from, datagram)) {
             return;
         }
         worker.memory().noteRead(datagram.readableBytes());
@@ -126,7 +154,9 @@ final class QuicServer {
             turnEndDue = true;
             worker.execute(turnEnd);
         }
+        sender = initial ? new Sender(from, PacketHeader.sourceId(datagram)) : null;
         channel.pipeline().fireChannelRead(new DatagramPacket(datagram.retain(), local, moved.shown(from)));
+        sender = null;
     }
 
     private boolean mayOpen(InetSocketAddress from, ByteBuf initial) {
@@ -197,7 +227,7 @@ final class QuicServer {
         @Override
         public int validateToken(ByteBuf token, InetSocketAddress client) {
             if (shared.tokens.isValid(token, client.getAddress(), worker.coarseNanos())) {
-                return RetryTokens.ID_OFFSET;
+                return acceptor.admitsHandshake() ? RetryTokens.ID_OFFSET : -1;
             }
             acceptor.onDropped();
             return -1;

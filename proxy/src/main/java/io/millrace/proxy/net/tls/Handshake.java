@@ -30,10 +30,16 @@ final class Handshake {
      */
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+    /** How the random of a HelloRetryRequest begins, and where. Spec: RFC 8446 section 4.1.3. */
+    private static final long RETRY_RANDOM = 0xCF21AD74E59A6111L;
+
+    private static final int RANDOM_OFFSET = 11;
+
     private final SSLEngine engine;
     private HandshakeStatus status;
     private boolean finished;
     private boolean fed;
+    private boolean awaitsSecondHello;
 
     Handshake(SSLEngine engine) {
         this.engine = engine;
@@ -80,8 +86,16 @@ final class Handshake {
         return Next.STEP;
     }
 
+    /** Whether the last message sent was a HelloRetryRequest. The signature is then still to come. */
+    boolean awaitsSecondHello() {
+        return awaitsSecondHello;
+    }
+
     private void wrap(ByteBuf out) throws SSLException {
         SSLEngineResult result = engine.wrap(NOTHING, out.internalNioBuffer(out.writerIndex(), out.writableBytes()));
+        if (result.bytesProduced() >= RANDOM_OFFSET + Long.BYTES) {
+            awaitsSecondHello = out.getLong(out.writerIndex() + RANDOM_OFFSET) == RETRY_RANDOM;
+        }
         out.writerIndex(out.writerIndex() + result.bytesProduced());
         status = result.getHandshakeStatus();
         refuseClosed(result.getStatus());

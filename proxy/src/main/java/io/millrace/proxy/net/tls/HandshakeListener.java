@@ -1,7 +1,12 @@
 package io.millrace.proxy.net.tls;
 
-/** Who waits for the handshake of a {@link TlsSocket}. Threading: the socket's worker; one call in all, none once it is closed. */
+/** Who waits for the handshake of a {@link TlsSocket}. Threading: the socket's worker; one result in all, none once it is closed. */
 public interface HandshakeListener {
+
+    /** More input has followed the first. {@code proceed} handles it, now or later. */
+    default void onInput(Runnable proceed) {
+        proceed.run();
+    }
 
     /**
      * The handshake is done. The socket is paused, and takes its handler and {@link TlsSocket#begin} now, or later: what has

@@ -74,6 +74,7 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
     private boolean outputFailed;
     private boolean runsLater;
     private boolean released;
+    private boolean awaitsTurn;
     private Deadline closing;
     private long handshakeInputBytes;
 
@@ -110,6 +111,26 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
     }
 
     // ---- the handshake --------------------------------------------------------------------------------------------
+
+    private void takeTurn() {
+        awaitsTurn = false;
+        if (phase == Phase.HANDSHAKE) {
+            shake();
+            onTurnEnd();
+        }
+    }
+
+    /**
+     * A client may send its last handshake message and its data, and close without waiting. Returns whether such input
+     * was handled, after which the socket below may have another handler.
+     */
+    private boolean takeLastTurn() {
+        boolean due = awaitsTurn && phase == Phase.HANDSHAKE && !handshake.awaitsSecondHello();
+        if (due) {
+            takeTurn();
+        }
+        return due;
+    }
 
     private void shake() {
         boolean done;
@@ -178,9 +199,15 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
     @Override
     public void onData(ByteBuf in) {
         if (phase == Phase.HANDSHAKE) {
+            boolean first = handshakeInputBytes == 0;
             handshakeInputBytes += in.readableBytes();
             input.hold(in);
-            shake();
+            if (first || input.heldOrEmpty().readableBytes() > TlsShare.RECORD_BYTES) {
+                shake();
+            } else if (!awaitsTurn) {
+                awaitsTurn = true;
+                listener.onInput(this::takeTurn);
+            }
         } else if (phase == Phase.OPEN && !failed) {
             input.onData(in);
         }
@@ -195,7 +222,9 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
 
     @Override
     public void onInputEnd() {
-        if (phase == Phase.HANDSHAKE) {
+        if (takeLastTurn()) {
+            lower.handler().onInputEnd();
+        } else if (phase == Phase.HANDSHAKE) {
             handshakeFailed(new EOFException("the connection has ended during the handshake"));
         } else if (phase == Phase.OPEN) {
             input.onLowerEnd();
@@ -234,7 +263,9 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
 
     @Override
     public void onFailed(Throwable cause) {
-        if (phase == Phase.CLOSED) {
+        if (takeLastTurn()) {
+            lower.handler().onFailed(cause);
+        } else if (phase == Phase.CLOSED) {
             lower.close();
         } else if (phase == Phase.HANDSHAKE) {
             handshakeFailed(cause);

@@ -45,7 +45,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
 
     /** How long each step may still take once the listener has ended, 1 s: enough for a handshake with the other side of the earth. */
     static final long LAST_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** How long a client may wait in the {@link HandshakeScheduler}. */
+    /** From this age on, waiting in the {@link HandshakeScheduler} earns no more time. */
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** The heap of an entrance with its steps and its client. */
     private static final int OBJECT_BYTES = 768;
@@ -59,7 +59,10 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     private TcpSocket socket;
     private Client client;
     private Step step;
-    private long stepBegunNanos;
+    private long number;
+    private int turns;
+    private long waitedNanos;
+    private long countedNanos;
     private HandshakeScheduler.Ticket ticketOrNull;
     private PoolRoute route;
     private String refusalOrNull;
@@ -152,33 +155,34 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
             handOver();
             return;
         }
-        stepBegunNanos = worker.ranNanos();
-        limitStep(step.limitNanos());
+        worker.setDeadline(deadline, draining ? Math.min(LAST_STEP_NANOS, step.limitNanos()) : step.limitNanos());
         step.begin(this);
-    }
-
-    private void limitStep(long leftNanos) {
-        worker.setDeadline(deadline, draining ? Math.min(LAST_STEP_NANOS, leftNanos) : leftNanos);
     }
 
     /** Runs {@code handshake} when the worker has time for it. The wait does not count against the step's time. */
     void schedule(Runnable handshake) {
-        long leftNanos = Math.max(0, step.limitNanos() - (worker.ranNanos() - stepBegunNanos));
-        worker.setDeadline(deadline, MAX_WAIT_NANOS);
-        ticketOrNull = HandshakeScheduler.of(worker)
-                .add(() -> resume(handshake, leftNanos), () -> fail(EntranceFailure.HANDSHAKE_OVERLOAD));
+        countWait();
+        HandshakeScheduler scheduler = HandshakeScheduler.of(worker);
+        number = turns == 0 ? scheduler.nextClient() : number;
+        ticketOrNull =
+                scheduler.add(number, turns++, () -> resume(handshake), () -> fail(EntranceFailure.HANDSHAKE_OVERLOAD));
     }
 
-    private void resume(Runnable handshake, long leftNanos) {
+    private void countWait() {
+        waitedNanos += ticketOrNull == null ? 0 : worker.ranNanos() - countedNanos;
+        countedNanos = worker.ranNanos();
+    }
+
+    private void resume(Runnable handshake) {
+        countWait();
         ticketOrNull = null;
-        limitStep(leftNanos);
         try {
             // A socket reports its close in a later turn.
-            if (socket.open()) {
+            if (!over && socket.open()) {
                 handshake.run();
             }
         } catch (RuntimeException | Error fault) {
-            onFailed(fault);
+            socket.handler().onFailed(fault);
         }
         worker.memory().enforce();
     }
@@ -198,7 +202,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
             throw fault;
         }
         if (draining) {
-            protocol.drain();
+            protocol.drainNewClient();
         }
     }
 
@@ -333,8 +337,8 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     /** A client that is about to ask is let in, and served once. */
     @Override
     public void drain() {
-        draining = true;
-        if (!over && ticketOrNull == null) {
+        if (!over) {
+            draining = true;
             worker.setDeadline(deadline, LAST_STEP_NANOS);
         }
     }
@@ -372,7 +376,11 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     private final class StepDeadline extends Deadline {
         @Override
         protected void onDeadline() {
-            if (draining) {
+            countWait();
+            if (waitedNanos > 0 && ageNanos() < MAX_WAIT_NANOS) {
+                worker.setDeadline(this, Math.min(waitedNanos, MAX_WAIT_NANOS - ageNanos()));
+                waitedNanos = 0;
+            } else if (draining) {
                 fail(EntranceFailure.STOPPED);
             } else if (!bottom.extendIfThrottled(this, step.limitNanos())) {
                 fail(EntranceFailure.TIMEOUT);

@@ -8,13 +8,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The TLS and QUIC clients of one worker that wait for the costly part of their handshake.
+ * The TLS and QUIC clients of one worker that wait for the next step of their handshake.
  *
  * <p>Each round of the event loop ends with a slice of time for them. The loop does not sleep while any wait, so they
  * get all the time that connected clients leave. The slice grows with the round, so a saturated worker still admits some.
  *
- * <p>The oldest goes first, except while waiting clients are being lost. The oldest is then about to leave too, and its
- * handshake would be wasted.
+ * <p>The handshakes that are furthest along go first. Of those the oldest does, except while waiting clients are being
+ * lost: the oldest is then about to leave too, and its handshake would be wasted.
  *
  * <p>Threading: the worker. Limits: {@value #MAX_WAITING} clients; beyond that the oldest is dropped.
  */
@@ -26,8 +26,11 @@ final class HandshakeScheduler implements AutoCloseable {
     private static final long MAX_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int OTHER_WORK_PER_SLICE = 3;
 
-    /** The least that a handshake is charged, because its later messages are handled outside the slice. */
-    private static final long MIN_COST_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+    /** A client sends at most three flights: two ClientHellos, and the one with Finished. */
+    private static final int LAST_STAGE = 2;
+
+    /** A ticket's number is its stage above this many bits of its client's number. */
+    private static final int CLIENT_BITS = 60;
 
     /** A client that leaves sooner did not leave because of the wait. */
     private static final long LONG_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -41,7 +44,7 @@ final class HandshakeScheduler implements AutoCloseable {
     private final LongSupplier clock;
     private final Executor thisRound;
     private final Executor nextRound;
-    private long tickets;
+    private long clients;
     private boolean running;
     private long lapNanos;
     private long sliceLeftNanos;
@@ -64,13 +67,19 @@ final class HandshakeScheduler implements AutoCloseable {
         return worker.shared(HandshakeScheduler.class, HandshakeScheduler::new);
     }
 
-    /** Queues a client. One of the two actions runs later, unless the ticket is cancelled. */
-    Ticket add(Runnable start, Runnable drop) {
+    /** Numbers a new client. It keeps the number, and so its age, for all steps. */
+    long nextClient() {
+        return clients++;
+    }
+
+    /** Queues a client that has had {@code turns}. One of the two actions runs later, unless the ticket is cancelled. */
+    Ticket add(long client, int turns, Runnable start, Runnable drop) {
         if (waiting.size() == MAX_WAITING) {
             onClientLost();
             waiting.pollFirstEntry().getValue().drop().run();
         }
-        Ticket ticket = new Ticket(tickets++, clock.getAsLong(), start, drop);
+        long stage = Math.min(turns, LAST_STAGE);
+        Ticket ticket = new Ticket((stage << CLIENT_BITS) + client, clock.getAsLong(), start, drop);
         waiting.put(ticket.number(), ticket);
         if (!running) {
             running = true;
@@ -104,10 +113,11 @@ final class HandshakeScheduler implements AutoCloseable {
     private void startNext() {
         if (waiting.isEmpty()) {
             running = false;
-        } else if (sliceLeftNanos < MIN_COST_NANOS) {
+        } else if (sliceLeftNanos <= 0) {
             nextRound.execute(this::beginSlice);
         } else {
-            var next = lapNanos - newestFirstUntilNanos < 0 ? waiting.pollLastEntry() : waiting.pollFirstEntry();
+            var furthest = waiting.tailMap(waiting.lastKey() & (-1L << CLIENT_BITS), true);
+            var next = lapNanos - newestFirstUntilNanos < 0 ? furthest.pollLastEntry() : furthest.pollFirstEntry();
             try {
                 next.getValue().start().run();
             } finally {
@@ -118,7 +128,7 @@ final class HandshakeScheduler implements AutoCloseable {
     }
 
     private void charge() {
-        sliceLeftNanos -= Math.max(MIN_COST_NANOS, lap());
+        sliceLeftNanos -= lap();
         startNext();
     }
 

@@ -68,7 +68,20 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
     @Override
     public boolean crowded() {
         Listener listener = owner.owner();
-        return listener.halfFull() || 2L * listener.tlsCounters().inProgress() >= tls().maxHandshakes();
+        TlsCounters handshakes = listener.tlsCounters();
+        return listener.halfFull()
+                || 2L * (handshakes.inProgress() + handshakes.queuedQuic().get()) >= tls().maxHandshakes();
+    }
+
+    @Override
+    public boolean admitsHandshake() {
+        Listener listener = owner.owner();
+        if (listener.tlsCounters().queuedQuic().get() < tls().maxHandshakes()) {
+            return true;
+        }
+        listener.countEntranceFailure(EntranceFailure.HANDSHAKE_OVERLOAD);
+        HandshakeScheduler.of(worker).onClientLost();
+        return false;
     }
 
     @Override

@@ -28,6 +28,7 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
     private final Client client;
     private final Deadline deadline = new HandshakeDeadline();
     private @Nullable String refusal;
+    private HandshakeScheduler.@Nullable Ticket ticket;
     private boolean draining;
     private boolean over;
 
@@ -43,12 +44,43 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
     @Override
     public boolean begin() {
         quic.handler(this);
-        if (inProgress.tryEnter(this, tls.maxHandshakes(), worker.coarseNanos())) {
-            worker.setDeadline(deadline, tls.handshakeTimeoutNanos());
-        } else {
+        worker.setDeadline(deadline, tls.handshakeTimeoutNanos());
+        takePlace();
+        return true;
+    }
+
+    private void takePlace() {
+        if (!inProgress.tryEnter(this, tls.maxHandshakes(), worker.coarseNanos())) {
             refuse(EntranceFailure.TOO_MANY_HANDSHAKES, "too many handshakes are in progress");
         }
-        return true;
+    }
+
+    /** The timeout runs on during the wait, because a QUIC client may leave without a packet. */
+    @Override
+    public void onHello(Runnable proceed) {
+        if (!over) {
+            inProgress.leave(this);
+            listener.tlsCounters().queuedQuic().incrementAndGet();
+            HandshakeScheduler scheduler = HandshakeScheduler.of(worker);
+            ticket = scheduler.add(
+                    scheduler.nextClient(), 0, () -> resume(proceed), () -> fail(EntranceFailure.HANDSHAKE_OVERLOAD));
+        }
+    }
+
+    private void resume(Runnable proceed) {
+        endWait();
+        takePlace();
+        if (draining) {
+            drain();
+        }
+        proceed.run();
+    }
+
+    private void endWait() {
+        if (ticket != null) {
+            ticket = null;
+            listener.tlsCounters().queuedQuic().decrementAndGet();
+        }
     }
 
     @Override
@@ -73,7 +105,7 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
             worker.connections().add(protocol);
             protocol.takeOver(known);
             if (draining) {
-                protocol.drain();
+                protocol.drainNewClient();
             }
         } catch (SSLException e) {
             refuse(EntranceFailure.HANDSHAKE_FAILED, HandshakeProblem.ofClient(e));
@@ -92,7 +124,7 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
             fail(EntranceFailure.BUG);
         } else if (handshake.lacksCertificate()) {
             refuse(EntranceFailure.UNKNOWN_NAME, "no certificate for the name " + handshake.serverName());
-        } else if (!handshake.heard()) {
+        } else if (!handshake.heard() && ticket == null) {
             leave();
             listener.httpCounters().http3().dropped().increment();
         } else if (cause instanceof SSLException) {
@@ -113,8 +145,11 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
         fail(failure);
     }
 
-    private void fail(EntranceFailure failure) {
+    private void fail(EntranceFailure cause) {
         if (!over) {
+            EntranceFailure failure =
+                    ticket == null ? cause : HandshakeScheduler.of(worker).cancel(ticket, cause);
+            endWait();
             leave();
             listener.countEntranceFailure(failure);
             listener.logEntranceFailure(worker, client, Spoken.UDP, failure, refusal, ageNanos());
@@ -135,8 +170,8 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
 
     @Override
     public void drain() {
-        if (!over) {
-            draining = true;
+        draining = true;
+        if (!over && ticket == null) {
             worker.setDeadline(deadline, Entrance.LAST_STEP_NANOS);
         }
     }

@@ -8,6 +8,7 @@ public final class TlsCounters {
 
     private final AtomicInteger inProgress = new AtomicInteger();
     private final AtomicInteger large = new AtomicInteger();
+    private final AtomicInteger queuedQuic = new AtomicInteger();
     private final LongAdder done = new LongAdder();
 
     /** Connections whose handshake has begun, with the client's whole first message, and is not over. */
@@ -18,6 +19,11 @@ public final class TlsCounters {
     /** Handshakes that succeeded. */
     public LongAdder done() {
         return done;
+    }
+
+    /** QUIC handshakes in a {@link HandshakeScheduler}. Unlike those over TCP, they hold their memory already. */
+    AtomicInteger queuedQuic() {
+        return queuedQuic;
     }
 
     boolean tryBegin(int limit) {

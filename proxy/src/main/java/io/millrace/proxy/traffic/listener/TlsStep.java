@@ -29,7 +29,7 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
      *     │
      *   QUEUED: in the HandshakeScheduler; the entrance reads on, to see whether the client leaves
      *     │ the message goes on to a TLS socket, put over the entrance's
-     *   HANDSHAKE: the TLS socket reads; the entrance is its handler and hears of nothing but its end
+     *   HANDSHAKE: the TLS socket reads, and each further message waits in the HandshakeScheduler too
      *     │ onHandshake
      *   done: the protocol reads from the TLS socket
      */
@@ -131,6 +131,11 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
         entrance.socket(new TlsSocket(entrance.worker(), lower, engine, this));
         entrance.passOnTo(lower, greeting.taken());
         entrance.passOnTo(lower, Unpooled.wrappedBuffer(early));
+    }
+
+    @Override
+    public void onInput(Runnable proceed) {
+        entrance.schedule(proceed);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -66,6 +67,18 @@ public final class TlsRecordClient implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Reads the server's messages until there is something to send, and sends that. */
+    public TlsRecordClient sendNextFlight() throws IOException {
+        while (engine.getHandshakeStatus() != SSLEngineResult.HandshakeStatus.NEED_WRAP) {
+            read();
+            runTasks();
+        }
+        while (engine.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP) {
+            wire.send(record());
+        }
+        return this;
     }
 
     private void runTasks() {

@@ -215,7 +215,7 @@ final class Http1ServerStream extends ServerStream<Http1Downstream> {
         if (framing == BodyFraming.UNTIL_CLOSE
                 || (!body.complete() && !canDiscardBody())
                 || connection.draining()
-                || (worker.endsKeepAlive() && !response.challengesConnection())) {
+                || (connection.endsKeepAlive() && !response.challengesConnection())) {
             persistence = Persistence.CLOSING;
         }
         boolean sayEmpty = received == BodyFraming.NONE && response.framing(exchange.toHead()) != BodyFraming.NONE;

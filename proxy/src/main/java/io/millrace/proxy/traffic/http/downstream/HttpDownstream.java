@@ -96,6 +96,11 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
         drain();
     }
 
+    @Override
+    protected final boolean reconnectsWithTls() {
+        return client != null && client.tlsOrNull() != null;
+    }
+
     /** The idle backend connections that only this client may use. */
     public final PrivateUpstreams privateUpstreams() {
         return privateUpstreams;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** What HTTP/2 and HTTP/3 connections share: each request is a {@link MultiplexedRequest}. Threading: its worker. */
 @NullMarked
 abstract class MultiplexedDownstream extends HttpDownstream {
-    /** How long a new connection may wait with its first request in an upgrade, before it gets GOAWAY without one. */
+    /** How long a new connection may wait with its first request in a drain, before it gets GOAWAY without one. */
     private static final long FIRST_REQUEST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final Http2Settings limits;
@@ -72,7 +72,7 @@ abstract class MultiplexedDownstream extends HttpDownstream {
             headRules = textRules(settings.rules());
         }
         requests++;
-        if ((limits.maxRequests() > 0 && requests >= limits.maxRequests()) || worker.endsKeepAlive()) {
+        if ((limits.maxRequests() > 0 && requests >= limits.maxRequests()) || draining || endsKeepAlive()) {
             leave();
         }
         return true;
@@ -118,6 +118,13 @@ abstract class MultiplexedDownstream extends HttpDownstream {
         draining = true;
         leave();
         forEachRequest(MultiplexedRequest::drainTunnel);
+    }
+
+    /** A client may send no request after GOAWAY. */
+    @Override
+    public final void drainNewClient() {
+        draining = true;
+        var unused = worker.loop().schedule(this::leave, FIRST_REQUEST_NANOS, TimeUnit.NANOSECONDS);
     }
 
     @Override
