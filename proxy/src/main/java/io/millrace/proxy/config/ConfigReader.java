@@ -5,6 +5,7 @@ import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.config.schema.ConfigFile;
 import io.millrace.proxy.config.schema.FileLimits;
 import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.SectionCache;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.spec.ConfigSpec;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.snakeyaml.engine.v2.nodes.Node;
 
 /**
@@ -65,9 +67,31 @@ public final class ConfigReader {
 
     /** The configuration in a file, which is called in problems what the user called it. */
     public static Result readFile(Path file) {
+        return readFile(file, bytes -> read(file.toString(), bytes));
+    }
+
+    /**
+     * The same result as {@link #readFile(Path)}, but unchanged routes and pools are those of the last reading.
+     *
+     * @param pacer runs between small steps, and may wait
+     */
+    public static Result rereadFile(Path file, Valid running, Runnable pacer) {
+        return readFile(
+                file,
+                bytes -> read(
+                        file.toString(),
+                        bytes,
+                        null,
+                        System.getenv(),
+                        running.text().sections(),
+                        !running.warnings().isEmpty(),
+                        pacer));
+    }
+
+    private static Result readFile(Path file, Function<byte[], Result> reader) {
         Reading reading = new Reading(file.toString(), Map.of());
         byte[] bytes = ConfigFile.bytesOrNull(file, reading);
-        return bytes == null ? new Invalid(reading.problems()) : read(file.toString(), bytes);
+        return bytes == null ? new Invalid(reading.problems()) : reader.apply(bytes);
     }
 
     /** The configuration in UTF-8 or UTF-16 text, with or without a byte order mark. */
@@ -91,7 +115,35 @@ public final class ConfigReader {
 
     private static Result read(
             String fileName, byte[] bytes, List<IncludedFile> keptOrNull, Map<String, String> environment) {
-        Reading reading = new Reading(fileName, environment);
+        return read(fileName, bytes, keptOrNull, environment, new SectionCache(), true, () -> {});
+    }
+
+    private static Result read(
+            String fileName,
+            byte[] bytes,
+            List<IncludedFile> keptOrNull,
+            Map<String, String> environment,
+            SectionCache sections,
+            boolean exactPositions,
+            Runnable pacer) {
+        SectionCache.Pass pass = sections.begin(exactPositions);
+        Result result = read(
+                bytes,
+                keptOrNull,
+                new Reading(fileName, environment, pass, pacer),
+                document -> new ConfigText(fileName, bytes, document, environment, sections));
+        if (pass.hasStalePositions()
+                && !(result instanceof Valid valid && valid.warnings().isEmpty())) {
+            return read(fileName, bytes, keptOrNull, environment, sections, true, pacer);
+        }
+        if (result instanceof Valid) {
+            pass.commit();
+        }
+        return result;
+    }
+
+    private static Result read(
+            byte[] bytes, List<IncludedFile> keptOrNull, Reading reading, Function<ConfigDocument, ConfigText> text) {
         ConfigDocument document = ConfigDocument.parse(bytes, keptOrNull, reading);
         Node root = document.root();
         Values values = root == null ? null : ConfigSpec.read(root, reading);
@@ -103,7 +155,7 @@ public final class ConfigReader {
             document.refuseFalseSpaces(bytes, reading);
         }
         if (reading.clean()) {
-            ConfigText kept = new ConfigText(fileName, bytes, document, environment);
+            ConfigText kept = text.apply(document);
             return new Valid(ConfigSpec.build(values, reading), kept, reading.warnings());
         }
         return values == null

@@ -7,6 +7,7 @@ import io.millrace.proxy.config.schema.ConfigFile;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Section;
+import io.millrace.proxy.config.schema.SectionCache;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.spec.ConfigSpec;
@@ -42,15 +43,27 @@ public final class ConfigText {
     private final List<Located<String>> patterns;
     private final List<IncludedFile> included;
     private final Map<String, String> environment;
+    private final SectionCache sections;
     /** Computed on first use. */
     private String sha256;
 
-    ConfigText(String file, byte[] bytes, ConfigDocument document, Map<String, String> environment) {
+    ConfigText(
+            String file,
+            byte[] bytes,
+            ConfigDocument document,
+            Map<String, String> environment,
+            SectionCache sections) {
+        this.sections = sections;
         this.file = file;
         this.bytes = bytes;
         this.patterns = document.patterns();
         this.included = document.included();
         this.environment = environment;
+    }
+
+    /** Shared with the texts that are read after this one. */
+    SectionCache sections() {
+        return sections;
     }
 
     /** The file as the user called it. */

@@ -38,6 +38,9 @@ public record RouteConfig(MatchConfig match, String name, String pool, Policies 
      * apply on every route, so they count only where this route is exempt from them.
      */
     public boolean isProtected(Policies listener) {
+        if (policies.byType().isEmpty()) {
+            return false;
+        }
         return policies.all().stream().anyMatch(PolicyConfig::protects)
                 || listener.byType().entrySet().stream()
                         .anyMatch(policy -> policy.getValue().protects() && policies.overrides(policy.getKey()));
@@ -54,7 +57,11 @@ public record RouteConfig(MatchConfig match, String name, String pool, Policies 
                 checks.add(type);
             }
         });
-        policies.all().stream().filter(RouteConfig::isCheck).forEach(policy -> checks.add(policy.check(match)));
+        for (PolicyConfig policy : policies.all()) {
+            if (isCheck(policy)) {
+                checks.add(policy.check(match));
+            }
+        }
         return Set.copyOf(checks);
     }
 
@@ -63,6 +70,9 @@ public record RouteConfig(MatchConfig match, String name, String pool, Policies 
      * left out: the other route has them too, or is exempt on purpose.
      */
     public Set<Object> pageChecks() {
+        if (policies.byType().isEmpty()) {
+            return Set.of();
+        }
         return policies.all().stream()
                 .filter(RouteConfig::isCheck)
                 .map(policy -> policy.pageCheck(match))

@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -35,13 +35,12 @@ final class CompiledRoutes<T> {
     /** Which unchanged routes keep their compiled form. */
     enum Reuse {
         ALL,
-        /** Equal settings of a policy can stand for a changed file or plug-in after a reload. */
-        WITHOUT_POLICIES,
+        /** Equal settings of some policies can stand for a changed file or plug-in after a reload. */
+        REUSABLE,
         NONE;
 
         boolean covers(RouteConfig route) {
-            return this == ALL
-                    || (this == WITHOUT_POLICIES && route.policies().byType().isEmpty());
+            return this == ALL || (this == REUSABLE && route.policies().areReusable());
         }
     }
 
@@ -76,18 +75,19 @@ final class CompiledRoutes<T> {
             return compiled.stream().map(RouteTables.Entry::route).toList();
         }
 
-        Stream<String> pools() {
-            return routes().stream()
-                    .flatMap(
-                            route -> Stream.concat(route.action().pools().stream(), route.policies().pools().stream()));
+        void forEachPool(Consumer<String> action) {
+            for (RouteTables.Entry<T> entry : compiled) {
+                entry.route().action().pools().forEach(action);
+                entry.route().policies().pools().forEach(action);
+            }
         }
 
         void compile(List<RouteConfig> next, Function<RouteConfig, RouteTables.Entry<T>> compiler) {
-            pools().forEach(pool -> byPool.computeIfPresent(
+            forEachPool(pool -> byPool.computeIfPresent(
                     pool, (unused, users) -> users.remove(this) && users.isEmpty() ? null : users));
             scope = scope.next();
             compiled = next.stream().map(compiler).toList();
-            pools().forEach(pool ->
+            forEachPool(pool ->
                     byPool.computeIfAbsent(pool, first -> new ArrayList<>(1)).add(this));
             List<PolicyCounter> own = scope.counters();
             counters.compute(label, (unused, old) -> own.isEmpty() ? null : own);
@@ -104,9 +104,7 @@ final class CompiledRoutes<T> {
     /** Call it for every version of the pools, because it learns from them which ones were replaced. */
     RouteTable<T> update(
             ListenerConfig listener, Pools pools, Reuse reuse, BiFunction<RouteConfig, PolicyScope, T> compile) {
-        ListChange<RouteConfig> change = reuse == Reuse.ALL
-                ? ListChange.of(routes, listener.routes())
-                : ListChange.whole(routes, listener.routes());
+        ListChange<RouteConfig> change = ListChange.of(routes, listener.routes());
         Set<Group> lostPool = new HashSet<>();
         pools.retired().forEach(pool -> lostPool.addAll(byPool.getOrDefault(pool.name(), List.of())));
         List<Group> before = change.middle(owners);
@@ -117,12 +115,18 @@ final class CompiledRoutes<T> {
         Set<Group> touched = new LinkedHashSet<>(change.middle(owners));
         touched.addAll(before);
         touched.addAll(lostPool);
+        for (int position = 0; reuse != Reuse.ALL && position < routes.size(); position++) {
+            if (!reuse.covers(routes.get(position))) {
+                touched.add(owners.get(position));
+            }
+        }
         findPositions(touched);
         for (Group group : touched) {
             List<Integer> positions = Objects.requireNonNull(group.positions);
             group.positions = null;
             List<RouteConfig> own = positions.stream().map(routes::get).toList();
             if (lostPool.contains(group)
+                    || own.size() != group.compiled.size()
                     || !own.equals(group.routes())
                     || !own.stream().allMatch(reuse::covers)) {
                 group.compile(

@@ -49,6 +49,9 @@ final class CookieClashes {
     private static Map<Place, Set<String>> places(Config config) {
         Map<Place, Set<String>> places = new LinkedHashMap<>();
         Map<String, CookieConfig> cookies = cookies(config.pools());
+        if (cookies.isEmpty()) {
+            return places;
+        }
         List<Map<String, List<RouteConfig>>> listeners = config.listeners().stream()
                 .filter(listener -> listener.protocol().speaksHttp())
                 .map(CookieClashes::byHost)

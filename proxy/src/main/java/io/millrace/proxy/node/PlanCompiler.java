@@ -95,8 +95,8 @@ final class PlanCompiler {
                         .map(part -> part.firstResponseFilter(config))
                         .filter(Objects::nonNull)
                         .toList());
-        Reuse reuse = reload ? Reuse.WITHOUT_POLICIES : Reuse.ALL;
-        if (!basis.equals(before) || (reload && !next.policies().byType().isEmpty())) {
+        Reuse reuse = reload ? Reuse.REUSABLE : Reuse.ALL;
+        if (!basis.equals(before) || (reload && !next.policies().areReusable())) {
             reuse = Reuse.NONE;
             listenerScope = listenerScope.next();
             shared.clear();
@@ -158,7 +158,10 @@ final class PlanCompiler {
             if (phase == Phase.RESPONSE && NodeQuic.serves(listener)) {
                 plan.filterResponses(new AltSvc());
             }
-            List<PolicyKey<?, ?>> types = TYPES_BY_PHASE.getOrDefault(phase, List.of());
+            List<PolicyKey<?, ?>> types =
+                    route.byType().isEmpty() && listener.policies().byType().isEmpty()
+                            ? List.of()
+                            : TYPES_BY_PHASE.getOrDefault(phase, List.of());
             types.forEach(type -> addShared((PolicyType<?, ?>) type, route, plan));
             types.forEach(type -> addOwn((PolicyType<?, ?>) type, route, context, plan));
             if (phase == Phase.GUARD) {

@@ -77,11 +77,10 @@ public final class RouteTables {
             this.route = route;
             MatchConfig match = route.match();
             testsScheme = match.scheme() != null;
-            testsHost = match.withExclusions()
-                    .anyMatch(each ->
-                            !each.hosts().isEmpty() || !each.hostRegexes().isEmpty());
-            testsMethod =
-                    match.withExclusions().anyMatch(each -> !each.methods().isEmpty());
+            testsHost = anyPart(
+                    match,
+                    each -> !each.hosts().isEmpty() || !each.hostRegexes().isEmpty());
+            testsMethod = anyPart(match, each -> !each.methods().isEmpty());
 
             boolean fileOrder = listener.routeOrder() == RouteOrder.FILE;
             boolean guarded = route.isProtected(listener.policies());
@@ -96,6 +95,12 @@ public final class RouteTables {
                     }
                 }
             }
+        }
+
+        private static boolean anyPart(MatchConfig match, Predicate<MatchConfig> test) {
+            return match.not().isEmpty()
+                    ? test.test(match)
+                    : match.withExclusions().anyMatch(test);
         }
 
         private void rank(int next) {
@@ -132,12 +137,13 @@ public final class RouteTables {
                     ? PathView.NORMALIZED
                     : TargetConditions.view(next.get(0).route.match());
             RouteRules rules = new RouteRules(fileOrder, form, testingHost > 0, fileOrder && testingMethod > 0);
+            RouteTable<T> previous = table;
             table = table != null && fileOrder && rankAdded(change)
                     ? table.editedOrNull(ways(removed), ways(added), rules)
                     : null;
             if (table == null) {
                 rankAll(fileOrder);
-                table = new RouteTable<>(ways(next), rules);
+                table = new RouteTable<>(ways(next), rules, previous);
             }
             return table;
         }
@@ -181,6 +187,9 @@ public final class RouteTables {
 
     private static @Nullable Predicate<RouteRequest> aliasCondition(
             MatchConfig match, boolean guarded, RouteOrder order, FilePresence files) {
+        if (!guarded && match.not().isEmpty()) {
+            return null;
+        }
         if (guarded && order != RouteOrder.FILE) {
             // The table has its paths, and finds their aliases itself.
             return null;

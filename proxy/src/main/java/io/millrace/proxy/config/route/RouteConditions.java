@@ -30,7 +30,7 @@ public record RouteConditions(
                 match.headers(),
                 match.query(),
                 match.raw(),
-                Stream.ofNullable(match.file()).toList(),
+                match.file() == null ? List.of() : List.of(match.file()),
                 match.scheme(),
                 match.sources(),
                 match.not());

@@ -35,7 +35,7 @@ record RouteEntry(
         List<RouteEntry> entries = new ArrayList<>();
         for (String host : match.hosts().isEmpty() ? List.of("") : match.hosts()) {
             for (String written : anyPath ? List.of("/") : match.paths()) {
-                String path = match.pathForm() == PathForm.RAW ? written : normal(written);
+                String path = match.pathForm() == PathForm.RAW || !written.contains("%") ? written : normal(written);
                 if (path.startsWith("=")) {
                     entries.add(new RouteEntry(route, host, path, null, conditions, List.of(path.substring(1))));
                 } else {

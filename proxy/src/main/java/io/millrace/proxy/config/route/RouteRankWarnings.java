@@ -23,6 +23,7 @@ record RouteRankWarnings(
     void warnOfUnreachable() {
         Map<String, List<Integer>> byHost = new HashMap<>();
         for (int i = 0; i < routes.size(); i++) {
+            reading.pace();
             int route = i;
             List<String> hosts =
                     match(route).hosts().isEmpty() ? List.of("") : match(route).hosts();

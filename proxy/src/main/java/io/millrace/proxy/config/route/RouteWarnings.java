@@ -57,6 +57,7 @@ public final class RouteWarnings {
         this.budget = budget;
         Map<String, List<RouteEntry>> entries = new HashMap<>();
         for (int route = 0; route < routes.size(); route++) {
+            reading.pace();
             MatchConfig match = routes.get(route).match();
             byRoute.add((match.scheme() != null) == withScheme ? RouteEntry.of(route, match) : List.of());
             byRoute.get(route)
@@ -106,12 +107,14 @@ public final class RouteWarnings {
                 .map(RouteEntry::host)
                 .distinct()
                 .toList()) {
+            reading.pace();
             hostAndLessSpecific(host)
                     .flatMap(other -> guarded.getOrDefault(other, List.of()).stream())
                     .takeWhile(entry -> budget.tryTake(1))
                     .forEach(entry -> bypasses.computeIfAbsent(entry.route(), route -> bypassOn(host, entry)));
         }
         for (int route = 0; route < routes.size(); route++) {
+            reading.pace();
             String unreachable = byRoute.get(route).isEmpty() ? null : unreachable(route);
             String warning = unreachable == null ? bypasses.get(route) : unreachable;
             if (warning != null) {

@@ -32,10 +32,12 @@ final class CompactComposer extends Composer {
     private final @Nullable String[] words = new String[4096];
 
     private final String file;
+    private final Reading reading;
 
-    CompactComposer(LoadSettings settings, Parser parser) {
+    CompactComposer(LoadSettings settings, Parser parser, Reading reading) {
         super(settings, parser);
         file = settings.getLabel();
+        this.reading = reading;
     }
 
     @Override
@@ -55,6 +57,7 @@ final class CompactComposer extends Composer {
 
     @Override
     protected Node composeMappingNode(Optional<Anchor> anchor) {
+        reading.pace();
         Node node = super.composeMappingNode(anchor);
         return anchor.isEmpty() && node instanceof MappingNode mapping ? new Mapping(mapping, file) : node;
     }

@@ -61,7 +61,7 @@ public record ListType<T>(String itemName, ValueType<T> item, int min, int max, 
             }
             items.add(new Located<>(item.read(nodes.get(i), inside, reading), Spot.of(nodes.get(i), inside)));
         }
-        return items;
+        return List.copyOf(items);
     }
 
     @Override

@@ -17,7 +17,7 @@ final class QuickJsonSchema extends JsonSchema {
 
     private static boolean isText(String word) {
         char first = word.isEmpty() ? ' ' : word.charAt(0);
-        if (Character.isLetter(first)) {
+        if (Character.isLetter(first) || first == '/') {
             return !word.equals("true") && !word.equals("false") && !word.equals("null");
         }
         return Character.isDigit(first) && (word.indexOf('.') != word.lastIndexOf('.') || word.indexOf(':') > 0);

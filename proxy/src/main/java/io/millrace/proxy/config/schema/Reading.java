@@ -46,6 +46,9 @@ public final class Reading {
     private final Map<Path, byte[]> pages = new HashMap<>();
     private final Map<Class<?>, Object> states = new HashMap<>();
     private final Variables variables;
+    private final SectionCache.Pass cacheOrNull;
+    private final Runnable pacer;
+    private int effects;
     private boolean untrusted;
     private String currentFile;
     private int leftOut;
@@ -53,6 +56,13 @@ public final class Reading {
     private int maxValues = MAX_VALUES;
 
     public Reading(String file, Map<String, String> environment) {
+        this(file, environment, null, () -> {});
+    }
+
+    /** @param pacer runs between small steps, and may wait */
+    public Reading(String file, Map<String, String> environment, SectionCache.Pass cacheOrNull, Runnable pacer) {
+        this.cacheOrNull = cacheOrNull;
+        this.pacer = pacer;
         this.file = file;
         this.currentFile = file;
         this.variables = new Variables(environment);
@@ -63,6 +73,35 @@ public final class Reading {
         Reading reading = new Reading("", Map.of());
         reading.untrusted = true;
         return reading;
+    }
+
+    /** Lets traffic catch up. Call it for each item of a list that may have thousands. */
+    public void pace() {
+        pacer.run();
+    }
+
+    SectionCache.Pass cacheOrNull() {
+        return cacheOrNull;
+    }
+
+    /** A count that rises when a value has a message, names a file, keeps its position, or uses state of this reading. */
+    int effects() {
+        return effects + problems.size() + leftOut;
+    }
+
+    void noteEffect() {
+        effects++;
+    }
+
+    int visits() {
+        return values;
+    }
+
+    /** Counts values that were read before, unless they would exceed the limit. */
+    boolean tryCount(int visits) {
+        boolean fits = values + visits <= maxValues;
+        values += fits ? visits : 0;
+        return fits;
     }
 
     /** Runs a step that reads or parses an included file, so that its nodes and problems name that file. */
@@ -115,6 +154,7 @@ public final class Reading {
 
     /** Reports a value that is accepted but probably a mistake. The first 100 are kept. */
     public void warn(Spot spot, String message) {
+        effects++;
         if (warnings.size() < MAX_PROBLEMS) {
             warnings.add(origin(spot).problem(message));
         }
@@ -127,6 +167,7 @@ public final class Reading {
 
     /** A file by its name, which is taken from the folder of this one. */
     public Path beside(String name) {
+        effects++;
         if (untrusted) {
             throw new IllegalStateException("an untrusted value names a file");
         }
@@ -136,6 +177,7 @@ public final class Reading {
 
     /** What a value type remembers while this file is read. It is created on first use. */
     public <T> T state(Class<T> type, Supplier<T> initial) {
+        effects++;
         return type.cast(states.computeIfAbsent(type, unused -> initial.get()));
     }
 
@@ -146,6 +188,7 @@ public final class Reading {
 
     /** A spot in this file, for problems that are found after the reading. */
     public Origin origin(Spot spot) {
+        effects++;
         return new Origin(spot.file(), spot.line(), spot.column(), spot.path());
     }
 
@@ -228,6 +271,7 @@ public final class Reading {
 
     /** Notes that the address at a spot was written as a URL. */
     public void noteScheme(Spot spot, String scheme) {
+        effects++;
         schemes.put(spot, scheme);
     }
 

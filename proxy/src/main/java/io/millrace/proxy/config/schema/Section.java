@@ -25,6 +25,7 @@ public final class Section implements ValueType<Values> {
     private final Map<String, Key<?>> byName = new LinkedHashMap<>();
     private final Map<String, Object> schemaRules;
     private final List<DependentDefault> defaults;
+    private final boolean cached;
 
     public Section(List<Key<?>> keys) {
         this(keys, Map.of());
@@ -32,10 +33,12 @@ public final class Section implements ValueType<Values> {
 
     /** A section with rules between its keys, which the schema states and somebody else checks. */
     public Section(List<Key<?>> keys, Map<String, Object> schemaRules) {
-        this(keys, schemaRules, List.of());
+        this(keys, schemaRules, List.of(), false);
     }
 
-    private Section(List<Key<?>> keys, Map<String, Object> schemaRules, List<DependentDefault> defaults) {
+    private Section(
+            List<Key<?>> keys, Map<String, Object> schemaRules, List<DependentDefault> defaults, boolean cached) {
+        this.cached = cached;
         this.keys = keys;
         this.defaults = defaults;
         this.schemaRules = schemaRules;
@@ -51,13 +54,18 @@ public final class Section implements ValueType<Values> {
 
     /** This section with defaults that follow other values. The rules apply in order. */
     public Section withDefaults(DependentDefault... rules) {
-        return new Section(keys, schemaRules, List.of(rules));
+        return new Section(keys, schemaRules, List.of(rules), cached);
+    }
+
+    /** This section with its values in the {@link SectionCache}. It must not contain another such section. */
+    public Section cached() {
+        return new Section(keys, schemaRules, defaults, true);
     }
 
     /** This section with only the named keys, and without its rules for the schema. */
     public Section only(Set<String> names) {
         return new Section(
-                keys.stream().filter(key -> names.contains(key.name())).toList(), Map.of(), defaults);
+                keys.stream().filter(key -> names.contains(key.name())).toList(), Map.of(), defaults, false);
     }
 
     public List<Key<?>> keys() {
@@ -66,6 +74,13 @@ public final class Section implements ValueType<Values> {
 
     @Override
     public Values read(Node node, String path, Reading reading) {
+        reading.pace();
+        return cached && reading.cacheOrNull() != null
+                ? reading.cacheOrNull().read(this, node, path, reading, () -> readKeys(node, path, reading))
+                : readKeys(node, path, reading);
+    }
+
+    private Values readKeys(Node node, String path, Reading reading) {
         if (NodeKind.empty(node)) {
             reading.refuse(Spot.of(node, path), noValue());
             return null;
@@ -87,7 +102,7 @@ public final class Section implements ValueType<Values> {
                 reading.refuse(Spot.of(node, path), missing(key));
             }
         }
-        Values section = new Values(values, Set.copyOf(off));
+        Values section = new Values(Map.copyOf(values), Set.copyOf(off));
         for (DependentDefault rule : defaults) {
             section = rule.apply(section);
         }

@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The values of a section by key; what the file does not say is the key's default. */
 public final class Values {
@@ -14,6 +16,10 @@ public final class Values {
     private final Map<String, Object> defaults;
     /** The names of the sections that the file sets to {@code off}. They have no value, as if they were left out. */
     private final Set<String> switchedOff;
+
+    private record Built(Object inputs, Object result) {}
+
+    private volatile Built built;
 
     /** The values by the name of their key, each of its key's type, as {@link Section} makes sure. */
     public Values(Map<String, Located<?>> byName) {
@@ -93,6 +99,30 @@ public final class Values {
     /** Whether the file sets a section to {@code off}, which matters where leaving it out would inherit another. */
     public boolean isOff(Key<?> key) {
         return switchedOff.contains(key.name());
+    }
+
+    /**
+     * What {@code build} makes of these values, which is the same object for a {@linkplain Section#cached cached} section.
+     *
+     * @param inputs all else that the result depends on
+     */
+    public <T> T built(Class<T> type, Object inputs, Supplier<T> build) {
+        Built known = built;
+        if (known == null || !known.inputs().equals(inputs)) {
+            known = new Built(inputs, build.get());
+            built = known;
+        }
+        return type.cast(known.result());
+    }
+
+    void shareBuilt(Values equal) {
+        built = equal.built;
+    }
+
+    /** Passes on the name of each key that the file sets, also to {@code off}, in any order. */
+    public void forEachName(Consumer<String> action) {
+        byName.forEach((name, value) -> action.accept(name));
+        switchedOff.forEach(action);
     }
 
     public boolean says(Key<?> key) {

@@ -61,7 +61,7 @@ public final class YamlTree {
             ParseBudget budget = reading.state(ParseBudget.class, ParseBudget::new);
             LoadSettings settings = settings(reading.currentFile(), text);
             Parser parser = parser(text, settings, budget);
-            Node root = onlyDocumentOrNull(new CompactComposer(settings, parser), expected, reading);
+            Node root = onlyDocumentOrNull(new CompactComposer(settings, parser, reading), expected, reading);
             boolean mayMerge = root != null && text.contains("<<");
             reading.onParsed(budget.nodes);
             return mayMerge && !MergeKeys.resolve(root, budget, reading) ? null : root;

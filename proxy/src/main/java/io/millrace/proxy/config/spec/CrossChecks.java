@@ -83,7 +83,12 @@ public final class CrossChecks {
 
     /** The items that were not refused as a whole. */
     public static <T> List<Located<T>> present(List<Located<T>> items) {
-        return items.stream().filter(item -> item.value() != null).toList();
+        for (Located<T> each : items) {
+            if (each.value() == null) {
+                return items.stream().filter(item -> item.value() != null).toList();
+            }
+        }
+        return items;
     }
 
     /** What the items say under a key, as far as it was not refused. */

@@ -131,6 +131,7 @@ final class ListenerChecks {
 
     private void checkRoutes(Located<Values> listener, List<Located<Values>> routes) {
         for (Located<Values> route : routes) {
+            reading.pace();
             PolicySpec.routePools(route.value()).forEach(this::checkPool);
             PolicySpec.checkRoute(route, reading);
         }
@@ -165,7 +166,9 @@ final class ListenerChecks {
             refuseHttpOnly(limits == null || protocol == Protocol.UDP ? Values.NONE : limits, HttpSpec.HTTP_LIMITS);
             poolsOf(listener.value()).forEach(this::checkHash);
         }
-        poolsOf(listener.value()).forEach(pool -> checkAffinity(pool, protocol));
+        if (!recognitions.isEmpty()) {
+            poolsOf(listener.value()).forEach(pool -> checkAffinity(pool, protocol));
+        }
         udp.check(listener.value(), protocol);
         Http3Spec.check(listener.value(), protocol, reading);
         tls.check(listener, protocol, CrossChecks.present(listener.value().items(ListenerSpec.ROUTES)));

@@ -29,6 +29,7 @@ final class MatchChecks {
     static void check(List<Located<Values>> routes, @Nullable RouteOrder order, Reading reading) {
         Map<List<Object>, Spot> first = new HashMap<>();
         for (Located<Values> route : routes) {
+            reading.pace();
             Values match = route.value().of(RouteSpec.MATCH);
             if (match == null) {
                 continue;
@@ -36,7 +37,9 @@ final class MatchChecks {
             checkIgnoreCase(match, reading);
             CrossChecks.present(match.items(MatchSpec.NOT))
                     .forEach(other -> checkExclusion(MatchSpec.NOT, other, reading));
-            if (order == RouteOrder.SPECIFIC && checkRankable(match, reading) && MatchSpec.isReadable(match)) {
+            if (order == RouteOrder.SPECIFIC
+                    && checkRankable(match, reading)
+                    && (reading.clean() || MatchSpec.isReadable(match))) {
                 checkUnique(MatchSpec.build(match, PathForm.NORMALIZED), route.spot(), first, reading);
             }
         }

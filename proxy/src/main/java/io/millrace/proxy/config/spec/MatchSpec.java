@@ -25,10 +25,13 @@ import io.millrace.proxy.config.value.FileType;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.config.value.NetworkList;
 import io.millrace.proxy.config.value.RegexType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -190,6 +193,10 @@ public final class MatchSpec {
     }
 
     static MatchConfig build(Values match, PathForm form) {
+        return match.built(MatchConfig.class, form, () -> create(match, form));
+    }
+
+    private static MatchConfig create(Values match, PathForm form) {
         List<String> hosts = values(match, HOST);
         boolean ignoreCase = match.of(IGNORE_CASE);
         return new MatchConfig(
@@ -198,26 +205,27 @@ public final class MatchSpec {
                 values(match, PATH),
                 values(match, PATH_PREFIX),
                 values(match, PATH_SUFFIX),
-                values(match, PATH_REGEX).stream()
-                        .map(regex -> ignoreCase ? RegexType.ignoringCase(regex) : regex)
-                        .toList(),
+                map(match, PATH_REGEX, regex -> ignoreCase ? RegexType.ignoringCase(regex) : regex),
                 ignoreCase,
                 form,
-                values(match, METHOD).stream().distinct().sorted().toList(),
+                List.copyOf(new TreeSet<>(values(match, METHOD))),
                 Objects.requireNonNullElse(match.of(HEADERS), List.of()),
                 Objects.requireNonNullElse(match.of(QUERY), List.of()),
                 Objects.requireNonNullElse(match.of(RAW), List.of()),
                 match.says(FILE_EXISTS) ? match.of(FILE_EXISTS).path().toAbsolutePath() : null,
                 match.of(SCHEME),
                 values(match, SOURCE),
-                values(match, NOT).stream()
-                        .map(other -> WildcardPaths.resolveAll(build(other, form)))
-                        .toList());
+                map(match, NOT, other -> WildcardPaths.resolveAll(build(other, form))));
     }
 
     private static <T> List<T> values(Values match, Key<List<Located<T>>> key) {
-        List<Located<T>> items = match.items(key);
-        return items.isEmpty() ? List.of() : items.stream().map(Located::value).toList();
+        return map(match, key, value -> value);
+    }
+
+    private static <T, R> List<R> map(Values match, Key<List<Located<T>>> key, Function<T, R> convert) {
+        List<R> values = new ArrayList<>();
+        match.items(key).forEach(item -> values.add(convert.apply(item.value())));
+        return List.copyOf(values);
     }
 
     /** Whether no part of a match was refused, so that it can be built. */

@@ -101,7 +101,10 @@ public final class OverloadSpec {
         boolean anywhere = ofListener;
         for (Located<Values> route : listener.items(ListenerSpec.ROUTES)) {
             if (ofListener
-                    || PolicySpec.routePools(route.value()).map(Located::value).anyMatch(controlled::contains)) {
+                    || (!controlled.isEmpty()
+                            && PolicySpec.routePools(route.value())
+                                    .map(Located::value)
+                                    .anyMatch(controlled::contains))) {
                 anywhere = true;
             } else {
                 warnOfPriority(route.value(), reading);

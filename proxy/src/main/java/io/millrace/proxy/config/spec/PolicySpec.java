@@ -12,6 +12,7 @@ import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.Values;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,25 @@ public final class PolicySpec {
 
     private static final List<PolicyKey<?, ?>> OF_LISTENER = where(type -> type.merge() != Merge.ROUTE_ONLY);
 
+    private static final Map<String, PolicyKey<?, ?>> BY_NAME =
+            TYPES.stream().collect(Collectors.toMap(type -> type.key().name(), type -> type));
+
     private PolicySpec() {}
+
+    /** Those of {@code types} that the owner sets, in their order. A route has far fewer keys than there are types. */
+    private static List<PolicyKey<?, ?>> setBy(Values owner, List<PolicyKey<?, ?>> types) {
+        List<PolicyKey<?, ?>> set = new ArrayList<>();
+        owner.forEachName(name -> {
+            PolicyKey<?, ?> type = BY_NAME.get(name);
+            if (type != null && types.contains(type)) {
+                set.add(type);
+            }
+        });
+        if (set.size() > 1) {
+            set.sort(Comparator.comparingInt(types::indexOf));
+        }
+        return set;
+    }
 
     private static List<PolicyKey<?, ?>> where(Predicate<PolicyKey<?, ?>> condition) {
         return TYPES.stream().filter(condition).toList();
@@ -94,7 +113,8 @@ public final class PolicySpec {
     }
 
     static Policies routePolicies(Values route) {
-        return build(TYPES, route, true);
+        List<PolicyKey<?, ?>> types = setBy(route, TYPES);
+        return types.isEmpty() ? Policies.NONE : build(types, route, true);
     }
 
     private static Policies build(List<PolicyKey<?, ?>> types, Values owner, boolean route) {
@@ -108,7 +128,8 @@ public final class PolicySpec {
         if (byType.isEmpty() && types.stream().allMatch(type -> owner.of(type.key()) == null)) {
             return Policies.NONE;
         }
-        return new Policies(byType, pools(types, owner).map(Located::value).collect(Collectors.toSet()));
+        return new Policies(
+                byType, pools(null, types, owner).stream().map(Located::value).collect(Collectors.toSet()));
     }
 
     private static <V> @Nullable PolicyConfig build(PolicyKey<V, ?> type, Values owner) {
@@ -118,20 +139,30 @@ public final class PolicySpec {
 
     /** The pools that a listener names, without those of its routes. */
     static Stream<Located<String>> listenerPools(Values listener) {
-        return Stream.concat(Stream.ofNullable(listener.located(RouteSpec.POOL)), pools(OF_LISTENER, listener));
+        return pools(listener.located(RouteSpec.POOL), OF_LISTENER, listener).stream();
     }
 
     static Stream<Located<String>> routePools(Values route) {
-        return Stream.concat(Stream.ofNullable(route.located(RouteSpec.POOL)), pools(TYPES, route));
+        return pools(route.located(RouteSpec.POOL), TYPES, route).stream();
     }
 
     /** The pools that serve the clients of a listener or route. */
     public static Stream<Located<String>> actionPools(Values owner) {
-        return Stream.concat(Stream.ofNullable(owner.located(RouteSpec.POOL)), pools(ACTIONS, owner));
+        return pools(owner.located(RouteSpec.POOL), ACTIONS, owner).stream();
     }
 
-    private static Stream<Located<String>> pools(List<PolicyKey<?, ?>> types, Values owner) {
-        return types.stream().filter(type -> owner.of(type.key()) != null).flatMap(type -> pools(type, owner).stream());
+    private static List<Located<String>> pools(
+            @Nullable Located<String> first, List<PolicyKey<?, ?>> types, Values owner) {
+        List<Located<String>> pools = new ArrayList<>(1);
+        if (first != null) {
+            pools.add(first);
+        }
+        for (PolicyKey<?, ?> type : setBy(owner, types)) {
+            if (owner.of(type.key()) != null) {
+                pools.addAll(pools(type, owner));
+            }
+        }
+        return pools;
     }
 
     private static <V> List<Located<String>> pools(PolicyKey<V, ?> type, Values owner) {
@@ -149,14 +180,17 @@ public final class PolicySpec {
         if (OF_LISTENER.stream().anyMatch(type -> providesClaims(type, listener))) {
             return;
         }
-        List<Values> routes = CrossChecks.present(listener.items(ListenerSpec.ROUTES)).stream()
-                .map(Located::value)
-                .toList();
-        List<Values> without = routes.stream()
-                .filter(route -> TYPES.stream().noneMatch(type -> providesClaims(type, route)))
-                .toList();
-        without.forEach(route -> TYPES.forEach(type -> refuseClaims(type, route, reading)));
-        if (without.size() == routes.size()) {
+        boolean provided = false;
+        for (Located<Values> route : CrossChecks.present(listener.items(ListenerSpec.ROUTES))) {
+            reading.pace();
+            List<PolicyKey<?, ?>> types = setBy(route.value(), TYPES);
+            if (!types.isEmpty() && types.stream().anyMatch(type -> providesClaims(type, route.value()))) {
+                provided = true;
+            } else {
+                types.forEach(type -> refuseClaims(type, route.value(), reading));
+            }
+        }
+        if (!provided) {
             OF_LISTENER.forEach(type -> refuseClaims(type, listener, reading));
         }
     }
@@ -177,9 +211,8 @@ public final class PolicySpec {
 
     /** Checks the policies of a route, and that it has exactly one action. */
     static void checkRoute(Located<Values> route, Reading reading) {
-        TYPES.forEach(type -> check(type, route.value(), reading));
-        checkActions(route.value(), reading);
-        if (actionKeys().stream().noneMatch(route.value()::says)) {
+        setBy(route.value(), TYPES).forEach(type -> check(type, route.value(), reading));
+        if (!checkActions(route.value(), reading)) {
             reading.refuse(route.spot(), new Refused("missing key", oneAction()), RouteSpec.POOL.name());
         }
     }
@@ -197,12 +230,17 @@ public final class PolicySpec {
         return actionKeys().stream().map(Key::name).collect(Collectors.joining(", ", "one action: ", ""));
     }
 
-    private static void checkActions(Values owner, Reading reading) {
-        List<Key<?>> given = actionKeys().stream().filter(owner::says).toList();
+    /** Returns whether there is an action. */
+    private static boolean checkActions(Values owner, Reading reading) {
+        List<Key<?>> given = new ArrayList<>();
+        given.add(RouteSpec.POOL);
+        setBy(owner, ACTIONS).forEach(type -> given.add(type.key()));
+        given.removeIf(key -> !owner.says(key));
         if (given.size() > 1) {
             reading.refuse(
                     owner.located(given.get(1)).spot(),
                     given.get(1).name() + " beside " + given.get(0).name() + " (expected: " + oneAction() + ")");
         }
+        return !given.isEmpty();
     }
 }

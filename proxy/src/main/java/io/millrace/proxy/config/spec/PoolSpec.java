@@ -27,6 +27,7 @@ import io.millrace.proxy.config.value.Localhost;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -201,7 +202,8 @@ public final class PoolSpec {
                     schemaRules())
             .withDefaults(
                     DependentDefault.when(pool -> pool.says(HashSpec.HASH), BALANCE, Balance.MAGLEV),
-                    ConnectionPolicySpec::budgetFollowsWindow);
+                    ConnectionPolicySpec::budgetFollowsWindow)
+            .cached();
 
     private PoolSpec() {}
 
@@ -238,6 +240,13 @@ public final class PoolSpec {
      * @param sharedFlows how long its flows are silent at most, where other nodes are to know them; else null
      */
     static PoolConfig build(Values pool, boolean forRequests, boolean layer4, Duration sharedFlows) {
+        return pool.built(
+                PoolConfig.class,
+                Arrays.asList(forRequests, layer4, sharedFlows),
+                () -> create(pool, forRequests, layer4, sharedFlows));
+    }
+
+    private static PoolConfig create(Values pool, boolean forRequests, boolean layer4, Duration sharedFlows) {
         Balance otherwise = forRequests ? Balance.LEAST_REQUEST : Balance.LEAST_CONNECTIONS;
         Balance balance = Objects.requireNonNullElse(pool.of(BALANCE), otherwise);
         Values idle = pool.of(IDLE_CONNECTIONS);

@@ -44,7 +44,7 @@ public final class RouteSpec {
             "from match",
             "Name of the route in logs and metrics, unique within its listener");
 
-    static final Section SECTION = new Section(PolicySpec.withRouteKeys(NAME, MATCH, POOL));
+    static final Section SECTION = new Section(PolicySpec.withRouteKeys(NAME, MATCH, POOL)).cached();
 
     private RouteSpec() {}
 
@@ -58,7 +58,7 @@ public final class RouteSpec {
         }
         boolean fileOrder = listener.of(ORDER) == RouteOrder.FILE;
         List<RouteConfig> written = listener.items(ListenerSpec.ROUTES).stream()
-                .map(route -> build(route.value(), form))
+                .map(route -> route.value().built(RouteConfig.class, form, () -> build(route.value(), form)))
                 .toList();
         List<RouteConfig> routes = WildcardPaths.resolve(written, fileOrder);
         return fileOrder ? withUniqueLabels(routes) : routes;

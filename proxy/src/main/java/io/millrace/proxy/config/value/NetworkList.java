@@ -37,26 +37,27 @@ public record NetworkList<T>(String itemName, ScalarType<T> literal, Function<Ci
         return new NetworkList<>("addresses, blocks or network names", Addresses.block(), block -> block, min, max);
     }
 
-    private ListType<Item<T>> written(NamedNetworks networks) {
+    private ListType<Item<T>> written(Reading reading) {
         ScalarType<Item<T>> item =
-                new ScalarType<>(literal.expected(), literal.tags(), literal.form(), text -> parse(text, networks));
+                new ScalarType<>(literal.expected(), literal.tags(), literal.form(), text -> parse(text, reading));
         return ListType.of(itemName, item, min, max);
     }
 
-    private Item<T> parse(String text, NamedNetworks networks) throws Refused {
-        if (networks.has(text)) {
+    private Item<T> parse(String text, Reading reading) throws Refused {
+        // A list without names does not depend on the networks, so its route can be cached.
+        if (NamedNetworks.isName(text) && NamedNetworks.of(reading).has(text)) {
             return new Item<>(null, text);
         }
         try {
             return new Item<>(literal.parse().value(text), null);
         } catch (Refused refused) {
-            throw NamedNetworks.isName(text) ? networks.unknown(literal.expected()) : refused;
+            throw NamedNetworks.isName(text) ? NamedNetworks.of(reading).unknown(literal.expected()) : refused;
         }
     }
 
     @Override
     public @Nullable List<Located<T>> read(Node node, String path, Reading reading) {
-        List<Located<Item<T>>> items = written(NamedNetworks.of(reading)).read(node, path, reading);
+        List<Located<Item<T>>> items = written(reading).read(node, path, reading);
         if (items == null) {
             return null;
         }

@@ -46,8 +46,8 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminConnection.class);
 
-    private static final Answer.Whole TOO_MUCH_UNSENT = Answer.of(new Problem(
-            HttpResponseStatus.SERVICE_UNAVAILABLE, "too many responses are queued for slow clients; try again later"));
+    private static final Problem TOO_MUCH_UNSENT = new Problem(
+            HttpResponseStatus.SERVICE_UNAVAILABLE, "too many responses are queued for slow clients; try again later");
 
     private final AdminServer server;
 
@@ -185,7 +185,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private void answer(ChannelHandlerContext channel, Call call, Answer answer, boolean keepAlive) {
         if (answer instanceof Answer.Whole whole) {
             boolean room = server.unsent().hasRoomFor(whole.body().length);
-            answer(channel, room ? whole : TOO_MUCH_UNSENT, keepAlive);
+            answer(channel, room ? whole : Answer.of(TOO_MUCH_UNSENT), keepAlive);
         } else if (answer instanceof Answer.Buffered buffered) {
             if (server.unsent().hasRoomFor(buffered.body().readableBytes())) {
                 ByteBuf body = buffered.body().retainedDuplicate();
@@ -194,13 +194,13 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
                         response(HttpResponseStatus.OK, buffered.type(), body, keepAlive && mayGoOn()),
                         keepAlive);
             } else {
-                answer(channel, TOO_MUCH_UNSENT, keepAlive);
+                answer(channel, Answer.of(TOO_MUCH_UNSENT), keepAlive);
             }
         } else if (answer instanceof Answer.Large large) {
             if (server.unsent().hasRoomFor(large.body().heldBytes())) {
                 send(channel, large, keepAlive && mayGoOn() && !server.upgrading());
             } else {
-                answer(channel, TOO_MUCH_UNSENT, keepAlive);
+                answer(channel, Answer.of(TOO_MUCH_UNSENT), keepAlive);
             }
         } else if (answer instanceof Answer.Streamed streamed) {
             streaming = call.fields();

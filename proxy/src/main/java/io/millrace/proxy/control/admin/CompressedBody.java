@@ -21,7 +21,12 @@ import org.jspecify.annotations.NullMarked;
 public final class CompressedBody {
     static final int BLOCK_BYTES = 256 << 10;
 
-    private final List<byte[]> blocks = new ArrayList<>();
+    private static final int STREAM_BYTES = 8 << 10;
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Block(byte[] compressed, int length) {}
+
+    private final List<Block> blocks = new ArrayList<>();
     private long length;
 
     CompressedBody() {}
@@ -31,15 +36,16 @@ public final class CompressedBody {
         length += text.readableBytes();
         while (text.isReadable()) {
             var block = new ByteArrayOutputStream();
+            int blockLength = Math.min(BLOCK_BYTES, text.readableBytes());
             Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-            try (var out = new DeflaterOutputStream(block, deflater)) {
-                text.readBytes(out, Math.min(BLOCK_BYTES, text.readableBytes()));
+            try (var out = new DeflaterOutputStream(block, deflater, STREAM_BYTES)) {
+                text.readBytes(out, blockLength);
             } catch (IOException bug) {
                 throw new UncheckedIOException(bug);
             } finally {
                 deflater.end();
             }
-            blocks.add(block.toByteArray());
+            blocks.add(new Block(block.toByteArray(), blockLength));
         }
         text.clear();
     }
@@ -50,7 +56,8 @@ public final class CompressedBody {
 
     /** The memory that a slow client keeps in use. */
     int heldBytes() {
-        return BLOCK_BYTES + blocks.stream().mapToInt(block -> block.length).sum();
+        return BLOCK_BYTES
+                + blocks.stream().mapToInt(block -> block.compressed.length).sum();
     }
 
     /** Writes it to the channel of the promise, after the response's head. */
@@ -63,9 +70,11 @@ public final class CompressedBody {
             var unused = sent.channel().writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT, sent);
             return;
         }
-        try (var in = new InflaterInputStream(new ByteArrayInputStream(blocks.get(index)))) {
+        try (var in = new InflaterInputStream(new ByteArrayInputStream(blocks.get(index).compressed))) {
+            byte[] text = new byte[blocks.get(index).length];
+            int read = in.readNBytes(text, 0, text.length);
             var unused = sent.channel()
-                    .writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(in.readAllBytes())))
+                    .writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(text, 0, read)))
                     .addListener(written -> {
                         if (written.isSuccess()) {
                             sent.channel().eventLoop().execute(() -> send(index + 1, sent));

@@ -23,7 +23,7 @@ public final class Scrapes {
     /** After a large scrape, the next is compressed from its start, so the buffer stays small. */
     private boolean expectsLarge;
 
-    /** @param writer runs its second argument after each line */
+    /** @param writer runs its second argument every few kilobytes */
     public Scrapes(BiConsumer<ByteBuf, Runnable> writer) {
         this.writer = writer;
     }

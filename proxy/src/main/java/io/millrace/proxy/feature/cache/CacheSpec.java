@@ -119,6 +119,12 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
                         .toList());
     }
 
+    /** A reload may replace the store. */
+    @Override
+    public boolean isReusable() {
+        return false;
+    }
+
     @Override
     public void compile(CacheConfig config, PolicyContext context, PlanBuilder plan) {
         RouteConfig route = Objects.requireNonNull(context.route());

@@ -48,6 +48,12 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
         return new Filters(PluginSpec.filters(items));
     }
 
+    /** A reload may replace the plug-in. */
+    @Override
+    public boolean isReusable() {
+        return false;
+    }
+
     @Override
     public void compile(Filters config, PolicyContext context, PlanBuilder plan) {
         NodePlugins plugins = context.part(NodePlugins.class);

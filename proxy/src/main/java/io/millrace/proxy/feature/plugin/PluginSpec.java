@@ -8,6 +8,7 @@ import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.ShortForm;
 import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.schema.Uncached;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.ListenerSpec;
@@ -29,7 +30,7 @@ public final class PluginSpec {
     record Declared(List<FileRef> jars, List<PluginUse> uses) {}
 
     private static final Key<String> NAME =
-            Key.required("name", Scalars.name("a plug-in"), "The name that its factory returns");
+            Key.required("name", new Uncached<>(Scalars.name("a plug-in")), "The name that its factory returns");
     private static final Key<PluginSettings> SETTINGS = Key.optional(
             "settings", new PluginSettings.Type(), "none", "Passed to the plug-in. The admin API hides their values");
     private static final Key<Duration> FILTER_TIMEOUT = Key.withDefault(

@@ -32,6 +32,7 @@ import io.millrace.proxy.control.report.ReadyReport;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.net.loop.ConnectionOrder;
+import io.millrace.proxy.net.loop.Pacer;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.stats.metrics.PrometheusText;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -61,7 +62,13 @@ public final class Service {
 
     Service(Node node, ReloadRoutes reloading) {
         this.node = node;
-        this.scrapes = new Scrapes((out, afterLine) -> PrometheusText.write(node.meters(), out, afterLine));
+        this.scrapes = new Scrapes((out, afterBlock) -> {
+            Pacer pacer = new Pacer(node.context().workers());
+            PrometheusText.write(node.meters(), out, () -> {
+                afterBlock.run();
+                pacer.run();
+            });
+        });
         this.reloading = reloading;
         this.reporter = new Reporter(node, reloading);
         this.steering = new Steering(node == null ? null : node.decisions());

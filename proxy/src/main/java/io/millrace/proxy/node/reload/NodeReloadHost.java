@@ -8,6 +8,7 @@ import io.millrace.healthcheck.pool.PoolMemory;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.RollbackPart;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Pacer;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeTls;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
@@ -41,6 +42,11 @@ final class NodeReloadHost implements ReloadHost {
     @Override
     public boolean serving() {
         return node.stage() == Node.Stage.SERVING;
+    }
+
+    @Override
+    public Runnable newPacer() {
+        return new Pacer(node.context().workers());
     }
 
     @Override

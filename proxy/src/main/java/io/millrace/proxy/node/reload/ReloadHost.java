@@ -24,6 +24,9 @@ interface ReloadHost {
 
     boolean serving();
 
+    /** What one reading of the file runs between its steps, so that traffic comes first. */
+    Runnable newPacer();
+
     void rereadCertificates();
 
     /** A checkpoint of the active configuration. */

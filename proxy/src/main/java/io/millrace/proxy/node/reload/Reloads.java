@@ -203,7 +203,7 @@ public final class Reloads {
     /** What the file says now; a problem if the node has no file. */
     public ConfigReader.Result readFile() {
         if (file != null) {
-            return ConfigReader.readFile(file);
+            return ConfigReader.rereadFile(file, running, host.newPacer());
         }
         ConfigProblem problem = new ConfigProblem(
                 running.text().file(),

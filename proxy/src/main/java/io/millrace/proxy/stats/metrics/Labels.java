@@ -2,8 +2,8 @@ package io.millrace.proxy.stats.metrics;
 
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
-import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,12 +16,18 @@ final class Labels {
     private final byte[][] encoded;
 
     private Labels(List<Tag> tags) {
-        names = tags.stream().map(Tag::getKey).toArray(String[]::new);
-        encoded = tags.stream().map(tag -> encode(tag.getKey(), tag.getValue())).toArray(byte[][]::new);
+        names = new String[tags.size()];
+        encoded = new byte[tags.size()][];
+        for (int i = 0; i < names.length; i++) {
+            names[i] = tags.get(i).getKey();
+            encoded[i] = encode(names[i], tags.get(i).getValue());
+        }
     }
 
     static Labels of(Iterable<Tag> tags) {
-        return new Labels(Tags.of(tags).stream().toList());
+        List<Tag> sorted = new ArrayList<>();
+        Tags.of(tags).forEach(sorted::add);
+        return new Labels(sorted);
     }
 
     static byte[] encode(String name, String value) {
@@ -30,13 +36,13 @@ final class Labels {
     }
 
     /** Writes these labels and {@code others} in the order of their names. */
-    void writeMerged(Labels others, ByteBuf out) {
+    void writeMerged(Labels others, TextBlock out) {
         int own = 0;
         int other = 0;
         while (own < names.length || other < others.names.length) {
             boolean ownFirst = other == others.names.length
                     || (own < names.length && names[own].compareTo(others.names[other]) < 0);
-            out.writeBytes(ownFirst ? encoded[own++] : others.encoded[other++]);
+            out.add(ownFirst ? encoded[own++] : others.encoded[other++]);
         }
     }
 }

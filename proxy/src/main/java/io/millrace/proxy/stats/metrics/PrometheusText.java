@@ -37,24 +37,23 @@ public final class PrometheusText {
             .mapToObj(range -> Labels.encode("le", text(Bounds.seconds(range))))
             .toArray(byte[][]::new);
 
-    private final ByteBuf out;
-    private final Runnable afterLine;
+    private final TextBlock out;
     private final Map<String, Family> families = new TreeMap<>();
 
     /** The meters of one name: the first one's id, and what writes the samples of each, given the name. */
     private record Family(Meter.Id id, List<Consumer<byte[]>> samples) {}
 
-    private PrometheusText(ByteBuf out, Runnable afterLine) {
-        this.out = out;
-        this.afterLine = afterLine;
+    private PrometheusText(ByteBuf out, Runnable afterBlock) {
+        this.out = new TextBlock(out, afterBlock);
     }
 
-    /** Writes all meters of {@code registry}, those of one name together, in the order of names. {@code afterLine} may empty {@code out}. */
-    public static void write(TableRegistry registry, ByteBuf out, Runnable afterLine) {
-        PrometheusText writer = new PrometheusText(out, afterLine);
+    /** Writes all meters of {@code registry}, those of one name together, in the order of names. {@code afterBlock} runs every few kilobytes, and may empty {@code out}. */
+    public static void write(TableRegistry registry, ByteBuf out, Runnable afterBlock) {
+        PrometheusText writer = new PrometheusText(out, afterBlock);
         registry.registered().forEach(meter -> writer.add(meter.getId(), name -> writer.writeMeter(name, meter)));
         registry.tables().forEach(writer::addTable);
         writer.families.forEach(writer::writeFamily);
+        writer.out.flush();
     }
 
     private void add(Meter.Id id, Consumer<byte[]> samples) {
@@ -65,6 +64,7 @@ public final class PrometheusText {
 
     private <T> void addTable(MeterTable<T> table) {
         List<Row<T>> rows = table.rows();
+        out.flush();
         if (!rows.isEmpty()) {
             table.columns().forEach(column -> add(column.id(), name -> writeColumn(name, column, rows)));
         }
@@ -79,9 +79,9 @@ public final class PrometheusText {
     private void writeFamily(String name, Family family) {
         String help = family.id().getDescription();
         if (help != null) {
-            out.writeCharSequence("# HELP " + name + " " + help + "\n", StandardCharsets.UTF_8);
+            out.add("# HELP " + name + " " + help + "\n");
         }
-        out.writeCharSequence("# TYPE " + name + " " + type(family.id()) + "\n", StandardCharsets.UTF_8);
+        out.add("# TYPE " + name + " " + type(family.id()) + "\n");
         byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
         family.samples().forEach(samples -> samples.accept(encoded));
     }
@@ -144,33 +144,29 @@ public final class PrometheusText {
         if (Double.isNaN(value)) {
             return;
         }
-        out.writeBytes(name);
-        out.writeCharSequence(suffix, StandardCharsets.US_ASCII);
-        int brace = out.writerIndex();
-        out.writeByte('{');
+        out.add(name);
+        out.add(suffix);
+        out.add('{');
         labels.writeMerged(extra, out);
-        out.writeBytes(bound);
-        if (out.writerIndex() == brace + 1) {
-            out.writerIndex(brace);
-        } else {
-            // Replaces the comma after the last label.
-            out.setByte(out.writerIndex() - 1, '}');
+        out.add(bound);
+        // That is the comma after the last label, or the brace if there is none.
+        if (out.removeLast() == ',') {
+            out.add('}');
         }
-        out.writeByte(' ');
+        out.add(' ');
         if (value == (long) value && value >= 0) {
             writeDigits((long) value);
         } else {
-            out.writeCharSequence(text(value), StandardCharsets.US_ASCII);
+            out.add(text(value));
         }
-        out.writeByte('\n');
-        afterLine.run();
+        out.endLine();
     }
 
     private void writeDigits(long value) {
         if (value >= 10) {
             writeDigits(value / 10);
         }
-        out.writeByte('0' + (int) (value % 10));
+        out.add((char) ('0' + value % 10));
     }
 
     private static String text(double value) {

@@ -46,9 +46,11 @@ public final class PolicyScope {
     }
 
     public List<PolicyCounter> counters() {
-        return current.values().stream()
-                .filter(PolicyCounter.class::isInstance)
-                .map(PolicyCounter.class::cast)
-                .toList();
+        return current.isEmpty()
+                ? List.of()
+                : current.values().stream()
+                        .filter(PolicyCounter.class::isInstance)
+                        .map(PolicyCounter.class::cast)
+                        .toList();
     }
 }

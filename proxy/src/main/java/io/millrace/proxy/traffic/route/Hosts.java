@@ -30,6 +30,10 @@ final class Hosts<T> {
     private final RouteRules rules;
 
     Hosts(List<Route<T>> routes, RouteRules rules) {
+        this(routes, rules, null);
+    }
+
+    Hosts(List<Route<T>> routes, RouteRules rules, Hosts<T> previousOrNull) {
         this.rules = rules;
         this.suffixes = new HashMap<>();
         Map<String, List<Route<T>>> byKey = new HashMap<>(2 * routes.size());
@@ -39,7 +43,7 @@ final class Hosts<T> {
         }
         List<Route<T>> forAny = byKey.remove("");
         this.any = forAny == null ? null : chain(forAny, null);
-        this.known = ByteKeys.backwardIgnoringCase(linked(byKey));
+        this.known = ByteKeys.backwardIgnoringCase(linked(byKey, previousOrNull));
     }
 
     /** As {@link RouteTable#editedOrNull}. No host falls back to an exact name, so all others stay as they are. */
@@ -116,15 +120,24 @@ final class Hosts<T> {
     }
 
     /* Suffixes come first, from the shortest on, so that the routes a key falls back to are there before it. */
-    private Map<String, HostRoutes<T>> linked(Map<String, List<Route<T>>> byKey) {
+    private Map<String, HostRoutes<T>> linked(Map<String, List<Route<T>>> byKey, Hosts<T> previousOrNull) {
         byKey.keySet().stream()
                 .filter(key -> key.startsWith("."))
                 .sorted(Comparator.comparingInt(String::length))
                 .forEach(key -> suffixes.put(key, chain(byKey.get(key), lessSpecific(key, suffixes))));
         Map<String, HostRoutes<T>> linked = new HashMap<>(2 * byKey.size());
         byKey.forEach((key, routes) ->
-                linked.put(key, key.startsWith(".") ? suffixes.get(key) : chain(routes, lessSpecific(key, suffixes))));
+                linked.put(key, key.startsWith(".") ? suffixes.get(key) : ofName(key, routes, previousOrNull)));
         return linked;
+    }
+
+    private HostRoutes<T> ofName(String name, List<Route<T>> routes, Hosts<T> previousOrNull) {
+        HostRoutes<T> before = previousOrNull == null || !previousOrNull.rules.equals(rules)
+                ? null
+                : previousOrNull.find(name.getBytes(StandardCharsets.ISO_8859_1), 0, name.length());
+        return before != null && before.group() instanceof Paths<T> paths && paths.isMadeOf(routes)
+                ? new HostRoutes<>(paths, lessSpecific(name, suffixes))
+                : chain(routes, lessSpecific(name, suffixes));
     }
 
     private HostRoutes<T> chain(List<Route<T>> routes, HostRoutes<T> lessSpecific) {

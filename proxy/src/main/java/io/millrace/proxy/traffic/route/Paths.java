@@ -25,8 +25,10 @@ final class Paths<T> implements RouteGroup<T> {
     private final Candidates<T> rest;
     private final boolean anyGuarded;
     private final int rank;
+    private final List<Route<T>> routes;
 
     Paths(List<Route<T>> routes, PathView form) {
+        this.routes = routes;
         this.rank = routes.get(0).rank();
         Map<String, List<Route<T>>> byPath = new HashMap<>();
         for (Route<T> route : routes) {
@@ -45,6 +47,10 @@ final class Paths<T> implements RouteGroup<T> {
         this.known = ByteKeys.forward(targets);
         this.regexes = RegexRoutes.of(routes);
         this.anyGuarded = routes.stream().anyMatch(Route::guarded);
+    }
+
+    boolean isMadeOf(List<Route<T>> others) {
+        return routes.equals(others);
     }
 
     @Override

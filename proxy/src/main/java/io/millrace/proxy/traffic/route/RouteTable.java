@@ -47,7 +47,12 @@ public final class RouteTable<T> {
     }
 
     public RouteTable(List<Route<T>> routes, RouteRules rules) {
-        this.hosts = new Hosts<>(routes, rules);
+        this(routes, rules, null);
+    }
+
+    /** Shares the path indexes of the hosts that have the same routes in the previous table. */
+    public RouteTable(List<Route<T>> routes, RouteRules rules, RouteTable<T> previousOrNull) {
+        this.hosts = new Hosts<>(routes, rules, previousOrNull == null ? null : previousOrNull.hosts);
         this.form = rules.form();
         this.upperCaseMethods = rules.upperCaseMethods();
         this.ambiguity = routes.stream().anyMatch(Route::guarded) ? new Ambiguity<>(routes, rules, hosts) : null;

@@ -42,6 +42,11 @@ final class FakeReloadHost implements ReloadHost {
     }
 
     @Override
+    public Runnable newPacer() {
+        return () -> {};
+    }
+
+    @Override
     public void rereadCertificates() {
         certificatesRead++;
     }
