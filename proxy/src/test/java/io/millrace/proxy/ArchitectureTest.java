@@ -46,7 +46,7 @@ class ArchitectureTest {
      * The features are not listed: {@code node.Features} gives their order.
      */
     private static final List<String> ORDER = List.of("""
-            cli cli.upgrade cli.demo cli.rehearsal
+            cli cli.upgrade cli.demo cli.rehearsal cli.warmup
             node.admin node.reload node node.problems node.metrics node.cluster
             feature
             control control.client control.admin control.report control.decision control.store
@@ -83,7 +83,8 @@ class ArchitectureTest {
         ROOT + "traffic.h2..",
         ROOT + "traffic.h3..",
         ROOT + "control.admin..",
-        ROOT + "node.admin.."
+        ROOT + "node.admin..",
+        ROOT + "cli.warmup.."
     };
 
     /** The only classes that read a clock. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of one embedded node, so that its close can wait for them and for no others. An executor belongs to the
+ * The threads of one embedded or sample node, so that its close can wait for them and for no others. An executor belongs to the
  * scope in which it was created, and its threads run in that scope. Outside any scope nothing is recorded.
  *
  * <p>Threading: any thread. Why not a {@code ThreadGroup}: it would include the threads that the host's code starts.
@@ -37,9 +37,22 @@ public final class ThreadScope {
     /** A new thread inherits the context class loader, so this one marks the threads of a library. */
     private final ClassLoader marker = new ClassLoader(loader) {};
 
+    private boolean logged = true;
+
     /** Work that can fail. */
     public interface Work<T, E extends Exception> {
         T run() throws E;
+    }
+
+    /** A scope for a node whose traffic is not real, in a process that Millrace owns. Its log lines are dropped. */
+    public static ThreadScope unlogged() {
+        ThreadScope scope = new ThreadScope();
+        scope.logged = false;
+        return scope;
+    }
+
+    public boolean logged() {
+        return logged;
     }
 
     /** The scope of the calling thread, or else that of the whole process. */
@@ -47,9 +60,9 @@ public final class ThreadScope {
         return Objects.requireNonNullElse(CURRENT.get(), PROCESS);
     }
 
-    /** Whether this scope ends before the JVM does, so that a library whose thread never ends is best avoided. */
+    /** Whether Millrace ends before the JVM does, so that a library whose thread never ends is best avoided. */
     public boolean embedded() {
-        return !equals(PROCESS);
+        return logged && !equals(PROCESS);
     }
 
     /** Runs a task on the calling thread, in this scope. */
@@ -85,7 +98,7 @@ public final class ThreadScope {
 
     /** Returns a factory whose threads belong to this scope. */
     public ThreadFactory track(ThreadFactory factory) {
-        if (!embedded()) {
+        if (equals(PROCESS)) {
             return factory;
         }
         return task -> {
@@ -97,7 +110,7 @@ public final class ThreadScope {
     }
 
     public void add(Thread thread) {
-        if (embedded()) {
+        if (!equals(PROCESS)) {
             threads.add(thread);
         }
     }

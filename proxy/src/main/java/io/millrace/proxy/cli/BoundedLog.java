@@ -2,6 +2,7 @@ package io.millrace.proxy.cli;
 
 import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -32,6 +33,9 @@ final class BoundedLog extends AsyncAppender {
 
     @Override
     protected void append(ILoggingEvent event) {
+        if (!ThreadScope.current().logged()) {
+            return;
+        }
         if (places.tryAcquire()) {
             super.append(event);
         } else {

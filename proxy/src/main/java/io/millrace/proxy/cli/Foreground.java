@@ -3,6 +3,7 @@ package io.millrace.proxy.cli;
 import io.millrace.healthcheck.http.EnvironmentProxy;
 import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.cli.upgrade.Upgrades;
+import io.millrace.proxy.cli.warmup.WarmUp;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.control.client.ConfigFile;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class Foreground {
     private static final Logger LOG = LoggerFactory.getLogger(Foreground.class);
 
-    private static final int EXCHANGES = 1_000;
+    private static final int EXCHANGES = Integer.getInteger("millrace.rehearsal.exchanges", 1_000);
     private static final long REHEARSAL_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     /** No client waits for a successor, and it gets the full load at once. */
@@ -109,8 +110,12 @@ final class Foreground {
             EnvironmentProxy.problems().forEach(problem -> LOG.warn("{}", problem));
             Orders orders = new Orders();
             Signals.obey(orders, Foreground::leaveAtOnce);
-            rehearse(read.config(), upgrades != null && upgrades.isSuccessor());
-            run(file, read, orders, started, upgrades);
+            try (WarmUp warmUp = new WarmUp(read.config(), EXCHANGES > 0, orders.stopAsked())) {
+                if (upgrades == null || !upgrades.warmUp(warmUp, read.config())) {
+                    rehearse(read.config(), upgrades != null && upgrades.isSuccessor());
+                }
+                run(file, read, orders, started, upgrades, warmUp);
+            }
             return ExitCode.FINE;
         } catch (IOException lost) {
             ProcessLog.flush();
@@ -130,11 +135,17 @@ final class Foreground {
     }
 
     private static void run(
-            Path file, ConfigReader.Valid read, Orders orders, Consumer<Orders> started, Upgrades upgrades)
+            Path file,
+            ConfigReader.Valid read,
+            Orders orders,
+            Consumer<Orders> started,
+            Upgrades upgrades,
+            WarmUp warmUp)
             throws NodeStartException, IOException, InterruptedException {
         Inheritance inheritance = upgrades == null ? Inheritance.none() : upgrades.inherit();
-        try (RunningNode running = RunningNode.start(file, read, inheritance, List.of())) {
+        try (RunningNode running = RunningNode.start(file, read, inheritance, List.of(warmUp))) {
             started.accept(orders);
+            warmUp.follow(running.node());
             if (upgrades != null) {
                 upgrades.begin(running.node(), running.admin(), orders::askUpgrade, orders.stopAsked());
                 if (upgrades.isSuccessor()) {
@@ -143,7 +154,7 @@ final class Foreground {
             }
             HeapTrimmer trimmer = new HeapTrimmer(running.node());
             try (trimmer) {
-                obey(orders, running, file != null, upgrades);
+                obey(orders, running, file != null, upgrades, warmUp);
             }
         }
     }
@@ -163,7 +174,7 @@ final class Foreground {
                 && config.listeners().stream()
                         .anyMatch(listener ->
                                 listener.http2() != null && listener.http2().enabled());
-        int exchanges = factor * Integer.getInteger("millrace.rehearsal.exchanges", EXCHANGES);
+        int exchanges = factor * EXCHANGES;
         if (exchanges <= 0 || config.listeners().isEmpty()) {
             return;
         }
@@ -180,7 +191,7 @@ final class Foreground {
     }
 
     /** Why no failure ends this before a stop: the workers would serve on, and no signal would reach them. */
-    private static void obey(Orders orders, RunningNode running, boolean hasFile, Upgrades upgrades)
+    private static void obey(Orders orders, RunningNode running, boolean hasFile, Upgrades upgrades, WarmUp warmUp)
             throws InterruptedException {
         Node node = running.node();
         Reloads reloads = running.reloads();
@@ -197,9 +208,13 @@ final class Foreground {
                     trafficFirst.onConfig(reloads.running().config());
                 } else if (order == Orders.Order.REOPEN_LOGS) {
                     node.reopenLogs();
-                } else if (upgrades.handOver(node, reloads, systemd)) {
-                    node.stop(Duration.ZERO);
-                    return;
+                } else {
+                    warmUp.suspend();
+                    if (upgrades.handOver(node, reloads, systemd)) {
+                        node.stop(Duration.ZERO);
+                        return;
+                    }
+                    warmUp.follow(node);
                 }
             } catch (RuntimeException | Error bug) {
                 LOG.error("{} failed by a bug in Millrace, which serves on", order, bug);

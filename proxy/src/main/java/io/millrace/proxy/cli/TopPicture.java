@@ -10,6 +10,7 @@ import io.millrace.proxy.control.report.NodeReport;
 import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.StatusReport;
+import io.millrace.proxy.control.report.WarmUpReport;
 import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +45,7 @@ final class TopPicture {
     /** Who tells this, since when it runs, and how many clients it has. */
     static Line title(StatusReport status) {
         NodeReport node = status.node();
+        WarmUpReport warmUp = status.warmUp();
         int forwarded = status.listeners().stream()
                 .mapToInt(listener -> Objects.requireNonNullElse(listener.forwarded(), 0))
                 .sum();
@@ -51,7 +53,8 @@ final class TopPicture {
                 + node.version() + "  up "
                 + Words.lasting(status.uptimeMillis()) + "  connections "
                 + node.connections() + " of "
-                + node.connectionLimit() + (forwarded == 0 ? "" : ", and " + forwarded + " forwarded"));
+                + node.connectionLimit() + (forwarded == 0 ? "" : ", and " + forwarded + " forwarded")
+                + (warmUp == null || warmUp.equals(WarmUpReport.OFF) ? "" : "  " + warmUp.describe()));
     }
 
     /** The picture in at most {@code height} lines, of which each part gets some. */

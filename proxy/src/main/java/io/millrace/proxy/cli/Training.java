@@ -5,6 +5,7 @@ import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.Transport;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.tls.keys.SelfSigned;
 import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
@@ -14,8 +15,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +47,7 @@ public final class Training {
     /** What a member of a cluster has besides. */
     private static final String MEMBER = """
                 affinity: { table: { on: source } }
-            node: { name: "%d" }
+            node: { name: "%d", warm-up: off }
             cluster:
               bind: "127.0.0.1:%d"
               peers: [ "127.0.0.1:%d" ]
@@ -134,52 +133,11 @@ public final class Training {
         return CONFIGURATION.formatted(0) + MEMBER.formatted(port, port, peer, certificate, certificate, certificate);
     }
 
-    /** Java makes certificates by this command only. */
-    private static void writeCertificate(Path pem) throws IOException, InterruptedException {
-        Path store = Path.of(pem + ".p12");
-        String command =
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+    private static void writeCertificate(Path pem) throws IOException {
         try {
-            Process made = new ProcessBuilder(
-                            command,
-                            "-genkeypair",
-                            "-alias",
-                            PREFIX,
-                            "-dname",
-                            "CN=" + PREFIX,
-                            "-keyalg",
-                            "EC",
-                            "-groupname",
-                            "secp256r1",
-                            "-ext",
-                            "bc=ca:true",
-                            "-storetype",
-                            "PKCS12",
-                            "-storepass",
-                            PREFIX,
-                            "-keystore",
-                            store.toString())
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (made.waitFor() != 0) {
-                throw new IOException("no certificate could be made");
-            }
-            char[] password = PREFIX.toCharArray();
-            KeyStore keys = KeyStore.getInstance(store.toFile(), password);
-            Files.writeString(
-                    pem,
-                    pem("CERTIFICATE", keys.getCertificate(PREFIX).getEncoded())
-                            + pem("PRIVATE KEY", keys.getKey(PREFIX, password).getEncoded()));
+            Files.writeString(pem, SelfSigned.of(PREFIX).pem());
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
-        } finally {
-            Files.deleteIfExists(store);
         }
-    }
-
-    private static String pem(String what, byte[] encoded) {
-        String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(encoded);
-        return "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n";
     }
 }

@@ -28,7 +28,8 @@ public record NodeConfig(
         boolean prioritizeTraffic,
         Path stateDir,
         boolean batchEvents,
-        FileRef cookieSecretFile) {
+        FileRef cookieSecretFile,
+        WarmUpMode warmUp) {
     /** With the default memory budget and thread priorities. */
     public NodeConfig(
             String name,
@@ -37,6 +38,18 @@ public record NodeConfig(
             Transport transport,
             Duration shutdownDelay,
             Duration shutdownGrace) {
-        this(name, zone, workers, transport, shutdownDelay, shutdownGrace, 0, false, null, false, null);
+        this(
+                name,
+                zone,
+                workers,
+                transport,
+                shutdownDelay,
+                shutdownGrace,
+                0,
+                false,
+                null,
+                false,
+                null,
+                WarmUpMode.AUTO);
     }
 }

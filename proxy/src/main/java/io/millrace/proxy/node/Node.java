@@ -15,6 +15,7 @@ import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.DecisionUpgrade;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.control.report.WarmUpReport;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -92,6 +93,7 @@ public final class Node {
     private volatile Recovery recovery;
 
     private volatile Stage stage = Stage.STARTING;
+
     private boolean configured;
     private volatile boolean stopped;
     private boolean handedOver;
@@ -240,6 +242,7 @@ public final class Node {
         problems.onReload();
         LifecycleLog.reloaded(before, next, NanoClock.now() - beganNanos);
         NodeCluster.reload(cluster, next, snapshot().tls().cluster());
+        notifyWarmUp();
     }
 
     void refreshConfig() throws ConfigChangeException {
@@ -258,6 +261,7 @@ public final class Node {
             }
             if (!stopped && !handedOver) {
                 active.change(active.sources().file(), true);
+                notifyWarmUp();
             }
         }
     }
@@ -391,6 +395,17 @@ public final class Node {
     /** The node as its features see it, with their parts. */
     public NodeContext context() {
         return features;
+    }
+
+    private void notifyWarmUp() {
+        features.supplied(WarmUpPart.class).forEach(part -> part.onConfigChange(this));
+    }
+
+    public WarmUpReport warmUp() {
+        return features.supplied(WarmUpPart.class).stream()
+                .map(WarmUpPart::report)
+                .findFirst()
+                .orElse(WarmUpReport.OFF);
     }
 
     /** What moves traffic away before a {@link #stop}. */

@@ -41,7 +41,7 @@ final class UpgradeRounds {
     private static final int LASTING_CONNECTIONS = 4;
 
     private static final String CONFIG = """
-            node: { workers: 2 }
+            node: { workers: 2, warm-up: off }
             admin: { bind: 127.0.0.1:9900 }
             listeners:
               - { name: web, bind: 127.0.0.1:8080, protocol: http, routes: [ { match: { path: /chat }, pool: chat }, { pool: web } ] }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record MillraceSubject(Rig rig, Path tree, boolean standby) implements Subject {
     private static final String LOG = "millrace.log";
-    private static final Pattern WARMING = Pattern.compile("\"warm_up\"\\s*:\\s*\\{[^}]*\"warming\"");
+    private static final Pattern WARMING = Pattern.compile("\"warmUp\"\\s*:\\s*\\{[^}]*\"warming\"");
 
     /** Builds a missing class archive. A build that refuses {@code node.warm-up} runs without it. */
     static MillraceSubject prepare(Rig rig, Path tree, boolean standby) throws IOException {

@@ -2,6 +2,9 @@ package io.millrace.proxy.cli.upgrade;
 
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
+import io.millrace.proxy.cli.warmup.WarmUp;
+import io.millrace.proxy.config.Config;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.net.transfer.TransferMessage;
@@ -37,6 +40,8 @@ final class Successor {
     private final long predecessorPid;
     private final Optional<ProcessHandle> predecessor;
     private final CompletableFuture<Void> graceOver = new CompletableFuture<>();
+    private final long connectedNanos = NanoClock.now();
+    private final WorkerLoad predecessorLoad;
     private volatile boolean overtime;
     private Inheritance inheritance = Inheritance.none();
 
@@ -46,6 +51,7 @@ final class Successor {
             channel.timeout(NO_LIMIT);
             predecessorPid = channel.peer().pid();
             predecessor = ProcessHandle.of(predecessorPid);
+            predecessorLoad = new WorkerLoad(Path.of("/proc", String.valueOf(predecessorPid)), connectedNanos);
             Greeting greeting = Greeting.of(channel.receive());
             channel.send(TransferMessage.of(UpgradeProtocol.SUCCESSOR, out -> out.writeInt(UpgradeProtocol.VERSION)));
             LOG.debug("taking over from process {}, Millrace {}", predecessorPid, greeting.release());
@@ -67,6 +73,14 @@ final class Successor {
     /** Stops a predecessor that drains beyond its grace period, and returns whether there was one. */
     boolean endOvertime() {
         return overtime && predecessor.map(ProcessHandle::destroy).orElse(false);
+    }
+
+    /** Leaves half of the upgrade's {@code timeout} to the steps that follow. */
+    boolean warmUp(WarmUp warmUp, Config config, Duration timeout) {
+        long nowNanos = NanoClock.now();
+        Duration limit = timeout.dividedBy(2).minusNanos(nowNanos - connectedNanos);
+        return predecessor.isPresent()
+                && warmUp.beforeTakeover(config, predecessor.get(), predecessorLoad.isBusy(nowNanos), limit);
     }
 
     /** Reports that this process has warmed up, and takes the offer. */

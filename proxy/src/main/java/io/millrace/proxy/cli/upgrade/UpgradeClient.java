@@ -57,6 +57,7 @@ public final class UpgradeClient {
     public int run(List<String> command, Duration timeout, @Nullable Duration drain, PrintWriter out, PrintWriter err) {
         Map<String, String> passedOn = new HashMap<>(environment);
         passedOn.keySet().retainAll(PASSED_ON);
+        passedOn.put(UpgradeProtocol.TIMEOUT_VARIABLE, String.valueOf(timeout.toMillis()));
         Result result;
         try {
             result = ask(find(), new Request(command, passedOn, timeout, drain), out);

@@ -28,6 +28,9 @@ final class UpgradeProtocol {
     /** Has the path of the predecessor's socket in the environment of a successor. */
     static final String PREDECESSOR_VARIABLE = "MILLRACE_PREDECESSOR";
 
+    /** Has the command's {@code --timeout} in milliseconds. Every release passes the command's variables on. */
+    static final String TIMEOUT_VARIABLE = "MILLRACE_UPGRADE_TIMEOUT";
+
     // From the node to whoever connects, and between the command and the node.
     static final TransferMessage.Kind GREETING = new TransferMessage.Kind("node");
     static final TransferMessage.Kind REQUEST = new TransferMessage.Kind("upgrade");

@@ -3,6 +3,8 @@ package io.millrace.proxy.cli.upgrade;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Request;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
+import io.millrace.proxy.cli.warmup.WarmUp;
+import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.report.ReloadStatus;
 import io.millrace.proxy.net.loop.Worker;
@@ -16,6 +18,7 @@ import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.node.reload.Reloads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,6 +98,14 @@ public final class Upgrades implements AutoCloseable {
 
     public boolean isSuccessor() {
         return asSuccessor != null;
+    }
+
+    /** Warms up a successor, while its predecessor still serves. Returns whether it has. */
+    public boolean warmUp(WarmUp warmUp, Config config) {
+        String millis = environment.getOrDefault(UpgradeProtocol.TIMEOUT_VARIABLE, "");
+        return asSuccessor != null
+                && millis.matches("[0-9]{1,9}")
+                && asSuccessor.warmUp(warmUp, config, Duration.ofMillis(Long.parseLong(millis)));
     }
 
     /** What the node starts with. A successor calls it when it has warmed up. */

@@ -25,6 +25,15 @@ public interface PolicyConfig {
     /** One line for {@code check --explain} that starts with the policy's key. It contains no secret. */
     String describe();
 
+    /**
+     * A policy for the warm-up that runs the same code, as an entry of a YAML flow mapping; empty for none. An action must
+     * have one. It has none of the user's values, and admits the sample clients. It may name the pool {@code sample}, the
+     * certificate {@code sample.pem}, and the directory {@code www} with an {@code index.html}.
+     */
+    default String sample() {
+        return "";
+    }
+
     /** That line for one client, with the verdict if the address decides it. */
     default String describe(InetAddress client) {
         return describe();

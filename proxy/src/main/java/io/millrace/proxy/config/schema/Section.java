@@ -139,7 +139,7 @@ public final class Section implements ValueType<Values> {
     private <T> Located<T> located(Key<T> key, Node node, String path, Reading reading) {
         String inside = reading.pathOf(node, path.isEmpty() ? key.name() : path + "." + key.name());
         T value = reading.tryVisit(node, inside) ? valueOrNull(key, node, inside, reading) : null;
-        if (value != null) {
+        if (value != null && !(value instanceof Boolean)) {
             LiteralOff.warn(key, node, inside, reading);
         }
         return new Located<>(value, Spot.of(node, inside));

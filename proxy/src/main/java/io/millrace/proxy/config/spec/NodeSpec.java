@@ -3,6 +3,7 @@ package io.millrace.proxy.config.spec;
 import io.millrace.proxy.config.LimitsConfig;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.Transport;
+import io.millrace.proxy.config.WarmUpMode;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
@@ -58,6 +59,12 @@ final class NodeSpec {
             "false",
             "Let a worker with over 20,000 socket events a second handle them in batches. This saves up to a tenth of"
                     + " its CPU time, and adds about 0.2 ms to a request. Only with epoll");
+    private static final Key<WarmUpMode> WARM_UP = Key.withDefault(
+            "warm-up",
+            Scalars.oneOf(WarmUpMode.class),
+            "auto",
+            "Send sample traffic within the process for up to 30 s, so that it takes a sudden load at full speed; auto is"
+                    + " on with cluster, ha or kubernetes, and in the upgrade of a busy node. Always off when embedded");
     private static final String STATE_DIR_VARIABLE = "MILLRACE_STATE_DIR";
     private static final Key<FileRef> STATE_DIR = Key.optional(
             "state-dir",
@@ -86,6 +93,7 @@ final class NodeSpec {
             MEMORY_BUDGET,
             PRIORITIZE_TRAFFIC,
             BATCH_EVENTS,
+            WARM_UP,
             STATE_DIR,
             COOKIE_SECRET_FILE));
     static final Section LIMITS = new Section(List.of(CONNECTIONS));
@@ -105,7 +113,8 @@ final class NodeSpec {
                 node.of(PRIORITIZE_TRAFFIC),
                 stateDirOrNull(node),
                 node.of(BATCH_EVENTS),
-                node.of(COOKIE_SECRET_FILE));
+                node.of(COOKIE_SECRET_FILE),
+                node.of(WARM_UP));
     }
 
     /* Packages set the variable, so that an upgrade needs no change of the file. */

@@ -46,6 +46,9 @@ public record StatusReport(
         @JsonPropertyDescription("The active configuration beside the file; missing in older releases")
         ReloadStatus reload,
 
+        @JsonPropertyDescription("Missing in older releases")
+        WarmUpReport warmUp,
+
         @JsonPropertyDescription("What an operator has to know now; missing in older releases")
         ProblemList problems) {
 
@@ -67,6 +70,7 @@ public record StatusReport(
                 cluster,
                 lastReload,
                 reload,
+                warmUp,
                 ProblemList.of(this, ofFeatures, watched));
     }
 }

@@ -70,6 +70,11 @@ record CacheConfig(
     }
 
     @Override
+    public String sample() {
+        return "cache: on";
+    }
+
+    @Override
     public String describe() {
         if (isOff) {
             return "cache: off";

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.ha;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.VirtualAddresses;
+import io.millrace.proxy.config.WarmUpMode;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetAddress;
@@ -21,7 +22,7 @@ public record HaConfig(
         List<VirtualAddress> addresses,
         List<Vrrp> vrrp,
         @Nullable Bgp bgp,
-        @Nullable List<String> track) implements VirtualAddresses {
+        @Nullable List<String> track) implements VirtualAddresses, WarmUpMode.Standby {
 
     /** A command that stays one quoted word in Keepalived's file. */
     public static final String COMMAND_FORM = "/[\\w ./:=,@+-]+";
@@ -40,6 +41,11 @@ public record HaConfig(
 
     public static HaConfig of(Config config) {
         return Objects.requireNonNullElse(config.find(HaConfig.class), NONE);
+    }
+
+    @Override
+    public boolean takesOver() {
+        return !equals(NONE);
     }
 
     @Override

@@ -127,6 +127,7 @@ public final class Reporter {
                 clusterOrNull(),
                 ReloadReport.ofOrNull(reloading.reloads().lastOrNull()),
                 reloading.status(),
+                node.warmUp(),
                 null);
     }
 

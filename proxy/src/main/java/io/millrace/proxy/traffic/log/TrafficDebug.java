@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.log;
 
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -30,7 +31,7 @@ public final class TrafficDebug {
 
     /** Callers check this first, so that they prepare no arguments at other levels. */
     public static boolean isEnabled() {
-        return LOG.isDebugEnabled();
+        return LOG.isDebugEnabled() && ThreadScope.current().logged();
     }
 
     /** Logs the end of a "request" or a "connection". */

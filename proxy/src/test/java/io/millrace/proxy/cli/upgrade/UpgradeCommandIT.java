@@ -259,6 +259,26 @@ final class UpgradeCommandIT {
     }
 
     @Test
+    @Tag("upgrade")
+    void theSuccessorOfABusyNodeWarmsUpBeforeItTakesOver() throws Exception {
+        start(Map.of());
+        List<String> warming = java(Main.class).stream()
+                .filter(word -> !word.contains("rehearsal"))
+                .toList();
+        assertThat(upgrade(warming, BOUND).exitCode()).isZero();
+        assertThat(log()).doesNotContain("WarmUp ");
+
+        AtomicBoolean stop = new AtomicBoolean();
+        CompletableFuture<Long> served = load(stop);
+        Outcome outcome = upgrade(warming, Duration.ofSeconds(25));
+        stop.set(true);
+
+        assertThat(outcome.exitCode()).as(outcome.text()).isZero();
+        assertThat(log()).containsSubsequence("WarmUp warm-up ", "has read the file and warmed up");
+        assertThat(served.get()).isPositive();
+    }
+
+    @Test
     void aChangeOfTheFileDuringAnUpgradeIsNotLost() throws Exception {
         start(Map.of());
         Path changed = Files.writeString(

@@ -252,4 +252,10 @@ final class OffKeysTest {
         assertThat(Samples.warnings(Samples.file(place, keys.replace("off", "'off'"))))
                 .isEmpty();
     }
+
+    @Test
+    void aRealSwitchIsNotTakenForAName() {
+        assertThat(Samples.warnings(Samples.file(Place.LISTENER, "forwarded: { host: false }")))
+                .isEmpty();
+    }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
+import io.millrace.proxy.config.WarmUpMode;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.discovery.RegistryServer;
@@ -27,7 +28,8 @@ public record KubernetesConfig(
         IngressConfig ingress,
         List<InetAddress> addresses,
         Fragments.Defaults poolDefaults,
-        Fragments.Defaults listenerDefaults) {
+        Fragments.Defaults listenerDefaults)
+        implements WarmUpMode.Standby {
 
     public static final String CONTROLLER = "millrace.io/controller";
 

@@ -15,6 +15,11 @@ record RouteAccessConfig(AccessConfig lists) implements PolicyConfig {
     }
 
     @Override
+    public String sample() {
+        return "access: { allow: [ 127.0.0.1 ] }";
+    }
+
+    @Override
     public String describe() {
         return lists.describe();
     }

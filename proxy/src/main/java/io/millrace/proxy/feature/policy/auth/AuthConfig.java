@@ -26,6 +26,11 @@ sealed interface AuthConfig extends PolicyConfig {
         }
 
         @Override
+        public String sample() {
+            return "auth: { basic: { users: 'sample:$apr1$sample$A47mHn0dG9JsQkFD40wEG/' } }";
+        }
+
+        @Override
         public String describe() {
             return "auth: basic, realm \"" + realm + "\", users from "
                     + (users.isInline() ? "the configuration" : users.path());
@@ -64,6 +69,11 @@ sealed interface AuthConfig extends PolicyConfig {
         }
 
         @Override
+        public String sample() {
+            return "auth: { forward: { pool: sample } }";
+        }
+
+        @Override
         public String describe() {
             return "auth: forward to pool " + pool + ", path " + path.replaceFirst("\\?.*", "")
                     + (copyHeaders.isEmpty() ? "" : ", copy " + String.join(", ", copyHeaders));
@@ -72,6 +82,11 @@ sealed interface AuthConfig extends PolicyConfig {
 
     /** A bearer token must be signed with one of the keys and meet the rules. */
     record Jwt(KeySource keys, TokenRules rules) implements AuthConfig {
+
+        @Override
+        public String sample() {
+            return "auth: { jwt: { issuer: sample, audience: sample, keys: sample.pem } }";
+        }
 
         @Override
         public String describe() {

@@ -13,6 +13,11 @@ record BufferingConfig(long requestBytes, long responseBytes) implements PolicyC
     }
 
     @Override
+    public String sample() {
+        return requestBytes + responseBytes == 0 ? "" : "buffering: on";
+    }
+
+    @Override
     public String describe() {
         return isOff()
                 ? "buffering: off"

@@ -28,6 +28,14 @@ record CompressionConfig(List<ContentCoding> encodings, List<String> types, int 
     }
 
     @Override
+    public String sample() {
+        return enabled()
+                ? "compression: { encodings: "
+                        + encodings.stream().map(ContentCoding::token).toList() + " }"
+                : "";
+    }
+
+    @Override
     public String describe() {
         if (!enabled()) {
             return "compression: off";

@@ -17,6 +17,11 @@ record ConcurrencyLimitConfig(
     }
 
     @Override
+    public String sample() {
+        return "concurrency-limit: { max: 1000 }";
+    }
+
+    @Override
     public String describe() {
         return "concurrency-limit: " + max + " at once, by " + LimitKey.describe(by.on(), by.name())
                 + (group == null ? "" : ", group " + group);

@@ -15,6 +15,11 @@ record ResponseCookiesConfig(
         @Nullable SameSite sameSite) implements PolicyConfig {
 
     @Override
+    public String sample() {
+        return "response-cookies: { secure: true }";
+    }
+
+    @Override
     public String describe() {
         StringJoiner parts = new StringJoiner(", ", "response-cookies: ", "");
         if (secure != null) {

@@ -31,6 +31,11 @@ record CorsConfig(
     }
 
     @Override
+    public String sample() {
+        return "cors: { origins: [ 'https://*.sample.invalid' ] }";
+    }
+
+    @Override
     public String describe() {
         return "cors: origins " + origins + ", methods [" + methods + "], headers [" + headers + "]"
                 + (credentials ? ", with credentials" : "");

@@ -58,6 +58,11 @@ record ErrorPagesConfig(Map<Integer, Page> byStatus) implements PolicyConfig {
     }
 
     @Override
+    public String sample() {
+        return "error-pages: { 404: { text: sample, backend: true } }";
+    }
+
+    @Override
     public String describe() {
         return new TreeMap<>(byStatus)
                 .entrySet().stream()

@@ -16,6 +16,11 @@ record InternalRedirectConfig(List<Mapping> mappings) implements PolicyConfig {
     record Mapping(String prefix, Path root, boolean followLinks) {}
 
     @Override
+    public String sample() {
+        return "internal-redirect: { prefix: /files, root: www }";
+    }
+
+    @Override
     public String describe() {
         return mappings.stream()
                 .map(each -> each.prefix() + " to files in " + each.root()

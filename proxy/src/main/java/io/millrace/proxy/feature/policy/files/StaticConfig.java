@@ -76,6 +76,13 @@ record StaticConfig(
     }
 
     @Override
+    public String sample() {
+        return elsePool == null
+                ? "static: { root: www, fallback: /index.html }"
+                : "static: { root: www, else: sample }";
+    }
+
+    @Override
     public String describe() {
         return "static: files in " + roots.stream().map(Path::toString).collect(Collectors.joining(" then "))
                 + (index.isEmpty() ? "" : ", index " + String.join(" ", index))

@@ -96,6 +96,11 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
     }
 
     @Override
+    public String sample() {
+        return key + ": { remove: [ X-Sample ], set: { X-Set: sample }, add: { X-Client: '%{client}' } }";
+    }
+
+    @Override
     public String describe() {
         return key + ": " + edits.stream().map(Edit::toString).collect(Collectors.joining(", "));
     }

@@ -10,6 +10,11 @@ record BodyLimitConfig(long bytes) implements PolicyConfig {
     public static final long UNLIMITED = Long.MAX_VALUE;
 
     @Override
+    public String sample() {
+        return "max-body: 1MiB";
+    }
+
+    @Override
     public String describe() {
         return "max-body: " + (bytes == UNLIMITED ? "off" : bytes + " bytes");
     }

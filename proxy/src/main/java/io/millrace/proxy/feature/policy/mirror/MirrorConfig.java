@@ -17,6 +17,11 @@ record MirrorConfig(String pool, double share, int maxRequests, int maxBufferByt
         implements PolicyConfig {
 
     @Override
+    public String sample() {
+        return "mirror: { pool: sample, percent: 50 }";
+    }
+
+    @Override
     public String describe() {
         String percent = BigDecimal.valueOf(Math.round(share * 1e8), 6)
                 .stripTrailingZeros()

@@ -15,6 +15,11 @@ public final class PrioritySpec extends PolicyType<Priority, PrioritySpec.Settin
 
     record Settings(Priority priority) implements PolicyConfig {
         @Override
+        public String sample() {
+            return "priority: high";
+        }
+
+        @Override
         public String describe() {
             return "priority under overload: " + priority.name().toLowerCase(Locale.ROOT);
         }

@@ -64,6 +64,11 @@ record RateLimitConfig(
     }
 
     @Override
+    public String sample() {
+        return "rate-limit: { rate: 100000/s, by: " + (name == null ? "source }" : "{ cookie: session } }");
+    }
+
+    @Override
     public String describe() {
         return "rate-limit: " + requests + " requests in "
                 + (period.toMillis() % 1000 == 0 ? period.toSeconds() + "s" : period.toMillis() + "ms") + ", burst "

@@ -22,6 +22,11 @@ record RateLimitList(List<RateLimitConfig> limits) implements PolicyConfig {
     }
 
     @Override
+    public String sample() {
+        return limits.get(0).sample();
+    }
+
+    @Override
     public String describe() {
         return limits.stream().map(RateLimitConfig::describe).collect(Collectors.joining("; "));
     }

@@ -27,6 +27,11 @@ record RedirectConfig(
         implements ActionConfig {
 
     @Override
+    public String sample() {
+        return "redirect: { scheme: https, host: other.invalid }";
+    }
+
+    @Override
     public String describe() {
         StringJoiner parts = new StringJoiner(", ", "redirect: " + status + " to ", "");
         if (location != null) {

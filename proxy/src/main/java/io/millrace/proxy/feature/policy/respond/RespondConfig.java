@@ -24,6 +24,11 @@ record RespondConfig(int status, Map<String, ValueTemplate> headers, ValueTempla
     }
 
     @Override
+    public String sample() {
+        return "respond: { body: sample }";
+    }
+
+    @Override
     public String describe() {
         int bytes = body.text().getBytes(StandardCharsets.UTF_8).length;
         return "respond: " + status + (bytes == 0 ? "" : " with a body of " + bytes + " bytes");

@@ -9,6 +9,11 @@ import org.jspecify.annotations.NullMarked;
 record ResponseRateConfig(long bitsPerSecond, int afterBytes) implements PolicyConfig {
 
     @Override
+    public String sample() {
+        return "response-rate: { rate: 10Gbit }";
+    }
+
+    @Override
     public String describe() {
         return "response-rate: " + BitRate.format(bitsPerSecond)
                 + (afterBytes == 0 ? "" : " after " + afterBytes + " bytes");

@@ -19,6 +19,11 @@ record RetriesConfig(
     }
 
     @Override
+    public String sample() {
+        return "retries: { statuses: [ 404 ] }";
+    }
+
+    @Override
     public String describe() {
         return "retries: " + count + (statuses.isEmpty() ? "" : ", also for statuses " + statuses)
                 + (methods.isEmpty() ? "" : ", also of " + String.join(", ", methods))

@@ -81,6 +81,11 @@ record RewriteConfig(
     }
 
     @Override
+    public String sample() {
+        return regex == null ? "rewrite: { prefix: /v2 }" : "rewrite: { regex: '^/(.*)', to: /v2/$1 }";
+    }
+
+    @Override
     public String describe() {
         StringJoiner parts = new StringJoiner(", ", "rewrite: ", "");
         if (prefix != null) {

@@ -30,6 +30,11 @@ record SplitConfig(List<Share> shares, List<StatusShare> statuses) implements Co
     }
 
     @Override
+    public String sample() {
+        return "split: [ { pool: sample } ]";
+    }
+
+    @Override
     public String describe() {
         return Stream.concat(
                         shares.stream().map(share -> "pool " + share.pool() + " weight " + share.weight()),

@@ -16,6 +16,11 @@ record RouteTimeoutsConfig(
         implements PolicyConfig {
 
     @Override
+    public String sample() {
+        return "timeouts: { request: 10s }";
+    }
+
+    @Override
     public String describe() {
         StringJoiner parts = new StringJoiner(", ", "timeouts: ", "");
         describe(parts, "request", request);

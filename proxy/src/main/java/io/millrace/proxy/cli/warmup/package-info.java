@@ -1,0 +1,9 @@
+/**
+ * Has the JIT compiler compile the data path before clients need it, by sending traffic through a temporary sample
+ * node. {@link io.millrace.proxy.cli.warmup.WarmUp} is the entry type. Threading: one thread runs all clients, and
+ * another the backends.
+ */
+@NullMarked
+package io.millrace.proxy.cli.warmup;
+
+import org.jspecify.annotations.NullMarked;
