@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * put in force all the same.
  *
  * <p>Threading: any thread but a worker, since files are read; one at a time. Time: a look takes two system calls for each file,
- * so one every second costs nothing, and a change is in force two seconds after it is complete.
+ * for up to {@value WatchedFiles#FILES_PER_LOOK} files of an owner. With no more, a change is in force two seconds after it is complete.
  *
  * <p>Why not the kernel's notices of changes: they are lost across links, mounts and network file systems, which is how
  * certificates come to containers.
@@ -70,7 +71,7 @@ public final class CertificateWatch implements AutoCloseable {
                 unstapled.add(tls.unstapled());
             }
         }
-        expiry.retain(next.stream().map(FromFiles::owner).toList());
+        expiry.retain(next.stream().map(FromFiles::owner).collect(Collectors.toSet()));
         begin();
     }
 
@@ -100,9 +101,11 @@ public final class CertificateWatch implements AutoCloseable {
     synchronized void look(long nowNanos, Instant now) {
         watched.forEach((tls, files) -> {
             tls.rotateTickets(nowNanos);
-            Map<Path, FileStamp> stamps = files.stampsNow();
-            if (files.isDue(stamps)) {
-                readAgain(tls, files, stamps);
+            if (files.mayHaveChanged()) {
+                Map<Path, FileStamp> stamps = files.stampsNow();
+                if (files.isDue(stamps)) {
+                    readAgain(tls, files, stamps);
+                }
             }
             tls.lifetimes().forEach(lifetime -> warnOfEnd(tls, lifetime, now));
         });
@@ -152,7 +155,7 @@ public final class CertificateWatch implements AutoCloseable {
         failed.increment();
         loading.problems().forEach(problem -> LOG.warn("{}: the old one stays in force: {}", tls.owner(), problem));
         List<Lifetime> renewed = new ArrayList<>(tls.lifetimes());
-        renewed.removeAll(before);
+        renewed.removeAll(new HashSet<>(before));
         renewed.forEach(lifetime -> LOG.info("{}: {} was read again all the same", tls.owner(), lifetime.file()));
     }
 

@@ -37,9 +37,12 @@ final class ExpiryWarnings {
 
         static Stage of(Duration left, Duration whole) {
             Stage stage = FAR;
+            // Duration divides and multiplies with BigDecimal, and this runs every second for every certificate.
+            if (left.plus(left).plus(left).compareTo(whole) > 0) {
+                return stage;
+            }
             for (Stage later : values()) {
-                boolean begun = later != FAR && left.compareTo(Duration.ofDays(later.days)) <= 0;
-                if (begun && left.compareTo(whole.dividedBy(3)) <= 0) {
+                if (later != FAR && left.compareTo(Duration.ofDays(later.days)) <= 0) {
                     stage = later;
                 }
             }
@@ -57,6 +60,9 @@ final class ExpiryWarnings {
     String dueOrNull(FromFiles.Owner owner, Lifetime lifetime, Instant now) {
         Duration left = Duration.between(now, lifetime.end());
         Stage stage = Stage.of(left, Duration.between(lifetime.begin(), lifetime.end()));
+        if (stage == Stage.FAR) {
+            return null;
+        }
         Key key = new Key(owner, lifetime.file(), lifetime.end());
         Stage before = told.getOrDefault(key, Stage.FAR);
         if (stage.compareTo(before) <= 0) {

@@ -5,7 +5,6 @@ import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.tls.hello.EcCurve;
 import io.millrace.proxy.net.tls.keys.Chain;
 import io.millrace.proxy.net.tls.keys.Identity;
-import io.millrace.proxy.net.tls.keys.Trust;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,10 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,13 +37,8 @@ final class HostContexts {
         this.certificates = certificates;
     }
 
-    /**
-     * The contexts for another list, under the same plan and trust. Those of unchanged pairs are reused.
-     *
-     * @param onNew gets each new context before it is used
-     */
-    HostContexts next(
-            List<HostCertificate> wanted, ServerTls.Plan plan, @Nullable Trust trust, Consumer<ServerContext> onNew) {
+    /** The contexts for another list, with the same listener context. Those of unchanged pairs are reused. */
+    HostContexts next(List<HostCertificate> wanted, ListenerContext listener) {
         if (wanted.equals(certificates)) {
             return this;
         }
@@ -60,8 +51,7 @@ final class HostContexts {
             KeyedChain pair = new KeyedChain(certificate.chain(), certificate.key());
             ServerContext context = byPair.get(pair);
             if (context == null && !byPair.containsKey(pair)) {
-                context =
-                        next.byPair.containsKey(pair) ? next.byPair.get(pair) : create(certificate, plan, trust, onNew);
+                context = next.byPair.containsKey(pair) ? next.byPair.get(pair) : create(certificate, listener);
             }
             next.byPair.put(pair, context);
             if (context != null) {
@@ -73,16 +63,13 @@ final class HostContexts {
         return next;
     }
 
-    private static @Nullable ServerContext create(
-            HostCertificate certificate, ServerTls.Plan plan, @Nullable Trust trust, Consumer<ServerContext> onNew) {
+    private static @Nullable ServerContext create(HostCertificate certificate, ListenerContext listener) {
         List<X509Certificate> chain = certificate.chain();
         try {
-            Identity identity = new Identity(null, chain, certificate.key(), null, Chain.names(chain.get(0)));
+            Identity identity = new Identity(chain, certificate.key(), Chain.names(chain.get(0)));
             // Throws for an unknown curve, which would otherwise fail each choice for its host.
             identity.curveOrNull();
-            ServerContext context = new ServerContext(identity, plan, trust);
-            onNew.accept(context);
-            return context;
+            return new ServerContext(identity, listener);
         } catch (SSLException | RuntimeException e) {
             LOG.error("cannot use {}: {}", certificate, e.getMessage());
             return null;
@@ -91,10 +78,6 @@ final class HostContexts {
 
     List<HostCertificate> certificates() {
         return certificates;
-    }
-
-    Stream<ServerContext> contexts() {
-        return byPair.values().stream().filter(Objects::nonNull);
     }
 
     Set<String> patterns() {

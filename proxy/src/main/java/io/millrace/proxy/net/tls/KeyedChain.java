@@ -5,7 +5,6 @@ import io.millrace.proxy.net.tls.keys.ChainOrder;
 import io.millrace.proxy.net.tls.keys.Identity;
 import io.millrace.proxy.net.tls.keys.MaterialException;
 import io.millrace.proxy.net.tls.keys.Provider;
-import io.millrace.proxy.net.tls.keys.Trust;
 import io.millrace.proxy.net.tls.keys.UntrustedPem;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A certificate with its issuers and its private key, held in memory.
@@ -42,8 +40,8 @@ public record KeyedChain(List<X509Certificate> chain, PrivateKey key) {
                 && !ChainOrder.chainOf(key, List.of(leaf()), Provider.JDK).isEmpty();
     }
 
-    ServerContext newContext(String name, ServerTls.Plan plan, @Nullable Trust trust) throws SSLException {
-        return new ServerContext(new Identity(null, chain, key, null, Set.of(name)), plan, trust);
+    ServerContext newContext(String name, ListenerContext listener) throws SSLException {
+        return new ServerContext(new Identity(chain, key, Set.of(name)), listener);
     }
 
     @Override

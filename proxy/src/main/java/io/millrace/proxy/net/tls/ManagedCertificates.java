@@ -88,9 +88,10 @@ public final class ManagedCertificates {
         ServerTls.Plan any =
                 active.values().stream().map(ServerTls::plan).findAny().orElse(null);
         if (any != null) {
-            ServerTls.Plan plan = new ServerTls.Plan(any.config(), CHALLENGE_PROTOCOLS, any.provider());
+            var listener =
+                    new ListenerContext(new ServerTls.Plan(any.config(), CHALLENGE_PROTOCOLS, any.provider()), null);
             for (Map.Entry<String, KeyedChain> each : next.entrySet()) {
-                contexts.put(each.getKey(), each.getValue().newContext(each.getKey(), plan, null));
+                contexts.put(each.getKey(), each.getValue().newContext(each.getKey(), listener));
             }
         }
         challenges = contexts;

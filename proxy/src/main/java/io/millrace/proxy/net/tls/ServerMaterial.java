@@ -11,7 +11,6 @@ import io.millrace.proxy.net.tls.keys.Trust;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +25,7 @@ import javax.net.ssl.SSLException;
  */
 final class ServerMaterial {
 
+    private final ListenerContext listener;
     private final List<ServerContext> contexts;
     private final NameChoice<ServerContext> choice;
     private final List<Lifetime> lifetimes;
@@ -33,7 +33,12 @@ final class ServerMaterial {
     private final Map<Path, FileStamp> stamps;
 
     private ServerMaterial(
-            List<ServerContext> contexts, Trust trust, List<Lifetime> lifetimes, Map<Path, FileStamp> stamps) {
+            ListenerContext listener,
+            List<ServerContext> contexts,
+            Trust trust,
+            List<Lifetime> lifetimes,
+            Map<Path, FileStamp> stamps) {
+        this.listener = listener;
         this.contexts = List.copyOf(contexts);
         this.choice = new NameChoice<>(
                 this.contexts,
@@ -50,49 +55,65 @@ final class ServerMaterial {
      * @param earlierOrNull the same listener's under the configuration before, whose unchanged contexts are reused
      */
     static ServerMaterial loadOrNull(ServerTls.Plan plan, ServerMaterial earlierOrNull, Loading loading) {
-        return loadOrNull(plan, null, earlierOrNull == null ? List.of() : earlierOrNull.contexts, loading);
+        return loadOrNull(plan, earlierOrNull, false, loading);
     }
 
     /** Reads the same files again. What cannot be used stays as it was, so that one broken file holds up no other. */
     ServerMaterial rereadOrNull(ServerTls.Plan plan, Loading loading) {
-        return loadOrNull(plan, this, contexts, loading);
+        return loadOrNull(plan, this, true, loading);
     }
 
     private static ServerMaterial loadOrNull(
-            ServerTls.Plan plan, ServerMaterial beforeOrNull, List<ServerContext> reusable, Loading loading) {
-        Trust trust = trustOrNull(plan.config().clientAuth(), beforeOrNull, loading);
-        List<CertificateFiles> files = plan.config().certificates();
-        List<Identity> before = beforeOrNull == null
-                ? Collections.nCopies(files.size(), null)
-                : beforeOrNull.contexts.stream().map(ServerContext::identity).toList();
-        List<Identity> identities = new ArrayList<>();
-        for (int i = 0; i < files.size(); i++) {
-            identities.add(Identity.loadOrNull(files.get(i), before.get(i), plan.provider(), loading));
+            ServerTls.Plan plan, ServerMaterial earlierOrNull, boolean keepsBroken, Loading loading) {
+        int earlierProblems = loading.problems().size();
+        Trust trust = trustOrNull(plan.config().clientAuth(), keepsBroken ? earlierOrNull : null, loading);
+        Map<CertificateFiles, ServerContext> byFiles = new HashMap<>();
+        if (earlierOrNull != null) {
+            earlierOrNull.contexts.forEach(
+                    context -> byFiles.put(context.identity().files(), context));
         }
-        if (identities.contains(null) || trust == null && plan.config().clientAuth() != null) {
+        List<Identity> identities = new ArrayList<>();
+        for (CertificateFiles files : plan.config().certificates()) {
+            ServerContext known = byFiles.get(files);
+            // A broken file is a problem even if its old content is returned.
+            identities.add(
+                    Identity.loadOrNull(files, known == null ? null : known.identity(), plan.provider(), loading));
+        }
+        if (!keepsBroken && loading.problems().size() > earlierProblems) {
             return null;
         }
-        Map<CertificateFiles, ServerContext> byFiles = new HashMap<>();
-        reusable.forEach(context -> byFiles.put(context.identity().files(), context));
+        ListenerContext listener = earlierOrNull != null && earlierOrNull.listener.isMadeOf(plan, trust)
+                ? earlierOrNull.listener
+                : new ListenerContext(plan, trust);
         List<ServerContext> contexts = new ArrayList<>();
-        for (int i = 0; i < files.size(); i++) {
-            ServerContext known = byFiles.get(files.get(i));
-            boolean unchanged = known != null && known.isMadeOf(identities.get(i), plan, trust);
-            contexts.add(unchanged ? known : contextOrNull(plan, identities.get(i), before.get(i), trust, loading));
+        for (Identity identity : identities) {
+            ServerContext known = byFiles.get(identity.files());
+            boolean unchanged = known != null && known.isMadeOf(identity, listener);
+            contexts.add(
+                    unchanged
+                            ? known
+                            : contextOrNull(listener, identity, keepsBroken ? known.identity() : null, loading));
         }
         if (contexts.contains(null)) {
             return null;
         }
         judgeStaples(contexts, loading);
+        Map<Path, FileStamp> stamps = loading.stamps();
+        if (earlierOrNull != null
+                && earlierOrNull.listener == listener
+                && earlierOrNull.contexts.equals(contexts)
+                && earlierOrNull.stamps.equals(stamps)) {
+            return earlierOrNull;
+        }
         return new ServerMaterial(
-                contexts, trust, lifetimes(plan.config().clientAuth(), contexts, trust), loading.stamps());
+                listener, contexts, trust, lifetimes(plan.config().clientAuth(), contexts, trust), stamps);
     }
 
     private static List<Lifetime> lifetimes(ClientAuthConfig auth, List<ServerContext> contexts, Trust trustOrNull) {
         Stream<Lifetime> lists = auth == null || auth.crl() == null
                 ? Stream.empty()
                 : Stream.of(Lifetime.of(auth.crl(), trustOrNull.revoked()));
-        return Stream.concat(contexts.stream().map(context -> Lifetime.of(context.identity())), lists)
+        return Stream.concat(contexts.stream().map(ServerContext::lifetime), lists)
                 .toList();
     }
 
@@ -103,12 +124,12 @@ final class ServerMaterial {
 
     /** A certificate may be sound, and yet nothing that handshakes can be made with. */
     private static ServerContext contextOrNull(
-            ServerTls.Plan plan, Identity identity, Identity beforeOrNull, Trust trustOrNull, Loading loading) {
+            ListenerContext listener, Identity identity, Identity beforeOrNull, Loading loading) {
         try {
-            return new ServerContext(identity, plan, trustOrNull);
+            return new ServerContext(identity, listener);
         } catch (SSLException | RuntimeException e) {
             loading.refuse(identity.files(), e);
-            return beforeOrNull == null ? null : contextOrNull(plan, beforeOrNull, null, trustOrNull, loading);
+            return beforeOrNull == null ? null : contextOrNull(listener, beforeOrNull, null, loading);
         }
     }
 
@@ -118,6 +139,10 @@ final class ServerMaterial {
                 .map(context -> context.judgeStaple(now))
                 .filter(Objects::nonNull)
                 .forEach(loading::warn);
+    }
+
+    ListenerContext listener() {
+        return listener;
     }
 
     List<ServerContext> contexts() {

@@ -121,9 +121,7 @@ public final class ServerTls {
     }
 
     private void spreadTickets() {
-        material.contexts().forEach(this::giveTicketKeys);
-        managed.all().values().forEach(this::giveTicketKeys);
-        hosts.contexts().forEach(this::giveTicketKeys);
+        giveTicketKeys(material.listener());
         if (quic != null && tickets != null) {
             quic.ticketKeys(tickets.keys().keys());
         }
@@ -151,7 +149,7 @@ public final class ServerTls {
         return context == null ? null : context.identity();
     }
 
-    private void giveTicketKeys(ServerContext context) {
+    private void giveTicketKeys(ListenerContext context) {
         if (tickets != null) {
             context.ticketKeys(tickets.keys().keys());
         }
@@ -174,14 +172,12 @@ public final class ServerTls {
             managed.put(name, null);
             return;
         }
-        ServerContext context = certificateOrNull.newContext(name, plan, material.trustOrNull());
-        giveTicketKeys(context);
-        managed.put(name, context);
+        managed.put(name, certificateOrNull.newContext(name, material.listener()));
     }
 
     /** Replaces the certificates from memory for new connections. One that cannot be used is logged and left out. */
     public synchronized void serve(List<HostCertificate> certificates) {
-        hosts = hosts.next(certificates, plan, material.trustOrNull(), this::giveTicketKeys);
+        hosts = hosts.next(certificates, material.listener());
     }
 
     /** The {@link HostCertificate#pattern}s that are served. */
@@ -363,13 +359,13 @@ public final class ServerTls {
 
     private synchronized void activate(ServerMaterial next, long nowNanos, Loading loading) {
         Trust trust = next.trustOrNull();
-        boolean otherClients = trust != null && !trust.isSameAs(material.trustOrNull());
+        boolean otherClients = next.listener() != material.listener();
         tickets = ListenerTickets.of(plan.config(), trust, tickets, nowNanos);
-        next.contexts().forEach(this::giveTicketKeys);
+        giveTicketKeys(next.listener());
         material = next;
         if (otherClients) {
             quic = null;
-            hosts = HostContexts.NONE.next(hosts.certificates(), plan, trust, this::giveTicketKeys);
+            hosts = HostContexts.NONE.next(hosts.certificates(), next.listener());
             managed.all().forEach((name, old) -> {
                 try {
                     manage(

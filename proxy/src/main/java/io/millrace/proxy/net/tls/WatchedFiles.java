@@ -2,6 +2,8 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.value.FileStamp;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -13,6 +15,9 @@ import java.util.Map;
  */
 final class WatchedFiles {
 
+    static final int FILES_PER_LOOK = 2000;
+
+    private Iterator<Path> unchecked = Collections.emptyIterator();
     private Map<Path, FileStamp> acted;
     private Map<Path, FileStamp> seen;
 
@@ -22,16 +27,34 @@ final class WatchedFiles {
         this.seen = stamps;
     }
 
+    /** Whether a change is under way, or shows in the next {@value #FILES_PER_LOOK} files, which are taken in turn. */
+    boolean mayHaveChanged() {
+        for (int left = Math.min(acted.size(), FILES_PER_LOOK); left > 0; left--) {
+            if (!unchecked.hasNext()) {
+                unchecked = acted.keySet().iterator();
+            }
+            Path file = unchecked.next();
+            if (!FileStamp.of(file).equals(acted.get(file))) {
+                return true;
+            }
+        }
+        return !seen.equals(acted);
+    }
+
     Map<Path, FileStamp> stampsNow() {
         Map<Path, FileStamp> now = new LinkedHashMap<>();
-        acted.keySet().forEach(file -> now.put(file, FileStamp.of(file)));
+        acted.forEach((file, known) -> {
+            FileStamp stamp = FileStamp.of(file);
+            // An equal copy would only fill the old generation.
+            now.put(file, stamp.equals(known) ? known : stamp);
+        });
         return now;
     }
 
     /** Whether the files are others than those last acted upon, and have stayed as they are since the look before. */
     boolean isDue(Map<Path, FileStamp> now) {
         boolean settled = now.equals(seen);
-        seen = now;
+        seen = now.equals(acted) ? acted : now;
         return settled && !now.equals(acted);
     }
 

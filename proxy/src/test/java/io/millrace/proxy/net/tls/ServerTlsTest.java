@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.tls.ClientAuthConfig;
+import io.millrace.proxy.config.tls.HostCertificate;
 import io.millrace.proxy.config.tls.TicketConfig;
 import io.millrace.proxy.config.tls.TlsProfile;
 import io.millrace.proxy.config.tls.UnknownNames;
@@ -23,6 +24,7 @@ import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.net.tls.keys.Provider;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.millrace.proxy.testing.tls.OcspAnswers;
 import io.millrace.proxy.testing.tls.RevocationLists;
@@ -36,6 +38,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.KeyPairGenerator;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -376,7 +379,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void aReloadKeepsTheContextsOfUnchangedCertificatesUnlessTheSettingsDiffer() {
+    void aReloadKeepsUnchangedCertificatesAndAppliesNewSettingsToThem() throws Exception {
         CertificateFiles files = home.write("a", Certificates.ecdsa("a.test"));
         ServerTls before = load(config(UnknownNames.REFUSE, TlsProfile.INTERMEDIATE, null, null, files));
         Identity known = before.identities().get(0);
@@ -390,7 +393,59 @@ class ServerTlsTest {
                 load(config(UnknownNames.REFUSE, TlsProfile.MODERN, null, null, files), Provider.BORINGSSL, before);
 
         assertThat(more.identities().get(1)).isSameAs(known);
-        assertThat(modern.identities().get(0)).isNotSameAs(known);
+        assertThat(modern.identities().get(0)).isSameAs(known);
+        SslContext old = home.client(trusting().protocols("TLSv1.2"));
+        pair(more, old, "a.test").connected().close();
+        assertThatThrownBy(pair(modern, old, "a.test")::connected).isInstanceOf(SSLException.class);
+    }
+
+    @Test
+    void aReloadFindsAWrongKeyWithTheSizeAndDateOfTheOldOne() throws Exception {
+        CertificateFiles files = home.write("a", Certificates.ecdsa("a.test"));
+        Path key = files.key().path();
+        Files.writeString(key, "%-999s".formatted(Files.readString(key)));
+        ServerTls tls = load(config(null, files));
+        FileTime date = Files.getLastModifiedTime(key);
+        Files.writeString(key, "%-999s".formatted(Certificates.ecdsa("a.test").getPrivateKeyPEM()));
+        Files.setLastModifiedTime(key, date);
+        Loading loading = new Loading();
+
+        assertThat(ServerTls.loadOrNull(tls.plan(), tls, 0, loading)).isNull();
+        assertThat(loading.problems()).singleElement().asString().contains("is not that of the certificate");
+    }
+
+    @Test
+    void theCertificatesOfAListenerShareOneNativeContext() throws Exception {
+        ServerTls tls = load(config(
+                null, home.write("a", Certificates.ecdsa("a.test")), home.write("b", Certificates.rsa("b.test"))));
+        SslContext client = home.client(trusting());
+
+        try (EnginePair a = pair(tls, client, "a.test").connected();
+                EnginePair b = pair(tls, client, "b.test").connected()) {
+            assertThat(a.server.getSession().getSessionContext())
+                    .isNotNull()
+                    .isSameAs(b.server.getSession().getSessionContext());
+            assertThat(a.client.getSession().getPeerPrincipal()).hasToString("CN=a.test");
+            assertThat(b.client.getSession().getPeerPrincipal()).hasToString("CN=b.test");
+        }
+    }
+
+    @Test
+    @ExpectedLog("cannot use the certificate for")
+    void aCertificateThatBoringSslRefusesFailsOnlyItsOwnHandshakes() throws Exception {
+        X509Bundle good = Certificates.ecdsa("a.test");
+        ServerTls tls = load(config(null, home.write("a", good)));
+        tls.serve(List.of(new HostCertificate(
+                "b.test",
+                List.of(Certificates.ecdsa("b.test").getCertificate()),
+                good.getKeyPair().getPrivate())));
+
+        for (int round = 0; round < 2; round++) {
+            SslContext client = home.client(trusting());
+            EnginePair refused = pair(tls, client, "b.test");
+            pair(tls, client, "a.test").connected().close();
+            assertThatThrownBy(refused::connected).isInstanceOf(SSLException.class);
+        }
     }
 
     @Test

@@ -45,7 +45,7 @@ public final class Budget {
     /** What a listener adds to each route, mostly for statistics. */
     public static final long ITEM_BYTES = 2304;
 
-    private static final int MAX_ITEMS = 100_000;
+    private static final int MAX_ITEMS = 400_000;
 
     private final Allowance routes;
     private final Allowance pools;

@@ -12,7 +12,7 @@ public final class FileCheck {
     /** What is wrong with the files; empty for nothing. Threading: any that may wait for a disk. */
     public static List<ConfigProblem> problems(NamedFiles files) {
         Loading loading = new Loading();
-        files.certificates().forEach(certificate -> Identity.loadOrNull(certificate, loading));
+        files.certificates().forEach(certificate -> Identity.loadOrNull(certificate, null, Provider.choose(), loading));
         files.authorities().forEach(trust -> Trust.loadOrNull(trust.ca(), trust.crlOrNull(), null, loading));
         return loading.problems();
     }

@@ -3,11 +3,16 @@ package io.millrace.proxy.net.tls.keys;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.hello.EcCurve;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -16,9 +21,23 @@ import java.util.Set;
  * @param chain the certificate itself first
  * @param stapleOrNull null where none is named
  * @param names that it is for, in lower case
+ * @param source null unless it is from files
  */
 public record Identity(
-        CertificateFiles files, List<X509Certificate> chain, PrivateKey key, Staple stapleOrNull, Set<String> names) {
+        CertificateFiles files,
+        List<X509Certificate> chain,
+        PrivateKey key,
+        Staple stapleOrNull,
+        Set<String> names,
+        Source source) {
+
+    /** The SHA-256 of the contents that were parsed, and the warning about them. */
+    public record Source(ByteBuffer digest, String warningOrNull) {}
+
+    /** One from memory. */
+    public Identity(List<X509Certificate> chain, PrivateKey key, Set<String> names) {
+        this(null, chain, key, null, names, null);
+    }
 
     public X509Certificate leaf() {
         return chain.get(0);
@@ -29,9 +48,12 @@ public record Identity(
         return EcCurve.ofOrNull(key);
     }
 
-    /** Whether both have the same chain, key and OCSP response. */
+    /** Whether both have the same source, chain, key and OCSP response. */
     public boolean isSameAs(Identity other) {
-        return chain.equals(other.chain) && key.equals(other.key) && Arrays.equals(ocspOrNull(), other.ocspOrNull());
+        return Objects.equals(source, other.source)
+                && chain.equals(other.chain)
+                && key.equals(other.key)
+                && Arrays.equals(ocspOrNull(), other.ocspOrNull());
     }
 
     private byte[] ocspOrNull() {
@@ -52,11 +74,13 @@ public record Identity(
      */
     public static Identity loadOrNull(
             CertificateFiles files, Identity beforeOrNull, Provider provider, Loading loading) {
-        Identity read = pairOrNull(files, provider, loading);
+        Identity read = pairOrNull(files, beforeOrNull, provider, loading);
+        if (read != null && read.source.warningOrNull != null) {
+            loading.warn(read.source.warningOrNull);
+        }
         Identity pair = read == null ? beforeOrNull : read;
         if (files.ocsp() == null) {
-            // An equal copy would stay alive until all files are read, and so reach the old generation.
-            return beforeOrNull != null && beforeOrNull.equals(pair) ? beforeOrNull : pair;
+            return pair;
         }
         byte[] answer = answerOrNull(files.ocsp(), loading);
         if (answer == null && beforeOrNull != null) {
@@ -66,16 +90,28 @@ public record Identity(
     }
 
     private Identity with(Staple staple) {
-        return new Identity(files, chain, key, staple, names);
+        return new Identity(files, chain, key, staple, names, source);
     }
 
-    private static Identity pairOrNull(CertificateFiles files, Provider provider, Loading loading) {
+    /** Unchanged contents are not parsed or checked again. */
+    private static Identity pairOrNull(
+            CertificateFiles files, Identity beforeOrNull, Provider provider, Loading loading) {
         char[] password = passwordOrNull(files.passwordFile(), loading);
+        boolean oneFile = files.key().equals(files.chain());
+        byte[] chainFile = loading.readOrNull(files.chain());
+        byte[] keyFile = null;
+        if (password != null || files.passwordFile() == null) {
+            keyFile = oneFile ? chainFile : loading.readOrNull(files.key());
+        }
+        ByteBuffer digest = chainFile == null || keyFile == null ? null : digest(chainFile, keyFile, password);
+        if (beforeOrNull != null && beforeOrNull.source.digest.equals(digest)) {
+            loading.warnOfReaders(files.key(), "private key");
+            return beforeOrNull;
+        }
         List<X509Certificate> certificates =
-                loading.partsOrNull(files.chain(), file -> Chain.certificates(file, password));
-        boolean alreadyRefused = (password == null && files.passwordFile() != null)
-                || (certificates == null && files.key().equals(files.chain()));
-        PrivateKey key = alreadyRefused ? null : keyOrNull(files, password, loading);
+                loading.partsOrNull(files.chain(), chainFile, file -> Chain.certificates(file, password));
+        boolean alreadyRefused = keyFile == null || (certificates == null && oneFile);
+        PrivateKey key = alreadyRefused ? null : keyOrNull(files, keyFile, password, loading);
         if (certificates == null || key == null) {
             return null;
         }
@@ -87,8 +123,28 @@ public record Identity(
                             + " (expected: the key of one of the certificates in that file)");
             return null;
         }
-        warnOfUnused(files.chain(), certificates, chain, loading);
-        return new Identity(files, chain, key, null, Chain.names(chain.get(0)));
+        Source source = new Source(digest, unusedWarningOrNull(files.chain(), certificates, chain));
+        return new Identity(files, chain, key, null, Chain.names(chain.get(0)), source);
+    }
+
+    private static ByteBuffer digest(byte[] chainFile, byte[] keyFile, char[] passwordOrNull) {
+        try {
+            MessageDigest sha = MessageDigest.getInstance("SHA-256");
+            sha.update(ByteBuffer.allocate(2 * Integer.BYTES)
+                    .putInt(chainFile.length)
+                    .putInt(keyFile.length)
+                    .array());
+            sha.update(chainFile);
+            if (keyFile != chainFile) {
+                sha.update(keyFile);
+            }
+            if (passwordOrNull != null) {
+                sha.update(StandardCharsets.UTF_8.encode(CharBuffer.wrap(passwordOrNull)));
+            }
+            return ByteBuffer.wrap(sha.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static char[] passwordOrNull(FileRef fileOrNull, Loading loading) {
@@ -100,11 +156,7 @@ public record Identity(
         return firstLine(text);
     }
 
-    private static PrivateKey keyOrNull(CertificateFiles files, char[] passwordOrNull, Loading loading) {
-        byte[] file = loading.readOrNull(files.key());
-        if (file == null) {
-            return null;
-        }
+    private static PrivateKey keyOrNull(CertificateFiles files, byte[] file, char[] passwordOrNull, Loading loading) {
         try {
             PrivateKey key = PrivateKeys.read(file, passwordOrNull);
             loading.warnOfReaders(files.key(), "private key");
@@ -134,17 +186,17 @@ public record Identity(
         return null;
     }
 
-    private static void warnOfUnused(
-            FileRef file, List<X509Certificate> certificates, List<X509Certificate> chain, Loading loading) {
+    private static String unusedWarningOrNull(
+            FileRef file, List<X509Certificate> certificates, List<X509Certificate> chain) {
         List<X509Certificate> unused = certificates.stream()
                 .filter(each -> !chain.contains(each))
                 .distinct()
                 .toList();
-        if (!unused.isEmpty()) {
-            loading.warn(file + ": ignoring " + unused.size() + " certificate(s) outside the chain of "
-                    + chain.get(0).getSubjectX500Principal() + ", such as "
-                    + unused.get(0).getSubjectX500Principal()
-                    + "; an intermediate certificate may be missing");
-        }
+        return unused.isEmpty()
+                ? null
+                : file + ": ignoring " + unused.size() + " certificate(s) outside the chain of "
+                        + chain.get(0).getSubjectX500Principal() + ", such as "
+                        + unused.get(0).getSubjectX500Principal()
+                        + "; an intermediate certificate may be missing";
     }
 }

@@ -1,10 +1,5 @@
 package io.millrace.proxy.net.tls.keys;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.ssl.OpenSsl;
-import io.netty.internal.tcnative.Buffer;
-import io.netty.internal.tcnative.SSL;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -15,7 +10,6 @@ import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.interfaces.RSAPublicKey;
-import java.util.Base64;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -47,13 +41,13 @@ final class KeyMatch {
             return other.getAlgorithm().equals("RSA")
                     && rsa.getModulus().equals(other.getModulus())
                     && rsa.getPublicExponent().equals(other.getPublicExponent())
-                    && parses(rsa.getEncoded());
+                    && NativeKeyPair.parses(rsa.getEncoded());
         }
         if (key instanceof ECPrivateKey ec && publicKey instanceof ECPublicKey other) {
             try {
                 return ec.getParams().getCurve().equals(other.getParams().getCurve())
                         && ec.getParams().getCurve().getField().getFieldSize() >= MIN_CURVE_BITS
-                        && parses(joined(ec, other));
+                        && NativeKeyPair.parses(joined(ec, other));
             } catch (MaterialException notDer) {
                 return false;
             }
@@ -73,29 +67,6 @@ final class KeyMatch {
                 Der.value(EC_PUBLIC_KEY, point));
         return Der.value(
                 Der.SEQUENCE, Der.value(Der.INTEGER, new byte[] {0}), algorithm, Der.value(Der.OCTET_STRING, pair));
-    }
-
-    private static boolean parses(byte[] pkcs8) {
-        OpenSsl.ensureAvailability();
-        byte[] pem = ("-----BEGIN PRIVATE KEY-----\n" + Base64.getMimeEncoder().encodeToString(pkcs8)
-                        + "\n-----END PRIVATE KEY-----\n")
-                .getBytes(StandardCharsets.US_ASCII);
-        ByteBuf text = Unpooled.directBuffer(pem.length).writeBytes(pem);
-        long bio = 0;
-        try {
-            bio = SSL.newMemBIO();
-            SSL.bioWrite(bio, Buffer.address(text.nioBuffer()), pem.length);
-            SSL.freePrivateKey(SSL.parsePrivateKey(bio, null));
-            return true;
-        } catch (Exception refused) {
-            SSL.clearError();
-            return false;
-        } finally {
-            if (bio != 0) {
-                SSL.freeBIO(bio);
-            }
-            text.setZero(0, pem.length).release();
-        }
     }
 
     private static boolean signs(PrivateKey key, PublicKey publicKey) {

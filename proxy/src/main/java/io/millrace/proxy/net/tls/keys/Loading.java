@@ -13,6 +13,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +54,7 @@ public final class Loading {
 
     /** How each file looked before it was read. */
     public Map<Path, FileStamp> stamps() {
-        return Map.copyOf(stamps);
+        return Collections.unmodifiableMap(new HashMap<>(stamps));
     }
 
     /** Adds what is wrong with the files of {@code part}, a pass over the files of one user of many. */
@@ -105,8 +107,11 @@ public final class Loading {
     /** The bytes of a file; null when it cannot be read, which is a problem then. */
     public byte[] readOrNull(FileRef file) {
         try {
-            stamps.put(file.path(), FileStamp.of(file.path()));
-            return read(file.path());
+            FileStamp stamp = FileStamp.of(file.path());
+            stamps.put(file.path(), stamp);
+            // The size spares a large buffer for each small file, but the file may have grown since.
+            byte[] bytes = read(file.path(), (int) Math.min(stamp.bytes(), MAX_BYTES) + 1);
+            return bytes.length > stamp.bytes() ? read(file.path(), MAX_BYTES + 1) : bytes;
         } catch (MaterialException e) {
             refuse(file, e);
             return null;
@@ -115,7 +120,11 @@ public final class Loading {
 
     /** What a file is made of, such as certificates; null when it cannot be used, which is a problem then. */
     <T> List<T> partsOrNull(FileRef file, Parser<T> parser) {
-        byte[] bytes = readOrNull(file);
+        return partsOrNull(file, readOrNull(file), parser);
+    }
+
+    /** The same for the result of {@link #readOrNull}. */
+    <T> List<T> partsOrNull(FileRef file, byte[] bytes, Parser<T> parser) {
         try {
             return bytes == null ? null : List.copyOf(parser.parts(bytes));
         } catch (MaterialException e) {
@@ -130,12 +139,12 @@ public final class Loading {
         List<T> parts(byte[] content) throws MaterialException;
     }
 
-    private static byte[] read(Path file) throws MaterialException {
-        if (Files.exists(file) && !Files.isRegularFile(file)) {
+    private static byte[] read(Path file, int limit) throws MaterialException {
+        if (!Files.isRegularFile(file) && Files.exists(file)) {
             throw new MaterialException("it is not a file");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            byte[] bytes = in.readNBytes(limit);
             if (bytes.length > MAX_BYTES) {
                 throw new MaterialException("it is too large (expected: at most " + (MAX_BYTES >> 10)
                         + " KiB; a larger Java heap allows up to 32 MiB)");

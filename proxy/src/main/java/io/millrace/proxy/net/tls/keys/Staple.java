@@ -66,18 +66,22 @@ public record Staple(FileRef file, byte[] response, X509Certificate certificate,
 
     /** Why it must not be stapled at a time; null when it may. */
     public String refusalOrNull(Instant now) {
-        String reason = reasonOrNull(now);
+        String reason = reasonOrNull(now, now);
         return reason == null ? null : file + ": the authority's answer is not stapled: " + reason;
     }
 
+    public boolean isGoodBetween(Instant from, Instant to) {
+        return reasonOrNull(from, to) == null;
+    }
+
     /** Why twice: once the time that the JDK grants has been taken off its end, what is stapled is good for every client. */
-    private String reasonOrNull(Instant now) {
+    private String reasonOrNull(Instant from, Instant to) {
         if (issuerOrNull == null) {
             return "the certificate of the issuer, which it takes to verify it, is not in the certificate's file";
         }
         try {
-            judge(now);
-            judge(now.plus(GRANTED));
+            judge(from);
+            judge(to.plus(GRANTED));
             return null;
         } catch (CertPathValidatorException e) {
             return e.getCause() instanceof CertificateRevokedException
