@@ -21,7 +21,8 @@ import javax.net.ssl.SSLException;
  */
 public final class Tls {
 
-    private static final String[] GROUPS = {"X25519", "P-256", "P-384"};
+    /** Without P-384, for which HAProxy 3.0 would ask with a second round trip and several times the work. */
+    private static final String[] GROUPS = {"X25519", "P-256"};
 
     private Tls() {}
 

@@ -10,7 +10,7 @@ enum Event {
     STEADY("No event"),
     WARM_TAKEOVER("A warm node takes the load"),
     BURST("600 new clients"),
-    RELOADS("Three reloads"),
+    RELOADS("Reloads of one route"),
     SCRAPES("Two scrapes"),
     ZONE("The primary zone is killed"),
     FLOOD("A flood of handshakes"),

@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
         showDefaultValues = true)
 public final class EventsStudy implements Callable<Integer> {
     private static final int MAX_SITES = 10_000;
+    private static final int MAX_RELOADS = 200;
     private static final int MAX_RATE = 1_000_000;
 
     /** The names are those of the command line. */
@@ -54,6 +55,9 @@ public final class EventsStudy implements Callable<Integer> {
 
     @Option(names = "--rate", description = "Requests a second; 0 for half of HAProxy's peak.")
     private int rate;
+
+    @Option(names = "--reloads", description = "Reloads in the event of that name.")
+    private int reloads = 3;
 
     @Option(
             names = "--warmup",
@@ -99,6 +103,9 @@ public final class EventsStudy implements Callable<Integer> {
         if (sites < 1 || sites > MAX_SITES || rate < 0 || rate > MAX_RATE || warmUpSeconds < 0) {
             throw new CannotCompare("expected: --sites from 1 to " + MAX_SITES + ", --rate from 0 to " + MAX_RATE
                     + " and --warmup of at least 0");
+        }
+        if (reloads < 1 || reloads > MAX_RELOADS) {
+            throw new CannotCompare("--reloads: " + reloads + " (expected: 1 to " + MAX_RELOADS + ")");
         }
         if (from.isEmpty() && !OwnNetwork.isEntered()) {
             return OwnNetwork.rerun(
@@ -152,7 +159,7 @@ public final class EventsStudy implements Callable<Integer> {
             int perSecond = rate > 0 ? rate : halfOfPeak(rig, subject(Program.haproxy, rig, tree), loadCore);
             for (Subject subject : subjects) {
                 Result.Setting setting = new Result.Setting(subject.version(), sites, perSecond, machine);
-                try (Trial trial = new Trial(rig, clients, subject, setting)) {
+                try (Trial trial = new Trial(rig, clients, subject, setting, reloads)) {
                     trial.run(
                             events,
                             subject instanceof MillraceSubject ? warmUpSeconds : warmUpSeconds / 10,

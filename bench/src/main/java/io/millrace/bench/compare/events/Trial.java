@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /** The events of one proxy, one after another. Each lasts until the proxy has caught up. */
 @NullMarked
 final class Trial implements AutoCloseable {
-    private static final int RELOADS = 3;
     private static final int CALM_SLOTS = 2 * Timeline.SLOTS_PER_SECOND;
     private static final int MAX_RECOVERY_SLOTS = 30 * Timeline.SLOTS_PER_SECOND;
 
@@ -43,13 +42,13 @@ final class Trial implements AutoCloseable {
     private double handshakePeak;
 
     /** Starts the proxy, and leaves it idle. */
-    Trial(Rig rig, Clients clients, Subject subject, Result.Setting setting) throws IOException {
+    Trial(Rig rig, Clients clients, Subject subject, Result.Setting setting, int reloads) throws IOException {
         this.rig = rig;
         this.clients = clients;
         this.subject = subject;
         this.setting = setting;
         configuration = subject.configure("proxy.conf", 0);
-        revisions = IntStream.rangeClosed(1, RELOADS)
+        revisions = IntStream.rangeClosed(1, reloads)
                 .mapToObj(revision -> subject.configure("proxy.conf." + revision, revision))
                 .toList();
         primary = rig.startZone(Rig.PRIMARY);
@@ -137,7 +136,7 @@ final class Trial implements AutoCloseable {
             case BURST -> clients.burst();
             case FLOOD -> clients.flood(handshakePeak);
             case RELOADS ->
-                timed(RELOADS, index -> {
+                timed(revisions.size(), index -> {
                     Files.move(revisions.get(index), configuration, StandardCopyOption.ATOMIC_MOVE);
                     serving = subject.reload(serving, configuration);
                 });
