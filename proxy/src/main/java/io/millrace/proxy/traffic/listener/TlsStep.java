@@ -11,8 +11,6 @@ import io.millrace.proxy.net.tls.TlsSocket;
 import io.millrace.proxy.net.tls.hello.Alert;
 import io.millrace.proxy.net.tls.hello.ClientHello;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import java.util.Arrays;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
@@ -33,7 +31,6 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
      *     │ onHandshake
      *   done: the protocol reads from the TLS socket
      */
-    private static final byte[] NOTHING = new byte[0];
 
     /** Reading pauses once a queued client has sent this much behind its ClientHello. */
     private static final int MAX_EARLY_BYTES = 4096;
@@ -46,7 +43,7 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
     private SSLEngine engine;
     private boolean challenge;
     private boolean queued;
-    private byte[] early = NOTHING;
+    private ByteBuf earlyOrNull;
     private HandshakeQueue inProgress;
 
     /** @param namesOrNull null where all clients go the same way */
@@ -102,10 +99,11 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
 
     /** A TLS 1.3 client may send ChangeCipherSpec and early data without waiting for the server. */
     private void keepEarly(ByteBuf in) {
-        int kept = early.length;
-        early = Arrays.copyOf(early, kept + in.readableBytes());
-        in.readBytes(early, kept, in.readableBytes());
-        entrance.socket().reading(early.length < MAX_EARLY_BYTES);
+        if (earlyOrNull == null) {
+            earlyOrNull = entrance.worker().allocator().directBuffer(in.readableBytes());
+        }
+        earlyOrNull.writeBytes(in);
+        entrance.socket().reading(earlyOrNull.readableBytes() < MAX_EARLY_BYTES);
     }
 
     private void shakeHands(ClientHello hello) {
@@ -130,7 +128,9 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
         TcpSocket lower = entrance.socket();
         entrance.socket(new TlsSocket(entrance.worker(), lower, engine, this));
         entrance.passOnTo(lower, greeting.taken());
-        entrance.passOnTo(lower, Unpooled.wrappedBuffer(early));
+        if (earlyOrNull != null) {
+            entrance.passOnTo(lower, earlyOrNull);
+        }
     }
 
     @Override
@@ -167,12 +167,16 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
 
     @Override
     public int heldBytes() {
-        return greeting.heldBytes() + early.length;
+        return greeting.heldBytes() + (earlyOrNull == null ? 0 : earlyOrNull.capacity());
     }
 
     @Override
     public void dispose() {
         greeting.dispose();
+        if (earlyOrNull != null) {
+            earlyOrNull.release();
+            earlyOrNull = null;
+        }
         inProgress.leave(this);
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.ReconnectPacer;
@@ -28,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -86,13 +86,14 @@ final class QueuedHandshakesIT {
         });
     }
 
-    private void awaitHellos(int count) {
-        Await.until(
-                "the hellos are read",
-                () -> count
-                        == workers.connections(ConnectionOrder.AGE, 10).stream()
-                                .filter(each -> each.receivedBytes() > 0)
-                                .count());
+    private void awaitQueuedQuic() {
+        AtomicInteger queued = new AtomicInteger();
+        Await.until("a QUIC client waits", () -> {
+            workers.onEach(worker -> worker.connections()
+                    .forEach(each -> queued.set(
+                            ((Listener) each.owner()).tlsCounters().queuedQuic().get())));
+            return queued.get() == 1;
+        });
     }
 
     private void letWorkerRun(long nanos) {
@@ -111,12 +112,6 @@ final class QueuedHandshakesIT {
         return RawClient.over(TlsClients.connect(node.web(), "a.test", "http/1.1"));
     }
 
-    private int getOverTcp() throws IOException {
-        try (RawClient client = connect()) {
-            return client.exchange(GET).status();
-        }
-    }
-
     private String getOverQuic() throws IOException {
         try (Http3Client client = Http3Client.connect(node.web())) {
             return client.get("/").status();
@@ -133,8 +128,7 @@ final class QueuedHandshakesIT {
         try (RawClient connected = connect();
                 TlsRecordClient leaving = TlsRecordClient.connect(node.web(), "TLSv1.3")) {
             beginBurst();
-            leaving.wire().send(leaving.hello());
-            awaitHellos(2);
+            leaving.wire().send(leaving.hello()).sendSeen("");
             assertThat(connected.exchange(GET).status()).isEqualTo(200);
             letWorkerRun(Duration.ofMillis(300).toNanos());
             assertThat(leaving.wire().halfClose().reader().stream().read()).isEqualTo(-1);
@@ -184,15 +178,18 @@ final class QueuedHandshakesIT {
     void aDrainLosesNoQueuedClient() throws Exception {
         start("");
         beginBurst();
-        Future<Integer> tcp = clients.submit(this::getOverTcp);
-        Future<String> quic = clients.submit(this::getOverQuic);
-        awaitHellos(2);
-        workers.onEach(worker -> worker.connections().forEach(DownstreamConnection::drain));
-        letWorkerRun(Entrance.LAST_STEP_NANOS * 3 / 2);
-        assertThat(node.meter("millrace.listener.connections.open")).isEqualTo(2);
-        burstOver = true;
-        assertThat(tcp.get()).isEqualTo(200);
-        assertThat(quic.get()).isEqualTo("200");
+        try (TlsRecordClient tcp = TlsRecordClient.connect(node.web(), "TLSv1.3")) {
+            tcp.wire().send(tcp.hello()).sendSeen("");
+            Future<String> quic = clients.submit(this::getOverQuic);
+            awaitQueuedQuic();
+            workers.onEach(worker -> worker.connections().forEach(DownstreamConnection::drain));
+            letWorkerRun(Entrance.LAST_STEP_NANOS * 3 / 2);
+            assertThat(node.meter("millrace.listener.connections.open")).isEqualTo(2);
+            burstOver = true;
+            tcp.shakeHands();
+            assertThat(quic.get()).isEqualTo("200");
+            Await.until("both are done", () -> node.meter("millrace.tls.handshakes") == 2);
+        }
     }
 
     @Test
@@ -201,7 +198,7 @@ final class QueuedHandshakesIT {
         start("max-handshakes: 1,");
         beginBurst();
         Future<String> first = clients.submit(this::getOverQuic);
-        awaitHellos(1);
+        awaitQueuedQuic();
         Future<String> second = clients.submit(this::getOverQuic);
         awaitFailure("handshake_overload");
         burstOver = true;
