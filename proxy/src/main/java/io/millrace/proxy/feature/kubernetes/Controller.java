@@ -127,9 +127,8 @@ final class Controller implements AutoCloseable {
     }
 
     /** A port that cannot be bound fails only the Gateway that asks for it. */
-    @SuppressWarnings("ReferenceEquality") // Each reading of the file starts afresh.
     NodePart.Prepared<Config> translate(Config file) {
-        Inputs current = inputs != null && inputs.file() == file ? inputs : new Inputs(store, file);
+        Inputs current = inputs == null ? new Inputs(store, file) : inputs.withFile(file);
         // A reload needs the memory of the old results. If it fails, the next update computes them again.
         inputs = current;
         boolean listed = watches.listed();
@@ -158,11 +157,14 @@ final class Controller implements AutoCloseable {
     private Translation translateWithAllUsed(Inputs current, Machine machine) {
         long deadlineNanos = NanoClock.now() + (applied ? FURTHER_LISTS : FIRST_LISTS).toNanos();
         while (true) {
+            long beganNanos = NanoClock.now();
             Translation result;
             synchronized (store) {
                 result = Translation.of(current, machine, budget);
                 complete = store.isComplete();
             }
+            // A large translation must not use up the time for the lists.
+            deadlineNanos += NanoClock.now() - beganNanos;
             try {
                 if (complete || !watches.complete(deadlineNanos)) {
                     return result;

@@ -19,6 +19,9 @@ public final class Manifests {
     public static final String CLASS =
             "{ kind: GatewayClass, metadata: { name: millrace }, spec: { controllerName: millrace.io/controller } }";
 
+    public static final String INGRESS_CLASS =
+            "{ kind: IngressClass, metadata: { name: millrace }, spec: { controller: millrace.io/controller } }";
+
     private Manifests() {}
 
     public static ObjectNode parse(String yaml) {
@@ -79,6 +82,22 @@ public final class Manifests {
 
     public static String base64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** With a Secret and a Service of the same name. */
+    public static String ingress(String name, String host, String... paths) {
+        String entry = "{ path: %s, pathType: Prefix, backend: { service: { name: %s, port: { number: 80 } } } }";
+        return object(
+                "Ingress",
+                name,
+                "spec: { ingressClassName: millrace, tls: [ { hosts: [ %s ], secretName: %s } ], rules: [ { host: %s, http: { paths: %s } } ] }"
+                        .formatted(
+                                host,
+                                name,
+                                host,
+                                Stream.of(paths)
+                                        .map(path -> entry.formatted(path, name))
+                                        .toList()));
     }
 
     public static String gateway(String name, String listeners) {

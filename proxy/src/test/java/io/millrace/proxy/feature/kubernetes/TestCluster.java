@@ -33,7 +33,7 @@ public final class TestCluster {
 
     private final ObjectStore store;
     private final Map<ObjectKey, Integer> ages = new HashMap<>();
-    private final Inputs inputs;
+    private Inputs inputs;
     private final Map<ObjectKey, ObjectNode> objects = new LinkedHashMap<>();
     private final long maxBytes;
     private int created;
@@ -72,6 +72,10 @@ public final class TestCluster {
         Collections.shuffle(keys, random);
         keys.forEach(key -> next.put(key, objects.get(key)));
         return next;
+    }
+
+    void reload(String file) {
+        inputs = inputs.withFile(TestNode.config(1, file));
     }
 
     private void put(ObjectKey key, ObjectNode object) {

@@ -34,7 +34,7 @@ public final class Inputs {
         V compute(Inputs inputs);
     }
 
-    /** A read of the store or the machine. */
+    /** A read of the store, the file or the machine. */
     private interface Lookup<V> extends Query<V> {
         /** Called before the first read. */
         default void announce(ObjectStore store) {}
@@ -70,6 +70,22 @@ public final class Inputs {
         @Override
         public Machine compute(Inputs inputs) {
             return inputs.machine;
+        }
+    }
+
+    private record FileRevision() implements Lookup<Long> {
+        @Override
+        public Long compute(Inputs inputs) {
+            return inputs.fileRevision;
+        }
+    }
+
+    private record IngressListeners() implements Query<List<ListenerConfig>> {
+        @Override
+        public List<ListenerConfig> compute(Inputs inputs) {
+            return inputs.file().listeners().stream()
+                    .filter(each -> inputs.settings.ingress().listeners().containsKey(each.name()))
+                    .toList();
         }
     }
 
@@ -113,8 +129,9 @@ public final class Inputs {
     }
 
     private final ObjectStore store;
-    private final Config file;
-    private final KubernetesConfig settings;
+    private Config file;
+    private long fileRevision;
+    private KubernetesConfig settings;
     private final Map<Query<?>, Result> results = new HashMap<>();
     private final ObjectStore.Cursor changes;
 
@@ -140,6 +157,22 @@ public final class Inputs {
         this.changes = store.newCursor();
         this.file = file;
         this.settings = file.find(KubernetesConfig.class);
+    }
+
+    /** The inputs for a reloaded file: these, with their results, unless the section {@code kubernetes} has changed. */
+    @SuppressWarnings("ReferenceEquality") // Each reading of the file is a revision.
+    public Inputs withFile(Config next) {
+        if (next != file) {
+            KubernetesConfig nextSettings = next.find(KubernetesConfig.class);
+            if (!settings.equals(nextSettings)) {
+                return new Inputs(store, next);
+            }
+            file = next;
+            settings = nextSettings;
+            fileRevision++;
+            suspect(results.get(new FileRevision()));
+        }
+        return this;
     }
 
     /** Runs a translation on one consistent view of the store. */
@@ -234,7 +267,11 @@ public final class Inputs {
         return get(new GatewayClaims());
     }
 
+    /** A query that calls this runs again after each reload. */
     public Config file() {
+        if (reads != null) {
+            var unused = get(new FileRevision());
+        }
         return file;
     }
 
@@ -248,9 +285,7 @@ public final class Inputs {
 
     /** The file's listeners that serve Ingresses. */
     public List<ListenerConfig> ingressListeners() {
-        return file.listeners().stream()
-                .filter(each -> settings.ingress().listeners().containsKey(each.name()))
-                .toList();
+        return get(new IngressListeners());
     }
 
     public @Nullable ApiObject object(ObjectKey key) {

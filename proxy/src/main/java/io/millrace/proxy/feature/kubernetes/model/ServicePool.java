@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -52,10 +54,24 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
             named.put("name", "unnamed");
             try {
                 return new Checked(
-                        Fragments.pool(named, inputs.settings().poolDefaults().values(), layer4), "");
+                        Fragments.pool(
+                                named,
+                                inputs.file()
+                                        .find(KubernetesConfig.class)
+                                        .poolDefaults()
+                                        .values(),
+                                layer4),
+                        "");
             } catch (Fragments.InvalidException e) {
                 return new Checked(null, String.valueOf(e.getMessage()));
             }
+        }
+    }
+
+    private record FilePools() implements Inputs.Query<Set<String>> {
+        @Override
+        public Set<String> compute(Inputs inputs) {
+            return inputs.file().pools().stream().map(PoolConfig::name).collect(Collectors.toSet());
         }
     }
 
@@ -99,7 +115,7 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
         inputs.get(new Settings(all, layer4)).orThrow();
         String name = ObjectNames.shortened(service.namespace() + "." + service.name() + "."
                 + found.path("port").asInt() + (layer4 ? ".tls" : variant(all)));
-        if (inputs.file().pools().stream().anyMatch(pool -> pool.name().equals(name))) {
+        if (inputs.get(new FilePools()).contains(name)) {
             throw new UnresolvedException("BackendNotFound", "the configuration file already has a pool named " + name);
         }
         return new ServicePool(name, service, found.path("name").asText(), Map.copyOf(all), layer4);
