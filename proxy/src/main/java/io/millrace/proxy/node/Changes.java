@@ -77,11 +77,8 @@ final class Changes {
     static String describe(PoolConfig pool) {
         String listed = pool.zones().stream()
                 .filter(zone -> !pool.discovered() || !zone.endpoints().isEmpty())
-                .map(zone -> "%s (%s) with %d"
-                        .formatted(
-                                zone.name(),
-                                lowerCase(zone.role()),
-                                zone.endpoints().size()))
+                .map(zone -> zone.name() + " (" + lowerCase(zone.role()) + ") with "
+                        + zone.endpoints().size())
                 .collect(Collectors.joining(", "));
         String start = "pool " + pool.name() + spoken(pool.upstream()) + ": endpoints ";
         if (!pool.discovered()) {

@@ -17,6 +17,7 @@ import io.millrace.proxy.traffic.route.RouteTable;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +26,9 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After any series of changes, a node must behave as one that started with the last configuration. */
 @Tag("config")
@@ -117,8 +121,9 @@ class ConfigReuseIT {
         return seen;
     }
 
-    @Test
-    void anEditedTableRoutesAsANewOne() {
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "specific"})
+    void anEditedTableRoutesAsANewOne(String order) {
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < 120; i++) {
             texts.add(
@@ -135,8 +140,8 @@ class ConfigReuseIT {
         }
         ListenerConfig all = TestNode.config(
                         1,
-                        "listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, route-order: file, routes: "
-                                + texts + " } ]")
+                        "listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, route-order: " + order
+                                + ", routes: " + texts + " } ]")
                 .listeners()
                 .get(0);
         CompiledRoutes<String> compiled = new CompiledRoutes<>(FilePresence.BLOCKING);
@@ -167,6 +172,33 @@ class ConfigReuseIT {
                         .isEqualTo(fresh.otherReadingsOrNull(request));
             }
         }
+    }
+
+    @Test
+    void aReloadCompilesOnlyChangedRoutesAndThoseWithFiles(@TempDir Path root) {
+        String text = """
+                listeners:
+                  - name: web
+                    bind: 127.0.0.1:0
+                    protocol: http
+                    routes:
+                      - { match: { path: /files }, static: { root: '%s' } }
+                      - { match: { path: /changed }, pool: a, max-body: %dKiB }
+                      - { match: { path: /same }, pool: a, rate-limit: { rate: 1/s } }
+                pools: [ { name: a, endpoints: [ 127.0.0.1:1 ] } ]
+                """;
+        CompiledRoutes<Boolean> routes = new CompiledRoutes<>(FilePresence.BLOCKING);
+        List<String> compiled = new ArrayList<>();
+        Config changed = TestNode.config(1, text.formatted(root, 2));
+        for (Config config : List.of(TestNode.config(1, text.formatted(root, 1)), changed, changed)) {
+            routes.update(
+                    config.listeners().get(0),
+                    Pools.none(1, 1),
+                    CompiledRoutes.Reuse.REUSABLE,
+                    (route, scope) -> compiled.add(route.label()));
+        }
+
+        assertThat(compiled).containsExactly("/files", "/changed", "/same", "/files", "/changed", "/files");
     }
 
     @Test

@@ -182,6 +182,9 @@ public record MatchConfig(
     }
 
     private static String shortened(List<String> items) {
+        if (items.size() == 1) {
+            return items.get(0);
+        }
         return items.size() > LABEL_ITEMS
                 ? String.join(",", items.subList(0, LABEL_ITEMS)) + ",..."
                 : String.join(",", items);

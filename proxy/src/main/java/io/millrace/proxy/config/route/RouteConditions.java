@@ -24,13 +24,19 @@ public record RouteConditions(
         List<Cidr> sources,
         List<MatchConfig> not) {
 
+    private static final RouteConditions NONE =
+            new RouteConditions(List.of(), List.of(), List.of(), List.of(), List.of(), null, List.of(), List.of());
+
     public static RouteConditions of(MatchConfig match) {
+        if (!match.hasConditions()) {
+            return NONE;
+        }
         return new RouteConditions(
                 match.methods(),
                 match.headers(),
                 match.query(),
                 match.raw(),
-                match.file() == null ? List.of() : List.of(match.file()),
+                Stream.ofNullable(match.file()).toList(),
                 match.scheme(),
                 match.sources(),
                 match.not());

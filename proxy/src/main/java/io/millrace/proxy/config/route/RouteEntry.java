@@ -48,7 +48,7 @@ record RouteEntry(
                         new RouteEntry(route, host, regex.pattern(), regex, conditions, PathRegexes.examples(regex)));
             }
         }
-        return entries;
+        return List.copyOf(entries);
     }
 
     static String withoutLastSlash(String path) {

@@ -30,7 +30,7 @@ final class RoutePrecedence {
         Map<String, Integer> unconditional = new HashMap<>();
         for (RouteEntry entry : entries) {
             if (entry.regex() == null) {
-                byPath.computeIfAbsent(entry.path(), path -> new ArrayList<>()).add(entry);
+                byPath.computeIfAbsent(entry.path(), path -> new ArrayList<>(1)).add(entry);
             } else {
                 regexes.add(entry);
                 if (entry.conditions().isEmpty()) {

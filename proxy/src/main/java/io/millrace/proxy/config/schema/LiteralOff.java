@@ -32,7 +32,11 @@ final class LiteralOff {
 
     /** Quotes mark the word as a name that is meant. */
     static void warn(Key<?> key, Node value, String path, Reading reading) {
-        if (KEYS.contains(key.name()) && value instanceof ScalarNode word && word.isPlain() && Section.isOff(word)) {
+        if (KEYS.contains(key.name())
+                && value instanceof ScalarNode word
+                && word.isPlain()
+                && !word.getValue().contains(".")
+                && Section.isOff(word)) {
             reading.warn(
                     Spot.of(word, path),
                     Refused.quoted(word.getValue()) + " is read as a name here and switches nothing off;"

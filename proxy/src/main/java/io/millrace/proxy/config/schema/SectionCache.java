@@ -111,7 +111,7 @@ public final class SectionCache {
         /** The length keeps a word from passing for structure. */
         private void append(char kind, String word) {
             int length = Math.min(word.length(), MAX_CHARACTERS);
-            text.append(kind).append((char) length).append(word, 0, length);
+            text.append(kind).append((char) length).append(word.substring(0, length));
         }
 
         private void mix(int value) {

@@ -22,12 +22,15 @@ public final class YamlEncoding {
             return null;
         }
         Charset charset = detect(bytes);
+        String replaced = withoutMark(new String(bytes, charset));
+        if (replaced.indexOf('\uFFFD') < 0) {
+            return replaced;
+        }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         try {
             return withoutMark(charset.newDecoder().decode(buffer).toString());
         } catch (CharacterCodingException malformed) {
             // An editor with a legacy code page does no harm as long as only comments have non-ASCII characters.
-            String replaced = withoutMark(new String(bytes, charset));
             if (YamlTree.hasOnlyInComments(replaced, '\uFFFD')) {
                 return replaced;
             }

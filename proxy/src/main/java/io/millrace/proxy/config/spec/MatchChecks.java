@@ -97,7 +97,7 @@ final class MatchChecks {
 
     /** Equal for a host and path, from {@link #places}, of two matches that take the same requests there. */
     static List<Object> identity(String place, MatchConfig match) {
-        return List.of(place, RouteConditions.of(match));
+        return match.hasConditions() ? List.of(place, RouteConditions.of(match)) : List.of(place);
     }
 
     /** Each host with each path, as a text that is the same for all spellings. */
