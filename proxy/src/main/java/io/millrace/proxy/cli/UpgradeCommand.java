@@ -36,8 +36,8 @@ final class UpgradeCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "How long the new process may take to start (default: 60s).")
-    private String timeout = "60s";
+            description = "How long the new process may take to start (default: 3m).")
+    private String timeout = "3m";
 
     @Option(
             names = "--drain",

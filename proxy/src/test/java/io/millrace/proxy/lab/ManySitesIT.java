@@ -98,11 +98,11 @@ final class ManySitesIT {
         Path broken = Files.writeString(
                 directory.resolve("broken.yaml"),
                 file.replace(pem(SITES - 1, "key").toString(), wrongKey.toString()));
-        Shell.Result check = shell("768m").attempt("\"$1\" check \"$2\"", LAUNCHER, broken);
+        Shell.Result check = shell("1g").attempt("\"$1\" check \"$2\"", LAUNCHER, broken);
         assertThat(check.exit()).isNotZero();
         assertThat(check.output()).containsOnlyOnce("wrong.key is not that of the certificate");
 
-        operate(file, "768m", site -> port);
+        operate(file, "1g", site -> port);
     }
 
     @Test
@@ -111,7 +111,7 @@ final class ManySitesIT {
         for (int site = 0; site < SITES; site++) {
             Files.writeString(directory.resolve(site + ".site"), "listeners:\n- name: web\n" + sites(site, site + 1));
         }
-        operate("include: '*.site'\n" + listener(), "768m", site -> port);
+        operate("include: '*.site'\n" + listener(), "1g", site -> port);
     }
 
     @Test

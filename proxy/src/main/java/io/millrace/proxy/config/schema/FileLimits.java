@@ -23,7 +23,7 @@ public final class FileLimits {
     private static final int HEAP_PER_NODE = 160;
 
     /** Routes and pools are compiled, and a reload holds them twice. */
-    private static final int HEAP_PER_VALUE = 640;
+    private static final int HEAP_PER_VALUE = 1280;
 
     private static final int VALUES_PER_NODE = 10;
     private static final long HEAP = Runtime.getRuntime().maxMemory();
