@@ -19,6 +19,9 @@ final class LifecycleLog {
 
     private static final int MAX_CHANGES_LOGGED = 50;
 
+    /** Far more would overflow the log's queue, which raises an alarm. */
+    private static final int MAX_POOLS_LOGGED = 1000;
+
     private LifecycleLog() {}
 
     static void resources(
@@ -47,7 +50,10 @@ final class LifecycleLog {
                 socket.owner().name(),
                 socket.quic() ? "http3" : Changes.lowerCase(socket.owner().protocol()),
                 socket));
-        config.pools().forEach(pool -> LOG.info(Changes.describe(pool)));
+        config.pools().stream().limit(MAX_POOLS_LOGGED).forEach(pool -> LOG.info(Changes.describe(pool)));
+        if (config.pools().size() > MAX_POOLS_LOGGED) {
+            LOG.info("and {} more pools", config.pools().size() - MAX_POOLS_LOGGED);
+        }
     }
 
     static void reloaded(Config before, Config next, long tookNanos) {

@@ -165,6 +165,7 @@ final class ManySitesIT {
             Await.until(
                     PATIENCE, () -> "the start: " + node.lines(), () -> node.count("admin on") > 0 || !node.alive());
             http.awaitOk("/ready", node);
+            assertThat(node.count("endpoints by zone")).isLessThanOrEqualTo(1000);
             requireServed(portOfSite);
 
             Files.writeString(file, whole.replace("grace: 1s", "grace: 2s").replaceFirst("/images/", "/pictures/"));
