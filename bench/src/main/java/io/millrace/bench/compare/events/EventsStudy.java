@@ -110,7 +110,8 @@ public final class EventsStudy implements Callable<Integer> {
         if (from.isEmpty() && !OwnNetwork.isEntered()) {
             return OwnNetwork.rerun(
                     spec,
-                    "-Xms512m",
+                    "-Xms256m",
+"-XX:+AlwaysPreTouch",
                     "-Xmx512m",
                     "-Xmn32m",
                     "-XX:MaxTenuringThreshold=0",

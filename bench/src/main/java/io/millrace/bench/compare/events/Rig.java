@@ -6,6 +6,10 @@ import io.millrace.bench.compare.fixture.Template;
 import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.compare.host.Commands;
 import io.millrace.bench.compare.host.Proc;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executors;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +34,7 @@ final class Rig implements AutoCloseable {
     static final int PATIENCE_SECONDS = 300;
 
     private static final int ADMIN = 8404;
+    private static final int MAX_LOG_BYTES = 1 << 20;
 
     private final Path tree;
     private final Path work;
@@ -37,6 +42,7 @@ final class Rig implements AutoCloseable {
     private final Fleet quietSites;
     private final int proxyCore;
     private final List<ProcessHandle> started = new CopyOnWriteArrayList<>();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     Rig(Path tree, Path work, int sites, int proxyCore) throws IOException {
         this.tree = tree;
@@ -49,6 +55,19 @@ final class Rig implements AutoCloseable {
         }
         if (!Files.exists(work.resolve("shop.pem"))) {
             ServerCertificate.writeRsa(work.resolve("shop.pem"), HOST);
+        }
+        var unused = timer.scheduleWithFixedDelay(this::truncateAccessLog, 0, 250, TimeUnit.MILLISECONDS);
+    }
+
+    /** Keeps the log small, so that the speed of the disk is no part of a result. */
+    private void truncateAccessLog() {
+        try (RandomAccessFile log = new RandomAccessFile(file("access.log").toFile(), "rw")) {
+            if (log.length() > MAX_LOG_BYTES) {
+                // Not to 0, after which ext4 writes a file out when it is closed.
+                log.setLength(1);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -190,6 +209,7 @@ final class Rig implements AutoCloseable {
 
     @Override
     public void close() {
+        timer.shutdownNow();
         started.forEach(Rig::kill);
     }
 }
