@@ -111,7 +111,7 @@ public final class EventsStudy implements Callable<Integer> {
             return OwnNetwork.rerun(
                     spec,
                     "-Xms256m",
-"-XX:+AlwaysPreTouch",
+                    "-XX:+AlwaysPreTouch",
                     "-Xmx512m",
                     "-Xmn32m",
                     "-XX:MaxTenuringThreshold=0",
