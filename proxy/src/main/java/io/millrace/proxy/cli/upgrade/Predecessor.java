@@ -74,13 +74,13 @@ final class Predecessor {
 
     /** Returns when the successor serves. If it throws, the successor has ended and this node goes on. */
     void handOver(Reloads reloads) throws UpgradeFailure, InterruptedException {
-        try {
+        try (SuccessorThrottle throttle = successor.throttle()) {
             progress.accept("started process " + successor.pid());
             String release = successor.await(UpgradeProtocol.WARM).body().readUTF();
             progress.accept("Millrace " + release + " has read the file and warmed up");
             synchronized (reloads) {
                 Upgrades.requireSettled(reloads);
-                transfer();
+                transfer(throttle);
             }
         } catch (IOException e) {
             throw new UpgradeFailure(
@@ -92,11 +92,12 @@ final class Predecessor {
         }
     }
 
-    private void transfer() throws IOException, UpgradeFailure, InterruptedException {
+    private void transfer(SuccessorThrottle throttle) throws IOException, UpgradeFailure, InterruptedException {
         try {
             stage = "while it started";
             run(UpgradePart::offer, UpgradeProtocol.OFFERED);
             successor.await(UpgradeProtocol.STARTED, parts);
+            throttle.close();
             stage = "while it copied the state";
             run(UpgradePart::copy, UpgradeProtocol.COPIED);
             successor.await(UpgradeProtocol.COPIED);

@@ -65,6 +65,13 @@ final class SuccessorProcess implements TransferSink {
         return pid;
     }
 
+    /** It leaves the successor the last third of the upgrade's timeout without pauses. */
+    SuccessorThrottle throttle() {
+        WorkerLoad own = new WorkerLoad(Path.of("/proc/self"), NanoClock.now());
+        return new SuccessorThrottle(
+                () -> alive() ? pid : 0, own::times, limit.multipliedBy(2).dividedBy(3));
+    }
+
     /** Takes a connection to the upgrade socket if it is the child's, or that of a process which a wrapper script has started. */
     boolean adopt(TransferChannel channel) throws IOException {
         long peer = channel.peer().pid();

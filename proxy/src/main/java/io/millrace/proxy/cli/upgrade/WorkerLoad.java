@@ -4,23 +4,28 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** How busy the workers of another process are. It asks the kernel, so it works for every release. */
+/** How busy the workers of a process are. It asks the kernel, so it works for every release. */
 @NullMarked
 final class WorkerLoad {
 
     /** Below this share of a core, even code that is not compiled yet keeps up. */
     private static final double BUSY_SHARE = 0.05;
 
-    private final Path threads;
+    /** The time that a worker has spent on a CPU, and waiting for one. */
+    record Times(long runNanos, long waitNanos) {}
+
+    private final List<Path> workers;
     private final long beganNanos;
     private final long beganCpuNanos;
 
     /** @param process its directory in /proc */
     WorkerLoad(Path process, long nowNanos) {
-        threads = process.resolve("task");
+        workers = workers(process);
         beganNanos = nowNanos;
         beganCpuNanos = cpuNanos();
     }
@@ -31,12 +36,29 @@ final class WorkerLoad {
     }
 
     private long cpuNanos() {
-        try (Stream<Path> all = Files.list(threads)) {
+        return times().stream().mapToLong(Times::runNanos).sum();
+    }
+
+    /** One for each worker; zero for one that has ended. */
+    List<Times> times() {
+        List<Times> all = new ArrayList<>();
+        for (Path worker : workers) {
+            String[] fields = KernelFiles.text(worker).split(" ", -1);
+            all.add(
+                    fields.length < 2
+                            ? new Times(0, 0)
+                            : new Times(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
+        }
+        return all;
+    }
+
+    private static List<Path> workers(Path process) {
+        try (Stream<Path> all = Files.list(process.resolve("task"))) {
             return all.filter(thread -> KernelFiles.text(thread.resolve("comm")).startsWith("worker-"))
-                    .mapToLong(thread -> KernelFiles.number(thread.resolve("schedstat"), ""))
-                    .sum();
+                    .map(thread -> thread.resolve("schedstat"))
+                    .toList();
         } catch (IOException | UncheckedIOException ended) {
-            return 0;
+            return List.of();
         }
     }
 }

@@ -229,7 +229,7 @@ final class UpgradeCommandIT {
         assertFailed(upgrade(List.of("/no/such/millrace"), BOUND), 1, "cannot start its successor");
         assertFailed(upgrade(List.of("sh", "-c", "exit 7"), BOUND), 1, "the successor exited with code 7");
         assertFailed(
-                upgrade(List.of("sh", "-c", "kill -STOP $$"), Duration.ofMillis(100)), 1, "did not respond within");
+                upgrade(List.of("sh", "-c", "exec sleep 600"), Duration.ofMillis(100)), 1, "did not respond within");
         Files.writeString(file, config.replace("pool: p", "pool: q"));
         assertFailed(upgrade(), 2, "lb.yaml:2:");
         Files.writeString(file, config + "admin: { bind: \"" + backend.address() + "\" }");
@@ -339,7 +339,7 @@ final class UpgradeCommandIT {
     void aStopEndsAnUpgradeAndItsSuccessor() throws Exception {
         Process node = start(Map.of());
         CompletableFuture<Outcome> outcome =
-                CompletableFuture.supplyAsync(() -> upgrade(List.of("sh", "-c", "kill -STOP $$"), BOUND));
+                CompletableFuture.supplyAsync(() -> upgrade(List.of("sh", "-c", "exec sleep 600"), BOUND));
         Await.until(BOUND, this::log, () -> log().contains("upgrade: started process"));
         ProcessHandle successor = node.children().findFirst().orElseThrow();
         assertFailed(upgrade(), 1, "an upgrade of this node is running already");

@@ -16,6 +16,8 @@ final class WorkerLoadTest {
     @Test
     void onlyRecentWorkOfTheWorkersMakesANodeBusy() throws IOException {
         thread("1", "worker-2-1", 90_000);
+        thread("2", "C2 CompilerThre", 0);
+        thread("3", "worker-2-2", 0);
         WorkerLoad load = new WorkerLoad(process, 0);
 
         thread("1", "worker-2-1", 90_030);

@@ -127,6 +127,8 @@ final class QueuedHandshakesIT {
         start("");
         try (RawClient connected = connect();
                 TlsRecordClient leaving = TlsRecordClient.connect(node.web(), "TLSv1.3")) {
+            // Otherwise its last handshake message could still be queued.
+            assertThat(connected.exchange(GET).status()).isEqualTo(200);
             beginBurst();
             leaving.wire().send(leaving.hello()).sendSeen("");
             assertThat(connected.exchange(GET).status()).isEqualTo(200);
@@ -220,13 +222,13 @@ final class QueuedHandshakesIT {
             workers.onEach(Worker::drainForUpgrade);
             assertThat(keptAlive(open)).isEqualTo(5);
 
-            long elapsedNanos = Duration.ofMillis(40).toNanos();
+            long elapsedNanos = Duration.ofMillis(200).toNanos();
             workers.onEach(worker -> pacer.release(elapsedNanos, Duration.ofSeconds(30)));
             assertThat(keptAlive(open)).isEqualTo(3);
             assertThat(oldest.get("/").status()).isEqualTo("200");
             assertThat(oldest.goAways).isEmpty();
 
-            workers.onEach(worker -> pacer.release(elapsedNanos, Duration.ofMillis(120)));
+            workers.onEach(worker -> pacer.release(elapsedNanos, Duration.ofMillis(600)));
             assertThat(keptAlive(open)).isZero();
             Await.until("GOAWAY", () -> !oldest.goAways.isEmpty());
         }
