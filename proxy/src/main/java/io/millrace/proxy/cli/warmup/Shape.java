@@ -145,7 +145,7 @@ record Shape(NodeConfig node, List<Listener> listeners, Set<Object> traits) {
         all.add(
                 log == null
                         ? "access-log: off"
-                        : "access-log: { to: /dev/null, format: " + format(log.format()) + " }");
+                        : "access-log: { to: /dev/null, queue: 256KiB, format: " + format(log.format()) + " }");
         return all;
     }
 

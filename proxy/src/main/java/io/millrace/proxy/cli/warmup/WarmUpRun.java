@@ -21,10 +21,11 @@ final class WarmUpRun implements SampleTraffic.Pace {
     /** The first pass is short, so that the compiler has seen every protocol before it optimizes for one. */
     private static final int FIRST_REQUESTS = 400;
 
-    private static final int REQUESTS = 3000;
+    /** Each pass is longer by this much. Every episode leaves a node as garbage, so there should be few. */
+    private static final int MORE_REQUESTS = 3000;
 
     /** The optimizing compiler takes a method after 5,000 to 15,000 calls. */
-    private static final int MIN_PASSES = 6;
+    private static final int MIN_PASSES = 4;
 
     /** Rarely used methods keep the compiler a little busy for minutes. */
     private static final double QUIET_SHARE = 0.25;
@@ -78,7 +79,7 @@ final class WarmUpRun implements SampleTraffic.Pace {
             long beforeMillis = compilerMillis();
             boolean allServed = true;
             for (SampleTraffic.Episode episode : episodes) {
-                double share = traffic.play(episode, pass == 1 ? FIRST_REQUESTS : REQUESTS, this);
+                double share = traffic.play(episode, FIRST_REQUESTS + (pass - 1) * MORE_REQUESTS, this);
 
                 served |= share > 0;
                 allServed &= share > 0.25;
