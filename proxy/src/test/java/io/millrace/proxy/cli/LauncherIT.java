@@ -234,6 +234,16 @@ class LauncherIT {
     }
 
     @Test
+    void allowsClientsThatReadTheConfigurationTheHeapForTheLargestFile() throws Exception {
+        build();
+        for (String command : List.of("ha", "forwarding")) {
+            assertThat(run(launcher, command).lines())
+                    .contains("[-XX:+UseSerialGC]", "[-Xmx3g]")
+                    .doesNotContain("[-Xmx256m]");
+        }
+    }
+
+    @Test
     void leavesTheJvmOptionsOfAnUpgradeToTheSuccessor() throws Exception {
         build();
         environment.put("MILLRACE_JVM_OPTS", "-Xmx8g -XX:+UseG1GC");
