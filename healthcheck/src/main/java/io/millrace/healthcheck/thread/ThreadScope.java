@@ -51,6 +51,11 @@ public final class ThreadScope {
         return scope;
     }
 
+    /** For work that a process does only once, whichever node needs it first. Its log lines are never dropped. */
+    public static ThreadScope process() {
+        return PROCESS;
+    }
+
     public boolean logged() {
         return logged;
     }

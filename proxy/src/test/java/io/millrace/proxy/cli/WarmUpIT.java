@@ -62,6 +62,18 @@ final class WarmUpIT {
         }
     }
 
+    @Test
+    void scarceFileDescriptorsAreLeftToRealClients() throws Exception {
+        Path file = Files.writeString(directory.resolve("lb.yaml"), """
+                node: { warm-up: on }
+                listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, respond: { body: hello } } ]
+                """);
+        List<String> limited = List.of("sh", "-c", "ulimit -n 512 && exec \"$@\"", "sh");
+        try (MillraceProcess node = new MillraceProcess(limited, List.of(), "run", file.toString())) {
+            assertThat(node.awaitLine(line -> line.contains("WarmUp "))).contains("file descriptors are free");
+        }
+    }
+
     private void awaitState(String state) {
         Await.until(
                 Duration.ofMinutes(1),

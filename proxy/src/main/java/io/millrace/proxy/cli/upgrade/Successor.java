@@ -5,6 +5,7 @@ import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
 import io.millrace.proxy.cli.warmup.WarmUp;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.net.transfer.TransferMessage;
@@ -13,6 +14,7 @@ import io.millrace.proxy.node.Versions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +42,6 @@ final class Successor {
     private final long predecessorPid;
     private final Optional<ProcessHandle> predecessor;
     private final CompletableFuture<Void> graceOver = new CompletableFuture<>();
-    private final long connectedNanos = NanoClock.now();
     private final WorkerLoad predecessorLoad;
     private volatile boolean overtime;
     private Inheritance inheritance = Inheritance.none();
@@ -51,7 +52,7 @@ final class Successor {
             channel.timeout(NO_LIMIT);
             predecessorPid = channel.peer().pid();
             predecessor = ProcessHandle.of(predecessorPid);
-            predecessorLoad = new WorkerLoad(Path.of("/proc", String.valueOf(predecessorPid)), connectedNanos);
+            predecessorLoad = new WorkerLoad(Path.of("/proc", String.valueOf(predecessorPid)), NanoClock.now());
             Greeting greeting = Greeting.of(channel.receive());
             channel.send(TransferMessage.of(UpgradeProtocol.SUCCESSOR, out -> out.writeInt(UpgradeProtocol.VERSION)));
             LOG.debug("taking over from process {}, Millrace {}", predecessorPid, greeting.release());
@@ -75,12 +76,16 @@ final class Successor {
         return overtime && predecessor.map(ProcessHandle::destroy).orElse(false);
     }
 
-    /** Leaves half of the upgrade's {@code timeout} to the steps that follow. */
+    /** Leaves half of the upgrade's {@code timeout} to the steps that follow. It has run since the launcher started. */
+    static Duration warmUpLimit(Duration timeout, Instant now) {
+        Instant started = ProcessHandle.current().info().startInstant().orElse(now);
+        return Duration.between(now, started.plus(timeout.dividedBy(2)));
+    }
+
     boolean warmUp(WarmUp warmUp, Config config, Duration timeout) {
-        long nowNanos = NanoClock.now();
-        Duration limit = timeout.dividedBy(2).minusNanos(nowNanos - connectedNanos);
+        Duration limit = warmUpLimit(timeout, WallClock.source().instant());
         return predecessor.isPresent()
-                && warmUp.beforeTakeover(config, predecessor.get(), predecessorLoad.isBusy(nowNanos), limit);
+                && warmUp.beforeTakeover(config, predecessor.get(), predecessorLoad.isBusy(NanoClock.now()), limit);
     }
 
     /** Reports that this process has warmed up, and takes the offer. */

@@ -16,7 +16,6 @@ import java.security.Signature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,26 +26,15 @@ import java.util.stream.Stream;
 /** The configuration of the sample node for a {@link Shape}, with the temporary files and origin servers that it names. */
 final class SampleConfig implements AutoCloseable {
 
-    private static final String PREFIX = "millrace-warm-up";
-
     private final Shape shape;
     private final Backends backends;
     private final SelfSigned certificate = SelfSigned.of(Request.HOST);
-    private final Path directory = createDirectory();
+    private final Path directory = SampleDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
     private final Map<List<String>, Node> origins = new HashMap<>();
 
     SampleConfig(Shape shape, Backends backends) throws IOException, GeneralSecurityException {
         this.shape = shape;
         this.backends = backends;
-    }
-
-    private static Path createDirectory() throws IOException {
-        try {
-            return Files.createTempDirectory(PREFIX);
-        } catch (IOException readOnly) {
-            // A container has this even with a read-only root file system.
-            return Files.createTempDirectory(Path.of("/dev/shm"), PREFIX);
-        }
     }
 
     SelfSigned certificate() {
@@ -128,7 +116,7 @@ final class SampleConfig implements AutoCloseable {
                 cache: { size: 1MiB }
                 buffering: { directory: www, quota: 1MiB }
                 listeners: [ %s ]
-                pools: [ { name: sample, %s }, %s ]
+                pools: [ { name: sample, %s }, { name: second, %<s }, %s ]
                 """.formatted(
                         shape.node().transport().name().toLowerCase(Locale.ROOT),
                         shape.node().batchEvents(),
@@ -171,10 +159,6 @@ final class SampleConfig implements AutoCloseable {
     @Override
     public void close() throws IOException {
         origins.values().forEach(origin -> origin.stop(Duration.ZERO));
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        SampleDirectory.delete(directory);
     }
 }

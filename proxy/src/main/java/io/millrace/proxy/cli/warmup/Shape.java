@@ -175,6 +175,10 @@ record Shape(NodeConfig node, List<Listener> listeners, Set<Object> traits) {
         }
         Map<PolicyKey<?, ?>, PolicyConfig> all =
                 new LinkedHashMap<>(listener.policies().byType());
+        if (route.action().pools().isEmpty()) {
+            // A route may inherit a policy that has no effect on it, but may not have it itself.
+            all.keySet().removeIf(key -> key.phase() == PolicyKey.Phase.FORWARDING);
+        }
         all.putAll(route.policies().byType());
         return all.values().stream()
                 .filter(policy -> !policy.isOff())

@@ -4,6 +4,7 @@ import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.report.WarmUpReport;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.socket.Descriptors;
 import io.millrace.proxy.node.NodeStartException;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
@@ -29,6 +30,9 @@ final class WarmUpRun implements SampleTraffic.Pace {
 
     /** Rarely used methods keep the compiler a little busy for minutes. */
     private static final double QUIET_SHARE = 0.25;
+
+    /** An episode takes about half as many, and the node's connection limit does not allow for them. */
+    private static final int MIN_FREE_DESCRIPTORS = 1000;
 
     private static final Duration TICK = Duration.ofMillis(10);
 
@@ -79,6 +83,9 @@ final class WarmUpRun implements SampleTraffic.Pace {
             long beforeMillis = compilerMillis();
             boolean allServed = true;
             for (SampleTraffic.Episode episode : episodes) {
+                if (Descriptors.free(Descriptors.limit()) < MIN_FREE_DESCRIPTORS) {
+                    return WarmUpReport.incomplete("fewer than " + MIN_FREE_DESCRIPTORS + " file descriptors are free");
+                }
                 double share = traffic.play(episode, FIRST_REQUESTS + (pass - 1) * MORE_REQUESTS, this);
 
                 served |= share > 0;

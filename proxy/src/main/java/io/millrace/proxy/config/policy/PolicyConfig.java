@@ -27,8 +27,8 @@ public interface PolicyConfig {
 
     /**
      * A policy for the warm-up that runs the same code, as an entry of a YAML flow mapping; empty for none. An action must
-     * have one. It has none of the user's values, and admits the sample clients. It may name the pool {@code sample}, the
-     * certificate {@code sample.pem}, and the directory {@code www} with an {@code index.html}.
+     * have one. It has none of the user's values, and admits the sample clients. It may name the pools {@code sample} and
+     * {@code second}, the certificate {@code sample.pem}, and the directory {@code www} with an {@code index.html}.
      */
     default String sample() {
         return "";

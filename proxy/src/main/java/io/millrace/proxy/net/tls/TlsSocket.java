@@ -115,6 +115,7 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
     private void takeTurn() {
         awaitsTurn = false;
         if (phase == Phase.HANDSHAKE) {
+            lower.reading(true);
             shake();
             onTurnEnd();
         }
@@ -202,9 +203,13 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
             boolean first = handshakeInputBytes == 0;
             handshakeInputBytes += in.readableBytes();
             input.hold(in);
-            if (first || input.heldOrEmpty().readableBytes() > TlsShare.RECORD_BYTES) {
+            boolean full = input.heldOrEmpty().readableBytes() > TlsShare.RECORD_BYTES;
+            if (first || (full && !handshake.awaitsSecondHello())) {
                 shake();
-            } else if (!awaitsTurn) {
+                return;
+            }
+            lower.reading(!full);
+            if (!awaitsTurn) {
                 awaitsTurn = true;
                 listener.onInput(this::takeTurn);
             }

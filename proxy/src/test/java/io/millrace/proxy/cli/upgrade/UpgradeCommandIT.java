@@ -268,13 +268,14 @@ final class UpgradeCommandIT {
         assertThat(upgrade(warming, BOUND).exitCode()).isZero();
         assertThat(log()).doesNotContain("WarmUp ");
 
+        Files.writeString(file, config.replace("protocol: http,", "protocol: http, compression: on,"));
         AtomicBoolean stop = new AtomicBoolean();
         CompletableFuture<Long> served = load(stop);
         Outcome outcome = upgrade(warming, Duration.ofSeconds(25));
         stop.set(true);
 
         assertThat(outcome.exitCode()).as(outcome.text()).isZero();
-        assertThat(log()).containsSubsequence("WarmUp warm-up ", "has read the file and warmed up");
+        assertThat(log()).containsSubsequence("gzip uses", "WarmUp warm-up ", "has read the file and warmed up");
         assertThat(served.get()).isPositive();
     }
 

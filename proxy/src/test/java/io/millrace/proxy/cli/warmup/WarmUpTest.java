@@ -6,7 +6,9 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.policy.PolicyKey;
 import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.control.report.WarmUpReport;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WarmUpTest {
 
@@ -51,6 +54,39 @@ final class WarmUpTest {
             String key = policy.key().name();
             assertThat(samples.contains(key + ": ")).as(key).isEqualTo(!key.equals("filters"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "split: [ { pool: private } ]",
+                "static: { root: private, else: private }",
+                "static: private",
+                "respond: { body: a }"
+            })
+    void aListenersMirrorHasAValidSampleWithEveryAction(String action) throws Exception {
+        String settings = "mirror: { pool: private }, routes: [ { " + action + " } ]";
+        Shape shape = Shape.of(Sites.read(directory, Sites.PLAIN.replace("pool: private", settings)));
+
+        try (Backends backends = new Backends();
+                SampleConfig site = new SampleConfig(shape, backends)) {
+            backends.start();
+            assertThat(site.config(shape.listeners().get(0)).listeners()).hasSize(1);
+        }
+    }
+
+    @Test
+    void onlyTheFilesOfAKilledProcessAreDeleted() throws Exception {
+        Path running = SampleDirectory.create(directory);
+        Path killed = SampleDirectory.create(directory);
+        Path unrelated = Files.createDirectories(directory.resolve("millrace-warm-up-notes/a"));
+        Files.createSymbolicLink(killed.resolve("link"), unrelated.getParent());
+        Files.setLastModifiedTime(killed, FileTime.fromMillis(0));
+        Files.setLastModifiedTime(unrelated.getParent(), FileTime.fromMillis(0));
+
+        assertThat(List.of(SampleDirectory.create(directory), running, unrelated))
+                .allMatch(Files::exists);
+        assertThat(killed).doesNotExist();
     }
 
     @Test

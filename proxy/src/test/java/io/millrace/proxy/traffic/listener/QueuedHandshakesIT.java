@@ -149,6 +149,19 @@ final class QueuedHandshakesIT {
     }
 
     @Test
+    void bytesBehindASecondHelloDoNotTakeItPastTheQueue() throws Exception {
+        start("curves: [ P-384 ],");
+        try (TlsRecordClient client = TlsRecordClient.connect(node.web(), "TLSv1.3")) {
+            sendFirstHelloThenBeginBurst(client);
+            client.sendNextFlight().wire().send(new byte[40_000]);
+            letWorkerRun(Duration.ofMillis(100).toNanos());
+            assertThat(node.meter("millrace.tls.handshakes.open")).isEqualTo(1);
+            burstOver = true;
+            awaitFailure("handshake_failed");
+        }
+    }
+
+    @Test
     void aClientThatClosesBehindItsLastMessageCompletesItsHandshake() throws Exception {
         start("");
         try (TlsRecordClient client = TlsRecordClient.connect(node.web(), "TLSv1.3")) {

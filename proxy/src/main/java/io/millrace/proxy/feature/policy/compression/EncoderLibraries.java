@@ -34,16 +34,22 @@ final class EncoderLibraries {
     /** The configured codings that work on this machine. If one does not, gzip is among them. */
     static synchronized List<ContentCoding> usable(List<ContentCoding> configured) {
         List<ContentCoding> usable = new ArrayList<>(configured);
-        boolean lost = usable.removeIf(
-                coding -> coding != ContentCoding.GZIP && !LOADED.computeIfAbsent(coding, EncoderLibraries::load));
+        boolean lost = usable.removeIf(coding -> coding != ContentCoding.GZIP && !loadOnce(coding));
         if (lost && !usable.contains(ContentCoding.GZIP)) {
             usable.add(ContentCoding.GZIP);
         }
         // JNA keeps a thread and a file descriptor for the life of the JVM, which an embedded node must not.
         if (usable.contains(ContentCoding.GZIP) && !ThreadScope.current().embedded()) {
-            LOADED.computeIfAbsent(ContentCoding.GZIP, gzip -> loadLibdeflate());
+            loadOnce(ContentCoding.GZIP);
         }
         return List.copyOf(usable);
+    }
+
+    private static boolean loadOnce(ContentCoding coding) {
+        return LOADED.computeIfAbsent(
+                coding,
+                first -> ThreadScope.process()
+                        .call(() -> coding == ContentCoding.GZIP ? loadLibdeflate() : load(coding)));
     }
 
     /** Threading: any. */

@@ -18,7 +18,7 @@ record MirrorConfig(String pool, double share, int maxRequests, int maxBufferByt
 
     @Override
     public String sample() {
-        return "mirror: { pool: sample, percent: 50 }";
+        return "mirror: { pool: second, percent: 50 }";
     }
 
     @Override
