@@ -40,7 +40,7 @@ final class MainTest {
         assertThat(err)
                 .hasToString("millrace: the configuration cannot be used:\n"
                         + "  " + bad + ":1:12: listeners: empty list (expected: a list of 1..1000 listeners)\n"
-                        + "  " + bad + ":2:8: pools: wrong type, number \"5\" (expected: a list of 1..10000 pools)\n");
+                        + "  " + bad + ":2:8: pools: wrong type, number \"5\" (expected: a list of 1..20000 pools)\n");
     }
 
     @Test

@@ -270,7 +270,7 @@ final class RunIT {
             assertThat(millrace.lines())
                     .containsExactly(
                             "millrace: the configuration cannot be used:",
-                            "  " + file + ":1:1: missing key \"pools\" (expected: a list of 1..10000 pools)",
+                            "  " + file + ":1:1: missing key \"pools\" (expected: a list of 1..20000 pools)",
                             "  " + file + ":1:12: listeners: empty list (expected: a list of 1..1000 listeners)");
         }
     }

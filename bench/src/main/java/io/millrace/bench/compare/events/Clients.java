@@ -89,13 +89,15 @@ final class Clients implements AutoCloseable {
         NewClients.Outcome flood =
                 run(new NewClients.Plan(BUSY_SITE, clients, perSecond, MAX_OPEN, Duration.ofSeconds(1)));
         double served = flood.servedPerSecond(2, FLOOD_SECONDS);
+        // The first measurement shares its core with the JIT compiler, so it can be too low.
+        double best = Math.max(peak, handshakePeak());
         return String.format(
                 Locale.ROOT,
                 "%,.0f/s served of %,.0f/s: %.0f %% of the peak, %,.0f/s",
                 served,
                 clients / flood.lastArrival(),
-                100 * served / peak,
-                peak);
+                100 * served / best,
+                best);
     }
 
     private static NewClients.Plan atOnce(List<String> hosts, int clients, int concurrent) {

@@ -63,7 +63,7 @@ final class ReplacedSetsTest {
         var endpoint = new StoredSet.StoredEndpoint("192.0.2.1:80", null, 1, "a", 0, Instance.State.READY);
         for (String pool : List.of("a", "b", "c", "d", "e")) {
             sets.add(new StoredSet(
-                    1, pool, "consul pay", consul("http://127.0.0.1:8500", 80), Collections.nCopies(10_000, endpoint)));
+                    1, pool, "consul pay", consul("http://127.0.0.1:8500", 80), Collections.nCopies(25_000, endpoint)));
         }
         assertThat(sets.all()).map(each -> each.set().pool()).containsExactly("b", "c", "d", "e");
     }

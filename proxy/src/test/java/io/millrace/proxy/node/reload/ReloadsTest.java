@@ -77,7 +77,7 @@ final class ReloadsTest {
                 .containsExactly(
                         "WARN reload refused, the old configuration keeps running; problems follow",
                         "WARN " + file + ":1:12: listeners: empty list (expected: a list of 1..1000 listeners)",
-                        "WARN " + file + ":2:8: pools: wrong type, number \"5\" (expected: a list of 1..10000 pools)");
+                        "WARN " + file + ":2:8: pools: wrong type, number \"5\" (expected: a list of 1..20000 pools)");
     }
 
     @Test
