@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
@@ -90,10 +91,17 @@ record MillraceSubject(Rig rig, Path tree, boolean standby) implements Subject {
     @Override
     public ProcessHandle upgrade(ProcessHandle serving, Path configuration) throws IOException {
         ProcessHandle command = rig.launch(LOG, command("upgrade", configuration));
-        rig.await(command, LOG, () -> serving.children().findAny().isPresent());
-        ProcessHandle successor = rig.adopt(serving.children().findAny().orElseThrow());
+        rig.await(command, LOG, () -> child(serving).isPresent());
+        ProcessHandle successor = rig.adopt(child(serving).orElseThrow());
         rig.await(successor, LOG, () -> Rig.hasEnded(command) && Rig.hasEnded(serving));
         return successor;
+    }
+
+    /** The successor, and not the shell that throttles it. */
+    private static Optional<ProcessHandle> child(ProcessHandle serving) {
+        return serving.children()
+                .filter(each -> each.info().command().orElse("").endsWith("/java"))
+                .findAny();
     }
 
     @Override

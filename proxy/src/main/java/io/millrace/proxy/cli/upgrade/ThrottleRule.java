@@ -9,12 +9,12 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ThrottleRule {
 
-    private static final double WAIT_SHARE = 0.25;
+    private static final double WAIT_SHARE = 1.0 / 3;
     private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MAX_DEBT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Other programs may be what the workers wait for. */
-    private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(80);
+    private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final long[] balanceNanos;
     private List<Times> last;

@@ -23,7 +23,7 @@ final class SuccessorThrottleTest {
         "a core of its own, 0, 0, 0, 0",
         "light load, 20, 0, 0, 0",
         "a shared core, 75, 0, 50, 70",
-        "other programs, 90, 90, 85, 90"
+        "other programs, 90, 90, 75, 85"
     })
     void pausesAsMuchAsTheWorstWorkerNeeds(String name, int waitPercent, int whilePaused, int least, int most) {
         Times idle = new Times(0, 0);

@@ -342,14 +342,14 @@ final class UpgradeCommandIT {
         CompletableFuture<Outcome> outcome =
                 CompletableFuture.supplyAsync(() -> upgrade(List.of("sh", "-c", "exec sleep 600"), BOUND));
         Await.until(BOUND, this::log, () -> log().contains("upgrade: started process"));
-        ProcessHandle successor = node.children().findFirst().orElseThrow();
+        List<ProcessHandle> children = node.children().toList();
         assertFailed(upgrade(), 1, "an upgrade of this node is running already");
 
         node.destroy();
 
         assertFailed(outcome.join(), 1, "the node is stopping");
         assertThat(node.onExit()).succeedsWithin(BOUND).returns(0, Process::exitValue);
-        assertThat(successor.isAlive()).isFalse();
+        assertThat(children).isNotEmpty().noneMatch(ProcessHandle::isAlive);
         assertThat(ownSockets()).isEmpty();
         assertFailed(upgrade(), 3, "no node runs " + file);
     }
