@@ -177,7 +177,8 @@ class EjectionIT {
             String wider = Setup.http(
                     List.of(), List.of("ejection: { max-percent: 50, window: 1s }", WARM), one, two, good[0], good[1]);
             watched.node().reload(wider);
-            assertThat(ejected(watched)).isEqualTo(1);
+            // The report of the last failure may arrive after the reload, and then ejects the other one at once.
+            assertThat(watched.member(out).ejection()).isEqualTo(Ejection.ENDPOINT);
             watched.requestsUntil("both are ejected", now -> ejected(now) == 2);
             watched.awaitEjected(0, Ejection.ENDPOINT);
             watched.awaitEjected(1, Ejection.ENDPOINT);
