@@ -24,7 +24,7 @@ final class HandshakeScheduler implements AutoCloseable {
 
     private static final long MIN_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MAX_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final int OTHER_WORK_PER_SLICE = 3;
+    private static final int OTHER_WORK_PER_SLICE = 9;
 
     /** A client sends at most three flights: two ClientHellos, and the one with Finished. */
     private static final int LAST_STAGE = 2;

@@ -47,8 +47,8 @@ final class HandshakeSchedulerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1, 1", "0, 50, 1", "30, 1, 10", "30, 5, 2", "5000, 1, 20"})
-    void handshakesGetAQuarterOfEachRoundWithinBounds(long otherWorkMillis, long costMillis, int expected) {
+    @CsvSource({"0, 1, 1", "0, 50, 1", "90, 1, 10", "90, 5, 2", "5000, 1, 20"})
+    void handshakesGetATenthOfEachRoundWithinBounds(long otherWorkMillis, long costMillis, int expected) {
         addAll(100, costMillis);
         assertThat(round(otherWorkMillis)).hasSize(expected).startsWith(0);
         assertThat(round(otherWorkMillis)).hasSize(expected).startsWith(expected);
