@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The backends of the sample node on loopback: a primary zone that can fail, a backup and a UDP echo.
  *
  * <p>Threading: one thread of its own serves all connections.
  */
+@NullMarked
 final class Backends implements AutoCloseable {
 
     private static final InetAddress LOOPBACK = NetUtil.LOCALHOST4;

@@ -2,8 +2,10 @@ package io.millrace.proxy.cli.warmup;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.NullMarked;
 
 /** One connection to the sample node. Sending and receiving are separate, so that one thread keeps many busy. */
+@NullMarked
 interface Client extends AutoCloseable {
 
     int TIMEOUT_MILLIS = 2000;

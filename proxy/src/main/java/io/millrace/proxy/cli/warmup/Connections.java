@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Blocking TCP and TLS connections of one thread. They share their buffers, because each reads its responses whole.
  * They use the data path's TLS code: another client would double the compiler's work.
  */
+@NullMarked
 final class Connections implements AutoCloseable {
 
     private static final byte[] PROXY_HEADER = "PROXY TCP4 127.0.0.1 127.0.0.1 40000 443\r\n".getBytes(US_ASCII);

@@ -1,11 +1,13 @@
 package io.millrace.proxy.cli.warmup;
 
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Gives the warm-up only the CPU time that the node leaves unused. The compiler and real traffic count against the same
  * budget, and cannot be paused, so the sample traffic waits for both.
  */
+@NullMarked
 final class CpuBudget {
 
     private static final double SHARE = 0.85;

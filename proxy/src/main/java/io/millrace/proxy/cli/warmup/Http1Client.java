@@ -6,8 +6,10 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.NullMarked;
 
 /** Sends HTTP/1.1, also through layer-4 listeners, and returns a sticky cookie. */
+@NullMarked
 final class Http1Client implements Client {
 
     private static final int BLANK_LINE = 0x0d0a0d0a;

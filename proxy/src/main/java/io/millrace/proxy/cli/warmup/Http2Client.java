@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /** Sends two HTTP/2 streams at a time. Every connection sends the same bytes, so they are encoded only once. */
+@NullMarked
 final class Http2Client implements Client {
 
     private static final int STREAMS = 2;

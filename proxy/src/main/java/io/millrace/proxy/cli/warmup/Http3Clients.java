@@ -34,9 +34,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.NullMarked;
 
 /** HTTP/3 clients on Netty's codec, with an event loop of their own. */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write shows as a missing response.
+@NullMarked
 final class Http3Clients implements AutoCloseable {
 
     private final QuicSslContext tls;

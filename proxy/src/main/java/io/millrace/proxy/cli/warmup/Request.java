@@ -5,8 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.jspecify.annotations.NullMarked;
 
 /** A sample request. Compiled code is discarded at the first branch that it has never taken, so the samples vary. */
+@NullMarked
 record Request(String method, String authority, String path, Map<String, String> headers, String body) {
 
     static final String HOST = "www.sample.invalid";

@@ -22,8 +22,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** The configuration of the sample node for a {@link Shape}, with the temporary files and origin servers that it names. */
+@NullMarked
 final class SampleConfig implements AutoCloseable {
 
     private final Shape shape;

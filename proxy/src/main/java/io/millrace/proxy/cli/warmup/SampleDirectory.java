@@ -11,8 +11,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** The temporary directory of a warm-up. A killed process leaves its own behind, so a later warm-up deletes it. */
+@NullMarked
 final class SampleDirectory {
 
     private static final String PREFIX = "millrace-warm-up";

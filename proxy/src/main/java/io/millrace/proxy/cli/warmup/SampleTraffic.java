@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Plays failovers on the sample node: a burst of new clients, steady load, the loss of the primary zone and its return.
  * Each episode starts a new node, because a standby also takes the branches of a first request.
  */
+@NullMarked
 final class SampleTraffic implements AutoCloseable {
 
     /** More than a worker accepts at once. */

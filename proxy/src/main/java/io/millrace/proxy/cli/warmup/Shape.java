@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param traits all kinds of settings; their number does not depend on the size of the configuration
  */
+@NullMarked
 record Shape(NodeConfig node, List<Listener> listeners, Set<Object> traits) {
 
     /** @param routed false for a listener that has its one route's settings itself */

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.NullMarked;
 
 /** One UDP flow to the echo backend. */
+@NullMarked
 record UdpClient(DatagramSocket socket, DatagramPacket packet) implements Client {
 
     static Client connect(InetSocketAddress node) throws IOException {

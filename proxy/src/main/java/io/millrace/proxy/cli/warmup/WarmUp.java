@@ -18,6 +18,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the main thread calls it. The warm-up runs on a thread of its own, which ends when it is idle.
  */
+@NullMarked
 public final class WarmUp implements WarmUpPart, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);

@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /** One warm-up: repeats the episodes until they give the JIT compiler hardly any work, or the time is over. */
+@NullMarked
 final class WarmUpRun implements SampleTraffic.Pace {
 
     /** The first pass is short, so that the compiler has seen every protocol before it optimizes for one. */

@@ -3,7 +3,4 @@
  * node. {@link io.millrace.proxy.cli.warmup.WarmUp} is the entry type. Threading: one thread runs all clients, and
  * another the backends.
  */
-@NullMarked
 package io.millrace.proxy.cli.warmup;
-
-import org.jspecify.annotations.NullMarked;
