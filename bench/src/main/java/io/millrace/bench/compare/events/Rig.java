@@ -187,7 +187,7 @@ final class Rig implements AutoCloseable {
         }
     }
 
-    /** Also true for an orphan that nobody reaps. */
+    /** Also true for a zombie process. */
     static boolean hasEnded(ProcessHandle process) {
         String status = Proc.read("/proc/" + process.pid() + "/status");
         return !process.isAlive() || (status.contains("(zombie)") && status.contains("Threads:\t1\n"));
