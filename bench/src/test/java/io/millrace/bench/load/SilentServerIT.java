@@ -25,6 +25,7 @@ class SilentServerIT {
             assertThat(NewClients.run(clients, silent.getLocalPort(), plan).served())
                     .isEmpty();
 
+            // The timeline has no callback, so this polls it within the timeout of the test.
             while (load.timeline().complete() < 2) {
                 Thread.sleep(20);
             }
