@@ -170,6 +170,11 @@ class LauncherIT {
     void givesEachJavaTheOptionsItUnderstands() throws Exception {
         build();
         environment.put("MILLRACE_JVM_OPTS", " -Xmx64m  -Dx=y ");
+        assertThat(run(launcher).lines())
+                .contains("java 97.0.1", "[--enable-native-access=ALL-UNNAMED]")
+                .doesNotContain("[--sun-misc-unsafe-memory-access=allow]", "[-Dio.netty.noUnsafe=false]");
+
+        environment.put("MILLRACE_JAVA", jdk("tested", "25.0.1").toString());
         List<String> newer = run(launcher).lines();
         assertThat(newer).contains("[--sun-misc-unsafe-memory-access=allow]", "[-Dio.netty.noUnsafe=false]");
         assertThat(newer).containsSubsequence("[-XX:+UseParallelGC]", "[-Xmx64m]", "[-Dx=y]", "[-cp]");
