@@ -25,6 +25,7 @@ import io.millrace.proxy.traffic.http.ForwardedProto;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.RealClient;
 import io.millrace.proxy.traffic.route.OtherReadings;
+import io.millrace.proxy.traffic.route.Preflight;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
 import io.millrace.proxy.traffic.wire.Progress;
@@ -38,6 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -155,7 +157,7 @@ final class RouteExplanation {
             line("action", "respond 400, because a protected route is involved");
             return;
         }
-        RouteConfig route = table.match(request);
+        RouteConfig route = Preflight.route(table, request, this::respondsToPreflights);
         line("route", route == null ? "none" : route.label() + " (" + place(route) + ")");
         // Admission comes first: the listener's, then the route's.
         explainPolicies(route, client, PolicyConfig::protects);
@@ -170,6 +172,12 @@ final class RouteExplanation {
                     .filter(pool -> route.action().pools().contains(pool.name()))
                     .forEach(this::explainOverload);
         }
+    }
+
+    private boolean respondsToPreflights(RouteConfig route) {
+        return Stream.of(route.policies().byType(), route.policies().inheritedFrom(listener.policies()))
+                .flatMap(policies -> policies.values().stream())
+                .anyMatch(PolicyConfig::respondsToPreflights);
     }
 
     private void explainOverload(PoolConfig pool) {

@@ -7,5 +7,7 @@ public enum UnderscoreNames {
     /** The request is answered with 400. */
     REFUSE,
     /** The field is passed on like any other. */
-    ALLOW
+    ALLOW,
+    /** As ALLOW for the metadata of an object store, and otherwise as DROP. */
+    AUTO
 }

@@ -217,6 +217,7 @@ public final class RouteTables {
             case DROP -> UnderscoreNames.DROP;
             case REFUSE -> UnderscoreNames.REFUSE;
             case ALLOW -> UnderscoreNames.ALLOW;
+            case AUTO -> UnderscoreNames.AUTO;
         };
     }
 

@@ -28,7 +28,7 @@ final class HttpSpec {
     private static final Key<Duration> REQUEST_BODY = Key.withDefault(
             "request-body",
             Scalars.duration(MIN_WAIT, MAX_WAIT),
-            "20s",
+            "60s",
             "Grace period for a request body before min-body-rate applies");
     private static final Key<Duration> CLIENT_IDLE = Key.withDefault(
             "client-idle",
@@ -82,7 +82,7 @@ final class HttpSpec {
             "trusted-proxies",
             NetworkList.ofBlocks(0, MAX_TRUSTED_PROXIES),
             "none",
-            "Clients whose X-Forwarded headers are kept and appended to. For other clients they are replaced");
+            "Clients whose X-Forwarded headers are kept and appended to. For other clients, those about the address and URL are replaced or removed");
     private static final Key<Boolean> FOR =
             Key.withDefault("for", Scalars.bool(), "true", "Send X-Forwarded-For, the client's address");
     private static final Key<Boolean> PROTO =

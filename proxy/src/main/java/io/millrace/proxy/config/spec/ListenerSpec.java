@@ -66,9 +66,9 @@ public final class ListenerSpec {
     static final Key<UnderscoreNames> UNDERSCORE_NAMES = Key.withDefault(
             "underscore-names",
             Scalars.oneOf(UnderscoreNames.class),
-            "drop",
-            "Request headers with _ in their name: remove them (drop), respond 400 (refuse) or forward them"
-                    + " (allow) (http only)");
+            "auto",
+            "Request headers with _ in their name: remove them (drop), respond 400 (refuse), forward them (allow),"
+                    + " or forward only object metadata such as X-Amz-Meta-* (auto) (http only)");
     static final Key<Boolean> STRICT_HOST = Key.withDefault(
             "strict-host",
             Scalars.bool(),

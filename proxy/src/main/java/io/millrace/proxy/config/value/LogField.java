@@ -95,7 +95,9 @@ public enum LogField {
     /** The field of this name as the endpoint was sent it: version, trace, span, flags. */
     TRACEPARENT,
     /** For a request that tested another endpoint than its usual one, {@code used} or {@code discarded}. */
-    TRIAL;
+    TRIAL,
+    /** The request headers that the listener dropped, such as {@code x_id:underscore-names}. */
+    DROPPED_HEADERS;
 
     private final String word = name().toLowerCase(Locale.ROOT);
 

@@ -20,6 +20,7 @@ public record ValueTemplate(String text, List<LogPart> parts) {
             LogField.DATAGRAMS_IN,
             LogField.DATAGRAMS_OUT,
             LogField.ENDED,
+            LogField.DROPPED_HEADERS,
             LogField.DATA_MS,
             LogField.HAPROXY_TIMES);
 

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.cache;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.traffic.policy.ByteRange;
 import io.millrace.proxy.traffic.wire.DateText;
+import io.millrace.proxy.traffic.wire.EntityTags;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -76,8 +77,9 @@ final class Conditions {
         return known != null && modified != null && !modified.isAfter(known);
     }
 
+    /** The backend may be another Millrace, whose suffix the request has lost here. */
     private static String opaque(String tag) {
-        return tag.startsWith("W/") ? tag.substring(2) : tag;
+        return EntityTags.restore(EntityTags.isWeak(tag) ? tag.substring(2) : tag);
     }
 
     /** The part to send; null for the whole response. */

@@ -44,6 +44,7 @@ final class RouteCache implements Interceptor, ResponseFilter {
 
     private static final HeaderName IF_MATCH = HeaderName.of("If-Match");
     private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("If-Unmodified-Since");
+    private static final HeaderName DESTINATION = HeaderName.of("Destination");
     private static final List<HeaderName> LOCATIONS =
             List.of(HeaderName.of("Location"), HeaderName.of("Content-Location"));
 
@@ -135,13 +136,21 @@ final class RouteCache implements Interceptor, ResponseFilter {
         if (!head.method().safe() && response.status() < 400 && hasBypassed(request, response)) {
             String url = CacheRequest.url(head);
             store.invalidate(url);
-            for (HeaderName name : LOCATIONS) {
-                String location = response.header(name);
-                String named = location == null ? null : sameHostUrl(url, location);
-                if (named != null) {
-                    store.invalidate(named);
-                }
+            if (head.method() != Method.POST && url.contains("?")) {
+                // The query of a PUT or DELETE is often a signature. That of a POST names an action of any page.
+                store.invalidate(url.substring(0, url.indexOf('?')));
             }
+            LOCATIONS.forEach(name -> invalidateNamed(store, url, response.header(name)));
+            // WebDAV's MOVE and COPY. The cache's keys are the client's URLs, whatever an edit makes of the header.
+            int destination = request.findUnedited(DESTINATION);
+            invalidateNamed(store, url, destination < 0 ? null : head.value(destination));
+        }
+    }
+
+    private static void invalidateNamed(CacheStore store, String base, @Nullable String reference) {
+        String named = reference == null ? null : sameHostUrl(base, reference);
+        if (named != null) {
+            store.invalidate(named);
         }
     }
 

@@ -63,6 +63,9 @@ final class TapLines {
                             named("pool", request.pool()),
                             named("endpoint", request.endpoint())));
         }
+        if (request.droppedHeaders() != null) {
+            add(lines, "dropped", String.join(", ", request.droppedHeaders()));
+        }
         request.policies()
                 .forEach(each -> add(lines, "policy", join(": ", each.policy() + " " + each.outcome(), each.reason())));
         request.steps().forEach(step -> add(lines, step.endpoint() == null ? "wait" : "attempt", step(step)));

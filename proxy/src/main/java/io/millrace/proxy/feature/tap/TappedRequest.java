@@ -53,7 +53,11 @@ record TappedRequest(
         List<Timeline.StepReport> steps,
         int omittedSteps,
         List<String> requestHeaders,
-        List<String> responseHeaders) {
+        List<String> responseHeaders,
+
+        @JsonPropertyDescription("Request headers that the listener dropped, as name:reason; missing if there are none")
+        @Nullable
+        List<String> droppedHeaders) {
 
     static TappedRequest of(Capture capture, Capture.State state, boolean headers, long nowNanos) {
         Capture.Arrival arrival = capture.arrival();
@@ -88,7 +92,8 @@ record TappedRequest(
                 capture.steps().stream().map(step -> step.report(nowNanos)).toList(),
                 capture.omittedSteps(),
                 headers ? capture.requestHeaders() : List.of(),
-                headers ? capture.responseHeaders() : List.of());
+                headers ? capture.responseHeaders() : List.of(),
+                capture.droppedHeaders().isEmpty() ? null : capture.droppedHeaders());
     }
 
     private static String utf8(String bytes) {

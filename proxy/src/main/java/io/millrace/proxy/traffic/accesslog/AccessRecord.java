@@ -93,6 +93,7 @@ public final class AccessRecord {
     String ended;
     String failureOrNull;
     String reasonOrNull;
+    String droppedHeadersOrNull;
     boolean ownRequestId;
     boolean theirRequestId;
     long requestIdHigh;
@@ -124,6 +125,7 @@ public final class AccessRecord {
         affinityOrNull = null;
         failureOrNull = null;
         reasonOrNull = null;
+        droppedHeadersOrNull = null;
         ownRequestId = false;
         theirRequestId = false;
         traceparentOrNull = null;
@@ -264,6 +266,11 @@ public final class AccessRecord {
     /** A detail of the failure; null for none. */
     public void reason(String word) {
         reasonOrNull = word;
+    }
+
+    /** Entries of the form {@code name:reason}. */
+    public void droppedHeaders(List<String> entries) {
+        droppedHeadersOrNull = entries.isEmpty() ? null : String.join(",", entries);
     }
 
     /** The pool that it goes to. */

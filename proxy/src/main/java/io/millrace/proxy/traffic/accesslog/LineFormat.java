@@ -37,12 +37,14 @@ public final class LineFormat {
     private final boolean isDefault;
     private final boolean showsRealClient;
     private final boolean showsScheme;
+    private final boolean showsDroppedHeaders;
     private final boolean showsListenerPort;
 
     public LineFormat(LogFormat format) {
         json = format.json();
         isDefault = format.equals(LogFormat.of("json", Protocol.HTTP));
         showsRealClient = format.parts().contains(new LogPart.Known(LogField.REAL_CLIENT));
+        showsDroppedHeaders = format.parts().contains(new LogPart.Known(LogField.DROPPED_HEADERS));
         showsScheme = format.parts().contains(new LogPart.Known(LogField.SCHEME));
         showsListenerPort = format.parts().contains(new LogPart.Known(LogField.LISTENER_PORT));
         List<Step> planned = new ArrayList<>();
@@ -65,6 +67,10 @@ public final class LineFormat {
         }
         steps = planned.toArray(Step[]::new);
         after = new FixedText(before + (json ? "}" : ""));
+    }
+
+    public boolean showsDroppedHeaders() {
+        return showsDroppedHeaders;
     }
 
     private Step step(LogPart part) {

@@ -140,6 +140,7 @@ final class LineWriter {
             case ENDED -> word(record.ended);
             case FAILURE -> word(record.failureOrNull);
             case TRIAL -> word(record.course.trialWordOrNull());
+            case DROPPED_HEADERS -> name(record.droppedHeadersOrNull);
             case REASON -> word(record.reasonOrNull);
             case REQUEST_MS -> millis(record.course.requestNanos());
             case QUEUE_MS -> millis(record.course.queueNanos());

@@ -25,6 +25,7 @@ public final class LoggedRequest {
     private static final String REAL_CLIENT = ":real-client";
     private static final String SCHEME = ":scheme";
     private static final String USER = ":user";
+    private static final String DROPPED_HEADERS = ":dropped-headers";
     private static final String POLICIES = ":policies";
     private static final String OWN_REQUEST_ID = ":own-request-id";
     private static final String KEPT_REQUEST_ID = ":kept-request-id";
@@ -56,6 +57,9 @@ public final class LoggedRequest {
         if (!record.policies.isEmpty()) {
             texts.put(POLICIES, String.join(",", record.policies));
         }
+        if (record.droppedHeadersOrNull != null) {
+            texts.put(DROPPED_HEADERS, record.droppedHeadersOrNull);
+        }
         if (record.ownRequestId) {
             HexFormat hex = HexFormat.of();
             texts.put(OWN_REQUEST_ID, hex.toHexDigits(record.requestIdHigh) + hex.toHexDigits(record.requestIdLow));
@@ -86,6 +90,7 @@ public final class LoggedRequest {
             record.scheme(Scheme.of(Scheme.HTTPS.word().equals(texts.get(SCHEME))));
         }
         record.user(texts.get(USER));
+        record.droppedHeadersOrNull = texts.get(DROPPED_HEADERS);
         if (texts.containsKey(POLICIES)) {
             record.policy(texts.get(POLICIES));
         }

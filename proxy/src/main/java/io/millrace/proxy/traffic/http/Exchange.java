@@ -35,8 +35,10 @@ import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.policy.SubrequestResponse;
 import io.millrace.proxy.traffic.route.OtherReadings;
 import io.millrace.proxy.traffic.route.OwnPath;
+import io.millrace.proxy.traffic.route.Preflight;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.EntityTags;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -173,14 +175,26 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     public void begin(RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
         RouteRequest routed = http.routeRequest()
                 .set(requestHead, client, trusted ? current.forwarded().trusted() : null);
-        RoutePlan route = current.routes().match(routed);
+        RoutePlan route = Preflight.route(current.routes(), routed, RoutePlan::respondsToPreflights);
         OtherReadings<RoutePlan> readings = current.routes().otherReadingsOrNull(routed);
         if (readings != null && !readings.refused()) {
             route = route.withRateLimitsOf(readings.targets());
         }
         open(route == null ? current.unrouted() : route, requestHead, current, trusted, client);
-        recorder.sample(requestHead, begunNanos);
+        recorder.arrived(head, downstream, begunNanos);
         tap.capture(false);
+        if (!trusted) {
+            ForwardedPolicy.dropUrlHeaders(head);
+        }
+        // On every route, because a client may read through one that compresses and write through another.
+        EntityTags.restore(head);
+        if (head.expectContinueEmpty()) {
+            // Without it, the AWS SDK for Python misreads the connection's next response.
+            responder.sendContinue();
+            if (state == State.IDLE) {
+                return;
+            }
+        }
         TlsFacts tls = client.tlsOrNull();
         if (readings != null && readings.refused()) {
             fail(Failure.AMBIGUOUS);

@@ -159,6 +159,9 @@ final class ExchangeRecorder {
     private void keepRequest(AccessRecord line, RequestHead head, HttpSettings current, boolean trusted) {
         if (current.accessLog() != null) {
             line.request(head, current.accessLog().format());
+            if (current.accessLog().format().showsDroppedHeaders()) {
+                line.droppedHeaders(DroppedHeaders.of(head, trusted));
+            }
         }
         if (current.forwarded().keepsRequestId(head, trusted)) {
             line.theirRequestId();
@@ -170,9 +173,12 @@ final class ExchangeRecorder {
         }
     }
 
-    /** Offers a client's request to the sample, before a policy edits it. */
-    void sample(RequestHead head, long nowNanos) {
+    /** Sees a client's request before a policy edits it. */
+    void arrived(RequestHead head, DownstreamStream downstream, long nowNanos) {
         http.sample().offer(counters, head, nowNanos);
+        if (head.oddNames()) {
+            http.droppedHeaders.logUnderscore(head, downstream.listenerOrNull(), nowNanos);
+        }
     }
 
     Course course() {

@@ -47,6 +47,9 @@ final class ExchangeTap {
                 exchange.course().arrivedNanos(),
                 partial);
         timeline = taps.follow(capture, head, () -> exchange.recorder.state(request.user(), exchange.phase()));
+        if (timeline != null && head != null && !partial) {
+            capture.droppedHeaders(DroppedHeaders.of(head, request.trusted()));
+        }
     }
 
     /** Records the steps of this internal request in the capture of {@code client}. */

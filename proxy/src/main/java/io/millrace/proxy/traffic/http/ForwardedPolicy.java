@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.http;
 import io.millrace.proxy.config.ForwardedConfig;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.HeaderFamilies;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.net.InetAddress;
@@ -58,6 +59,15 @@ public record ForwardedPolicy(ForwardedConfig config, Networks trusted) {
     /** Whether a received field is left out because of who sent it, or because the proxy writes its own. */
     boolean replaces(FieldName name, boolean trusted) {
         return trusted ? name == FieldName.X_FORWARDED_FOR && config.forwardedFor() : needsTrust(name);
+    }
+
+    /** Drops what an untrusted client says about its URL and the proxy does not replace, such as X-Forwarded-Prefix. */
+    static void dropUrlHeaders(RequestHead head) {
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (HeaderFamilies.describesUrl(head.bytes(), head.nameStart(field), head.nameEnd(field))) {
+                head.drop(field);
+            }
+        }
     }
 
     /** Whether only a trusted proxy may send this header. */

@@ -54,6 +54,7 @@ public final class HttpWorker implements MemoryHolder {
     private final ArrayDeque<RequestHead> requestHeads = new ArrayDeque<>();
     private final ArrayDeque<ResponseHead> responseHeads = new ArrayDeque<>();
     private final ArrayDeque<AccessRecord> records = new ArrayDeque<>();
+    final DroppedHeaders droppedHeaders = new DroppedHeaders();
     private final LogBudget badMessageLog = new LogBudget();
     private final Allowance discardSlots = new Allowance(DISCARD_SLOTS);
     private final Course refused = new Course();

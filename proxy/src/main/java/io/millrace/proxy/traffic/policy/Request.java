@@ -343,7 +343,7 @@ public final class Request {
     }
 
     /** Like {@link #find}, but as it was before header edits, and also for headers that are not forwarded. */
-    int findUnedited(HeaderName name) {
+    public int findUnedited(HeaderName name) {
         for (int field = 0; head != null && field < Math.min(firstEdit, head.fieldCount()); field++) {
             if (name.matches(head, field)) {
                 return field;

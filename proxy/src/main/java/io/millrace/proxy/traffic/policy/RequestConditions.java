@@ -9,6 +9,7 @@ import io.millrace.proxy.config.policy.TextPart;
 import io.millrace.proxy.config.policy.ValueMatch;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.route.PathView;
+import io.millrace.proxy.traffic.route.Preflight;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
 import io.millrace.proxy.traffic.wire.FieldName;
@@ -17,6 +18,7 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.TargetForm;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -85,6 +87,10 @@ public final class RequestConditions {
             // Some backends read "post" as POST.
             Texts methods = new Texts(match.methods(), TextPart.WHOLE, true);
             all.add(request -> {
+                Preflight announced = request.announced();
+                if (announced != null) {
+                    return match.methods().stream().anyMatch(announced.method()::equalsIgnoreCase);
+                }
                 RequestHead head = request.head();
                 return methods.matches(head.bytes(), head.methodStart(), head.methodEnd());
             });
@@ -160,7 +166,14 @@ public final class RequestConditions {
         HeaderName name = HeaderName.of(match.name());
         ValueCondition test = new ValueCondition(match, name.kind() == FieldName.UPGRADE);
         boolean forHost = name.kind() == FieldName.HOST;
+        boolean onlyPresence = match.values().isEmpty() && match.regex() == null;
         return request -> {
+            Preflight announced = request.announced();
+            if (announced != null
+                    && (onlyPresence || announced.assumesValues())
+                    && announced.headers().contains(match.name().toLowerCase(Locale.ROOT))) {
+                return match.present();
+            }
             RequestHead head = request.head();
             if (forHost && head.targetForm() == TargetForm.ABSOLUTE) {
                 // The backend gets this authority as Host, whatever the client's header says.

@@ -24,9 +24,14 @@ public interface RequestFilter {
         return false;
     }
 
-    /** Whether it also guards requests that cannot carry credentials, such as CORS preflights. */
+    /** Whether it also guards CORS preflights. A limit does not: no script can read a preflight's 429. */
     default boolean guardsAnonymous() {
-        return limitsRate() && !needsUser();
+        return false;
+    }
+
+    /** Whether it keeps every CORS preflight from the route's action. */
+    default boolean respondsToPreflights() {
+        return false;
     }
 
     /** Whether this limit has the same count as the other, and is at least as strict. */

@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.policy;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +129,10 @@ public final class RoutePlan {
     /** Whether a request can reach an {@link Interceptor}. */
     public boolean intercepts() {
         return forwarding.interceptor() != null && proxyAction != null;
+    }
+
+    public boolean respondsToPreflights() {
+        return Arrays.stream(requestFilters).anyMatch(RequestFilter::respondsToPreflights);
     }
 
     public boolean filtersResponses() {

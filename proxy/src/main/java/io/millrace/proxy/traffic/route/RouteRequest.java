@@ -36,6 +36,10 @@ public class RouteRequest {
     @Nullable
     String ownPath;
 
+    /** See {@link #announced()}. */
+    @Nullable
+    Preflight announced;
+
     /** Holds the host, and the path as it was sent. */
     byte[] bytes = ROOT;
 
@@ -114,6 +118,11 @@ public class RouteRequest {
     /** The {@link OwnPath} whose route is being looked up, percent-encoded; null in any other lookup. */
     public final @Nullable String ownPath() {
         return ownPath;
+    }
+
+    /** What a preflight announces, while the route of that request is being looked up; otherwise null. */
+    public final @Nullable Preflight announced() {
+        return announced;
     }
 
     /** Holds the path that is being looked up. */

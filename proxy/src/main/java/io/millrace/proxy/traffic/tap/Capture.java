@@ -79,6 +79,7 @@ public final class Capture {
     private @Nullable RequestLine line;
     private List<String> requestHeaders = List.of();
     private List<String> responseHeaders = List.of();
+    private List<String> droppedHeaders = List.of();
     private int omittedSteps;
     private boolean keepsHeaders;
     private boolean closed;
@@ -129,6 +130,7 @@ public final class Capture {
         line = null;
         requestHeaders = List.of();
         responseHeaders = List.of();
+        droppedHeaders = List.of();
         policies.clear();
         steps.clear();
         slowFor.clear();
@@ -142,7 +144,7 @@ public final class Capture {
     public int heldBytes() {
         return 512
                 + (line == null ? 0 : line.target().length())
-                + 128 * (steps.size() + requestHeaders.size() + responseHeaders.size());
+                + 128 * (steps.size() + requestHeaders.size() + responseHeaders.size() + droppedHeaders.size());
     }
 
     public Arrival arrival() {
@@ -179,5 +181,14 @@ public final class Capture {
 
     public List<String> responseHeaders() {
         return responseHeaders;
+    }
+
+    /** Entries of the form {@code name:reason}. */
+    public List<String> droppedHeaders() {
+        return droppedHeaders;
+    }
+
+    public void droppedHeaders(List<String> entries) {
+        droppedHeaders = entries;
     }
 }

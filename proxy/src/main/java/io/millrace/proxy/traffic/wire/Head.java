@@ -498,7 +498,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     }
 
     /** Whether some field name holds one of the characters of {@link Octets#odd}. */
-    final boolean oddNames() {
+    public final boolean oddNames() {
         return oddNames;
     }
 

@@ -39,6 +39,8 @@ public record HeadRules(
         /** The request is answered with 400. */
         REFUSE,
         /** The field is forwarded, unless it is an alias of a field the proxy acts on. */
-        ALLOW
+        ALLOW,
+        /** As ALLOW for the metadata of an object store, and otherwise as DROP. */
+        AUTO
     }
 }

@@ -40,6 +40,7 @@ public final class RequestHead extends Head {
     private int authorityEnd;
     private Map<BooleanSupplier, Boolean> decided;
     private boolean expectContinue;
+    private boolean expectContinueEmpty;
     private boolean upgradeRequested;
     private boolean pathNeverIndexed;
     private long suppressed;
@@ -87,6 +88,7 @@ public final class RequestHead extends Head {
         hostEnd = other.hostEnd;
         authorityEnd = other.authorityEnd;
         expectContinue = other.expectContinue;
+        expectContinueEmpty = other.expectContinueEmpty;
         upgradeRequested = other.upgradeRequested;
         pathNeverIndexed = other.pathNeverIndexed;
         suppressed = other.suppressed;
@@ -281,6 +283,11 @@ public final class RequestHead extends Head {
         return expectContinue;
     }
 
+    /** Whether the client expects 100 (Continue) for a Content-Length of 0. The backend is not asked for it. */
+    public boolean expectContinueEmpty() {
+        return expectContinueEmpty;
+    }
+
     /**
      * Whether the client asks for another protocol that the proxy would tunnel: HTTP/1.1, one Upgrade field with nothing of HTTP/2 in it. That field
      * is dropped like every other about the connection; who forwards the request writes it anew beside the Connection field that belongs to it.
@@ -325,6 +332,7 @@ public final class RequestHead extends Head {
         hostEnd = 0;
         authorityEnd = 0;
         expectContinue = false;
+        expectContinueEmpty = false;
         upgradeRequested = false;
         pathNeverIndexed = false;
         suppressed = 0;
@@ -549,6 +557,7 @@ public final class RequestHead extends Head {
             return Refusal.UNKNOWN_EXPECTATION;
         }
         expectContinue = minorVersion() == 1 && hasBody();
+        expectContinueEmpty = minorVersion() == 1 && contentLength() == 0;
         if (!expectContinue) {
             drop(field);
         }
@@ -556,21 +565,39 @@ public final class RequestHead extends Head {
     }
 
     private Refusal judgeName(int field) {
-        boolean underscore = false;
-        boolean odd = false;
-        for (int p = nameStart(field); p < nameEnd(field); p++) {
-            byte octet = bytes()[p];
-            underscore |= octet == '_';
-            odd |= Octets.odd(octet);
-        }
-        if (underscore && rules().underscoreNames() == HeadRules.UnderscoreNames.REFUSE) {
+        if (rules().underscoreNames() == HeadRules.UnderscoreNames.REFUSE && hasUnderscore(field)) {
             return Refusal.UNDERSCORE_IN_NAME;
         }
-        boolean unwanted = underscore && rules().underscoreNames() == HeadRules.UnderscoreNames.DROP;
-        if (unwanted || odd && FieldName.alias(bytes(), nameStart(field), nameEnd(field))) {
+        if (nameFaultOrNull(field) != null) {
             drop(field);
         }
         return null;
+    }
+
+    private boolean hasUnderscore(int field) {
+        return Octets.indexOf('_', bytes(), nameStart(field), nameEnd(field)) < nameEnd(field);
+    }
+
+    /** Why the name of a header keeps it from being forwarded. */
+    public DropReason nameFaultOrNull(int field) {
+        int from = nameStart(field);
+        int to = nameEnd(field);
+        boolean odd = false;
+        for (int p = from; p < to; p++) {
+            odd |= Octets.odd(bytes()[p]);
+        }
+        if (!odd) {
+            return null;
+        }
+        if (FieldName.alias(bytes(), from, to) || HeaderFamilies.describesUrl(bytes(), from, to)) {
+            return DropReason.ALIAS;
+        }
+        boolean allowed = switch (rules().underscoreNames()) {
+            case ALLOW -> true;
+            case AUTO -> HeaderFamilies.isObjectMetadata(bytes(), from, to);
+            case DROP, REFUSE -> false;
+        };
+        return allowed || !hasUnderscore(field) ? null : DropReason.UNDERSCORE_NAMES;
     }
 
     private void judgeUpgrade() {

@@ -11,7 +11,9 @@ public enum TrailerRule {
         @Override
         boolean passes(byte[] name, int from, int to) {
             FieldName known = FieldName.of(name, from, to);
-            return known == FieldName.OTHER ? !FieldName.alias(name, from, to) : !known.hopByHop() && !known.pinned();
+            return known == FieldName.OTHER
+                    ? !FieldName.alias(name, from, to) && !HeaderFamilies.describesUrl(name, from, to)
+                    : !known.hopByHop() && !known.pinned();
         }
     },
 

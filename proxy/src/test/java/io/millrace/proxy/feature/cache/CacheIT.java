@@ -110,7 +110,8 @@ final class CacheIT {
             ''     |                   | Cache-Control: max-age=60~Vary: X-Forwarded-For |              | false
             /lang  | X-Who: de~X-Lang: fr | Cache-Control: max-age=60~Vary: X-Lang  | X-Who: fr~X-Lang: fr | false
             /lang  | X-Who: de~X-Lang: fr | Cache-Control: max-age=60~Vary: X-Lang  | X-Who: de         | true
-            ''     | X-Forwarded-Scheme: x | Cache-Control: max-age=60              |                   | false
+            ''     | X-Forwarded-Other: x  | Cache-Control: max-age=60              |                   | false
+            ''     | X-Forwarded-Scheme: x | Cache-Control: max-age=60              |                   | true
             ''     | X-Original-URL: /x | Cache-Control: max-age=60                 |                   | false
             """)
     void reusesAResponseOnlyWhereItMay(String route, String first, String response, String second, boolean reused)

@@ -139,6 +139,15 @@ final class TapIT {
     }
 
     @Test
+    void namesTheDroppedHeadersWithoutTheirValues() throws Exception {
+        Run tap = new Run("tap --limit 1");
+        send("GET / HTTP/1.1\r\nHost: a\r\nApi_Key: secret\r\nX-Forwarded-Port: 1\r\n\r\n");
+        assertThat(tap.output())
+                .contains("dropped  api_key:underscore-names, x-forwarded-port:trusted-proxies")
+                .doesNotContain("secret");
+    }
+
+    @Test
     void showsTheAttemptsOfASubrequestAndOfACacheFetch() throws Exception {
         bad.script(BackendScript.once("HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\n"));
         Run tap = new Run("tap --limit 1 --endpoint " + dead);

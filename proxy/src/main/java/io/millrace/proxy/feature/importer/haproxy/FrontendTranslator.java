@@ -163,7 +163,7 @@ final class FrontendTranslator {
                 keys.put("error-pages", pages);
             }
             String names = frontend.value("option http-restrict-req-hdr-names");
-            keys.put("underscore-names", names.equals("delete") ? null : names.equals("reject") ? "refuse" : "allow");
+            keys.put("underscore-names", names.equals("delete") ? "drop" : names.equals("reject") ? "refuse" : "allow");
             for (Directive line :
                     frontend.lines().stream().filter(HaproxyModel::namesProxies).toList()) {
                 model.guard(line, () -> trustedProxies(line, keys));

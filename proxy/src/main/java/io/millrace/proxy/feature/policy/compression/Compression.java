@@ -10,8 +10,10 @@ import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.Response;
 import io.millrace.proxy.traffic.policy.ResponseFilter;
+import io.millrace.proxy.traffic.wire.EntityTags;
 import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.HeaderName;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +78,7 @@ final class Compression implements ResponseFilter {
         if (coding != null && !encoders.hasRoomFor(coding)) {
             coding = AcceptedEncodings.best(request.head(), fallback);
         }
-        if (coding != null) {
+        if (coding != null && tryEditEtag(request, response)) {
             editHeaders(response, coding);
             response.transform(encoders.open(coding, config.level(), response.contentLength()));
             request.record(requireNonNull(counters.get(coding)));
@@ -118,19 +120,34 @@ final class Compression implements ResponseFilter {
         }
     }
 
-    /** A cache that holds the compressed variant finds it by the weak tag. */
+    /** A cache that holds the compressed variant finds it by the tag that it sent. Earlier releases only added W/. */
     private static void repeatWeakEtag(Request request, Response response) {
         String etag = response.header(ETAG);
-        if (etag != null && request.head().list(IF_NONE_MATCH).contains("W/" + etag)) {
-            response.setHeader(ETAG, "W/" + etag);
+        RequestHead head = request.head();
+        for (int field = 0; etag != null && field < head.fieldCount(); field++) {
+            if (IF_NONE_MATCH.matches(head, field)) {
+                Stream.of(EntityTags.compressed(etag), "W/" + etag)
+                        .filter(head.value(field)::contains)
+                        .findFirst()
+                        .ifPresent(sent -> response.setHeader(ETAG, sent));
+            }
         }
     }
 
-    private static void editHeaders(Response response, ContentCoding coding) {
+    /** Returns false if the client's later conditions could not be mapped back. */
+    private static boolean tryEditEtag(Request request, Response response) {
         String etag = response.header(ETAG);
-        if (etag != null && !etag.startsWith("W/")) {
-            response.setHeader(ETAG, "W/" + etag);
+        if (etag == null || EntityTags.isWeak(etag)) {
+            return true;
         }
+        if (EntityTags.isSigned(request.head())) {
+            return false;
+        }
+        response.setHeader(ETAG, EntityTags.compressed(etag));
+        return true;
+    }
+
+    private static void editHeaders(Response response, ContentCoding coding) {
         INVALIDATED.forEach(response::removeHeader);
         response.addHeader(CONTENT_ENCODING, coding.token());
     }

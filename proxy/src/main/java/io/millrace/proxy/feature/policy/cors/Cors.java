@@ -1,13 +1,17 @@
 package io.millrace.proxy.feature.policy.cors;
 
+import static io.millrace.proxy.traffic.route.Preflight.REQUEST_HEADERS;
+import static io.millrace.proxy.traffic.route.Preflight.REQUEST_METHOD;
+
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RequestFilter;
 import io.millrace.proxy.traffic.policy.Response;
+import io.millrace.proxy.traffic.route.Preflight;
 import io.millrace.proxy.traffic.wire.HeaderName;
-import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
@@ -22,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Spec: the CORS protocol of the Fetch standard.
  */
 @NullMarked
-final class Cors {
-    private static final HeaderName REQUEST_METHOD = HeaderName.of("Access-Control-Request-Method");
-    private static final HeaderName REQUEST_HEADERS = HeaderName.of("Access-Control-Request-Headers");
+final class Cors implements RequestFilter {
+
     private static final HeaderName ALLOW_ORIGIN = HeaderName.of("Access-Control-Allow-Origin");
     private static final HeaderName ALLOW_CREDENTIALS = HeaderName.of("Access-Control-Allow-Credentials");
     private static final HeaderName ALLOW_METHODS = HeaderName.of("Access-Control-Allow-Methods");
@@ -60,11 +63,17 @@ final class Cors {
         this.unlisted = scope.counter("cors", "unlisted");
     }
 
-    Decision onRequest(Request request) {
+    @Override
+    public boolean respondsToPreflights() {
+        return true;
+    }
+
+    @Override
+    public Decision apply(Request request) {
         if (request.origin().isEmpty()) {
             return Decision.CONTINUE;
         }
-        boolean preflight = request.head().method() == Method.OPTIONS && request.find(REQUEST_METHOD) >= 0;
+        boolean preflight = Preflight.is(request.head());
         if (preflight) {
             request.respondAnonymously(PREFLIGHT);
         }

@@ -31,6 +31,11 @@ record CorsConfig(
     }
 
     @Override
+    public boolean respondsToPreflights() {
+        return true;
+    }
+
+    @Override
     public String sample() {
         return "cors: { origins: [ 'https://*.sample.invalid' ] }";
     }

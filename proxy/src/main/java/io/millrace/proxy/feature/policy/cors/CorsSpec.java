@@ -136,7 +136,7 @@ public final class CorsSpec extends PolicyType<Values, CorsConfig> {
     @Override
     public void compile(CorsConfig config, PolicyContext context, PlanBuilder plan) {
         Cors cors = new Cors(config, context.scope());
-        plan.filterRequestsFirst(cors::onRequest);
+        plan.filterRequestsFirst(cors);
         plan.filterResponses(cors::onResponse);
     }
 }

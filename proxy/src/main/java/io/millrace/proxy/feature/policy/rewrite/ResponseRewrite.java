@@ -63,7 +63,16 @@ final class ResponseRewrite implements ResponseFilter {
         if (!request.hasHead() || (response.isLocal() && !response.isRedirected())) {
             return;
         }
-        map(LOCATION, ReverseMapping::url, request, response);
+        RequestHead head = request.head();
+        if (head.method().safe() && response.status() / 100 == 3) {
+            map(
+                    LOCATION,
+                    (mapping, url) -> mapping.redirect(url, text(head, head.pathStart(), head.targetEnd())),
+                    request,
+                    response);
+        } else {
+            map(LOCATION, ReverseMapping::url, request, response);
+        }
         map(CONTENT_LOCATION, ReverseMapping::url, request, response);
         map(REFRESH, ReverseMapping::refresh, request, response);
         map(SET_COOKIE, ReverseMapping::cookie, request, response);

@@ -55,6 +55,13 @@ record ReverseMapping(
         return origin + mapped + Objects.requireNonNullElse(parts.group(5), "");
     }
 
+    /** Like {@link #url}, for the redirect of a GET of {@code target}. One that only leaves TLS must not become a loop. */
+    String redirect(String url, String target) {
+        String mapped = url(url);
+        boolean leavesTls = url.startsWith("http://" + client + "/") && mapped.equals("https://" + client + target);
+        return leavesTls && client != null && client.port() == UrlHost.NO_PORT ? "http://" + client + target : mapped;
+    }
+
     /** The origin that the client gets: empty if it named no host, and null if this one is another site's. */
     private @Nullable String origin(String origin, @Nullable String scheme, String authority) {
         UrlHost host = UrlHost.parse(authority);
@@ -62,6 +69,10 @@ record ReverseMapping(
         int defaultPort = https ? 443 : 80;
         if (host == null) {
             return null;
+        }
+        if (client != null && secure && !https && host.sameAs(client, 443)) {
+            // The backend does not know that TLS ends here.
+            return "https://" + client;
         }
         if (client != null && host.sameAs(client, defaultPort)) {
             return origin;

@@ -16,7 +16,6 @@ import io.millrace.proxy.traffic.http.ClientClose;
 import io.millrace.proxy.traffic.http.DownstreamStream;
 import io.millrace.proxy.traffic.http.Exchange;
 import io.millrace.proxy.traffic.http.Failure;
-import io.millrace.proxy.traffic.http.FieldLines;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
@@ -30,7 +29,6 @@ import io.millrace.proxy.traffic.wire.Progress;
 import io.millrace.proxy.traffic.wire.Refusal;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.netty.buffer.ByteBuf;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -78,9 +76,6 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
 
     /** How long an idle connection that cannot move stays open in an upgrade. An active client sends its next request sooner. */
     private static final long UPGRADE_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    /** How the preface of HTTP/2 begins: as a request of the method PRI, up to where no such target can be. */
-    private static final byte[] PREFACE_LINE = FieldLines.ascii("PRI * ");
 
     /** The heap of a connection with its exchange and client, without its socket. */
     private static final int OBJECT_BYTES = 1280;
@@ -321,23 +316,16 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
             return false;
         }
         if (progress == Progress.REFUSED) {
-            if (isHttp2()) {
+            OtherProtocol other = served ? null : OtherProtocol.of(head);
+            if (other == OtherProtocol.HTTP_2 && settings.http2() != null && client.tlsOrNull() == null) {
                 becomeHttp2(in);
             } else {
-                refuse(head.refusal());
+                refuse(head.refusal(), other);
             }
             return false;
         }
         beginExchange();
         return true;
-    }
-
-    /** Whether what was refused is how HTTP/2 begins, on a connection that may speak it without having said so before. */
-    private boolean isHttp2() {
-        if (served || settings.http2() == null || client.tlsOrNull() != null || head.filled() < PREFACE_LINE.length) {
-            return false;
-        }
-        return Arrays.equals(head.bytes(), 0, PREFACE_LINE.length, PREFACE_LINE, 0, PREFACE_LINE.length);
     }
 
     /** Leaves the socket to an HTTP/2 connection, which takes this one's place and reads again what was read. */
@@ -395,8 +383,8 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
         return since;
     }
 
-    private void refuse(Refusal refusal) {
-        noteRefused(refusal);
+    private void refuse(Refusal refusal, OtherProtocol otherOrNull) {
+        noteRefused(refusal, otherOrNull == null ? refusal.reason() : otherOrNull.message);
         stream.closeWithError(refusal.status(), refusal.reason(), readsHeadRequest());
     }
 

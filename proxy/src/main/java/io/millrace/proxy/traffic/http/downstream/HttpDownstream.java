@@ -138,7 +138,7 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
     }
 
     /** Counts a request that is not served for its syntax or size; it is told in the log once in a while. */
-    final void noteRefused(Refusal refusal) {
+    final void noteRefused(Refusal refusal, String message) {
         counters.refusals().get(refusal).increment();
         recordRefused(refusal.status(), Ending.By.RULES, HttpCounters.cause(refusal));
         if (http.badMessageLog().tryTake(worker.coarseNanos())) {
@@ -147,7 +147,7 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
                     owner().name(),
                     client,
                     refusal.status(),
-                    refusal.reason());
+                    message);
         }
     }
 

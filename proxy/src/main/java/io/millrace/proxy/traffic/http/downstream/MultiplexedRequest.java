@@ -251,7 +251,7 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
     }
 
     private void refuse(Refusal refusal) {
-        connection.noteRefused(refusal);
+        connection.noteRefused(refusal, refusal.reason());
         sendError(LocalResponse.error(refusal.status(), refusal.reason()).build());
     }
 

@@ -88,7 +88,7 @@ final class CompressionIT {
         assertThat(Decoders.all(coding, response.body())).asString(ISO_8859_1).isEqualTo(TEXT);
         assertThat(response.body()).hasSizeLessThan(200);
         assertThat(response.fields().one("Content-Encoding")).isEqualTo(coding.token());
-        assertThat(response.fields().one("ETag")).isEqualTo("W/\"1\"");
+        assertThat(response.fields().one("ETag")).isEqualTo("W/\"1-millrace1\"");
         assertThat(response.fields().one("Vary")).isEqualTo("Origin, Accept-Encoding");
         assertThat(response.fields().has("Accept-Ranges")).isFalse();
         assertThat(node.meter("millrace.policy.actions", "policy", "compression", "outcome", coding.token()))

@@ -88,9 +88,8 @@ final class CorsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"'access: { deny: [ 127.0.0.0/8 ] }', 403, 403", "'rate-limit: { rate: 1/h, burst: 1 }', 204, 429"})
-    void theGuardsOfARouteApplyToPreflightsBehindTheListenersAuthentication(String keys, int first, int second)
-            throws Exception {
+    @CsvSource({"'access: { deny: [ 127.0.0.0/8 ] }', 403, 403", "'rate-limit: { rate: 1/h, burst: 1 }', 204, 204"})
+    void onlyTheAccessListOfARouteAppliesToPreflights(String keys, int first, int second) throws Exception {
         start(AUTH, keys);
         send("OPTIONS /app", PREFLIGHT, first);
         assertThat(send("OPTIONS /app", PREFLIGHT, second).one(ALLOW_ORIGIN)).isEqualTo(ORIGIN);
@@ -108,6 +107,15 @@ final class CorsIT {
             Fields fields = send("GET /app", other, 200);
             assertThat(fields.has(ALLOW_ORIGIN)).isFalse();
             assertThat(fields.one("Vary")).isEqualTo("X-Origin, Origin");
+        }
+    }
+
+    @Test
+    void aScriptGetsItsWholeBurstAndThenAReadable429() throws Exception {
+        start("", "rate-limit: { rate: 1/h, burst: 2 }");
+        for (int status : List.of(200, 200, 429)) {
+            send("OPTIONS /app", PREFLIGHT, 204);
+            assertThat(send("PUT /app", FROM, status).one(ALLOW_ORIGIN)).isEqualTo(ORIGIN);
         }
     }
 

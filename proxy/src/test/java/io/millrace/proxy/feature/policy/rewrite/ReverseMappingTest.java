@@ -74,6 +74,22 @@ final class ReverseMappingTest {
                 .isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            a:8443, http://a:8443/dir/, https://a:8443/dir/
+            a:8443, http://a:8443/dir,  https://a:8443/dir
+            a,      http://a/dir/,      https://a/dir/
+            a,      http://a:443/dir/,  https://a/dir/
+            a,      http://a/dir,       http://a/dir
+            a:8443, http://a:81/dir/,   http://a:81/dir/
+            a:8443, http://b:8443/dir/, http://b:8443/dir/
+            """)
+    void aRedirectKeepsTheClientOnTlsUnlessItsOnlyPurposeIsToLeave(String client, String url, String expected) {
+        UrlHost host = UrlHost.parse(client);
+        assertThat(new ReverseMapping(true, host, host, ENDPOINTS, null).redirect(url, "/dir"))
+                .isEqualTo(expected);
+    }
+
     @Test
     void keepsARedirectToTlsOnTheClientsOwnHost() {
         ReverseMapping withoutPort = mapping("example.com:81", "example.com", null);

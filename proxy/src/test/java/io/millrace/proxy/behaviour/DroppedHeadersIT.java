@@ -1,0 +1,61 @@
+package io.millrace.proxy.behaviour;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.proxy.testing.Answers;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.Fields;
+import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.Setup;
+import io.millrace.proxy.testing.TestNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which request headers a listener drops, and how the logs show it. */
+@ExtendWith(CleanState.class)
+final class DroppedHeadersIT {
+
+    @TempDir
+    private Path directory;
+
+    private volatile Fields received;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            x-amz-meta-user_id      | ''                                            |
+            X-Goog-Meta-_a          | ''                                            |
+            x-amz-meta-user_id      | underscore-names: drop                        | underscore-names
+            x-amz_a-meta-id         | ''                                            | underscore-names
+            x-amz-meta_id           | ''                                            | underscore-names
+            Remote_User             | ''                                            | underscore-names
+            X_Forwarded_For         | underscore-names: allow                       | alias
+            X-Forwarded.Prefix      | forwarded: { trusted-proxies: [ 127.0.0.1 ] } | alias
+            X-Forwarded-Prefix      | forwarded: { trusted-proxies: [ 127.0.0.1 ] } |
+            X-Forwarded-Prefix      | ''                                            | trusted-proxies
+            X-Forwarded-Port        | cache: on                                     | trusted-proxies
+            x-forwarded-ssl         | ''                                            | trusted-proxies
+            X-Forwarded-Script-Name | ''                                            | trusted-proxies
+            X-Forwarded-For         | ''                                            | trusted-proxies
+            X-Forwarded-Portal      | ''                                            |
+            X-Hop                   | ''                                            | connection
+            """)
+    void theAccessLogNamesExactlyWhatTheBackendDoesNotGet(String name, String key, String reason) throws Exception {
+        Path log = directory.resolve("access.log");
+        List<String> keys = List.of(key, "access-log: { to: '" + log + "', format: '%{dropped_headers}' }");
+        try (RecordingBackend backend = RecordingBackend.start(BackendScript.http(request -> {
+                    received = request.fields();
+                    return Answers.ok("");
+                }));
+                TestNode node = TestNode.start(1, Setup.http(keys, List.of(), backend.address()))) {
+            node.exchange("GET / HTTP/1.1\r\nHost: a\r\nConnection: x-hop\r\n" + name + ": sent\r\n\r\n");
+        }
+        assertThat(received.all(name).contains("sent")).isEqualTo(reason == null);
+        assertThat(Files.readString(log).strip()).isEqualToIgnoringCase(reason == null ? "-" : name + ":" + reason);
+    }
+}
