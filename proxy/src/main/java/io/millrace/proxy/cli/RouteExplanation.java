@@ -14,6 +14,7 @@ import io.millrace.proxy.config.policy.ActionConfig;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.policy.PolicyKey;
+import io.millrace.proxy.config.policy.PreflightRule;
 import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.value.ClientAddress;
@@ -157,8 +158,13 @@ final class RouteExplanation {
             line("action", "respond 400, because a protected route is involved");
             return;
         }
-        RouteConfig route = Preflight.route(table, request, this::respondsToPreflights);
+        RouteConfig route = Preflight.route(table, request, this::preflightRule);
         line("route", route == null ? "none" : route.label() + " (" + place(route) + ")");
+        if (route != null && listener.protocol().speaksHttp() && Preflight.is(head) && preflightRule(route) != null) {
+            explainPolicies(route, client, PreflightRule.class::isInstance);
+            line("action", "respond 204 to the preflight, unless an access list denies the client");
+            return;
+        }
         // Admission comes first: the listener's, then the route's.
         explainPolicies(route, client, PolicyConfig::protects);
         if (readings != null) {
@@ -174,10 +180,13 @@ final class RouteExplanation {
         }
     }
 
-    private boolean respondsToPreflights(RouteConfig route) {
+    private @Nullable PreflightRule preflightRule(RouteConfig route) {
         return Stream.of(route.policies().byType(), route.policies().inheritedFrom(listener.policies()))
                 .flatMap(policies -> policies.values().stream())
-                .anyMatch(PolicyConfig::respondsToPreflights);
+                .filter(PreflightRule.class::isInstance)
+                .map(PreflightRule.class::cast)
+                .findFirst()
+                .orElse(null);
     }
 
     private void explainOverload(PoolConfig pool) {

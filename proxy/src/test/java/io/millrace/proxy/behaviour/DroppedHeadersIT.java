@@ -29,6 +29,7 @@ final class DroppedHeadersIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             x-amz-meta-user_id      | ''                                            |
+            opc-meta-a_b            | ''                                            |
             X-Goog-Meta-_a          | ''                                            |
             x-amz-meta-user_id      | underscore-names: drop                        | underscore-names
             x-amz_a-meta-id         | ''                                            | underscore-names

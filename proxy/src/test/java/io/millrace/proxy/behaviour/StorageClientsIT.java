@@ -99,6 +99,8 @@ final class StorageClientsIT {
     @ParameterizedTest
     @CsvSource({
         "MOVE /tmp, http://a/doc, true",
+        "MOVE /tmp[1], https://a:443/doc, true",
+        "POST /doc?uploadId=1, /other, true",
         "COPY /tmp, /doc, true",
         "MOVE /tmp, https://a/doc, true",
         "PUT /doc?X-Amz-Signature=1, /other, true",
@@ -113,6 +115,28 @@ final class StorageClientsIT {
         etag = "\"2\"";
         send(line, "Destination: " + destination + "\r\n");
         assertThat(send("GET /doc", "").fields().one("ETag")).isEqualTo(removes ? "\"2\"" : "\"1\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "body"})
+    void aSignedExpectReachesTheBackend(String body) throws Exception {
+        start("buffering: on");
+        try (RawClient client = node.connect()) {
+            client.send(
+                    "PUT /doc HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nAuthorization: a SignedHeaders=expect;host\r\nContent-Length: "
+                            + body.length() + "\r\n\r\n" + body);
+            assertThat(client.finalResponse("PUT").status()).isEqualTo(200);
+        }
+        assertThat(received.fields().has("Expect")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x-forwarded-prefix", "x-forwarded-host"})
+    void aDroppedHeaderThatAnEditCopiesStaysInTheCacheKey(String name) throws Exception {
+        start("cache: { default-ttl: 1h }, request-headers: { set: { Via: '%{header." + name + "}' } }");
+        send("GET /doc", name + ": b\r\n");
+        assertThat(send("GET /doc", name + ": b\r\n").fields().has("Age")).isTrue();
+        assertThat(send("GET /doc", "").fields().has("Age")).isFalse();
     }
 
     @ParameterizedTest

@@ -78,11 +78,6 @@ public interface PolicyConfig {
         return List.of();
     }
 
-    /** Whether it keeps every CORS preflight from the route's action. */
-    default boolean respondsToPreflights() {
-        return false;
-    }
-
     /** Whether it replaces the path prefix that the route matched. */
     default boolean replacesPrefix() {
         return false;

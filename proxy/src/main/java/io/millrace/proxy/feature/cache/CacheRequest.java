@@ -8,6 +8,7 @@ import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.CredentialHeaders;
 import io.millrace.proxy.traffic.wire.CredentialParameters;
 import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.HeaderFamilies;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.Locale;
@@ -82,6 +83,10 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
         String forwarding = rewrites(head);
         for (int field = 0; field < head.fieldCount(); field++) {
             if (head.dropped(field)) {
+                if (HeaderFamilies.describesUrl(head.bytes(), head.nameStart(field), head.nameEnd(field))
+                        && isCopied(route, head, field)) {
+                    forwarding += line(head, field);
+                }
                 continue;
             }
             // What an edit adds is no client's credential, unless it is made of a client's header.
@@ -93,7 +98,8 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
                 case CLIENT_CERT, X_SSL_CLIENT_DN, X_SSL_CLIENT_SERIAL, X_SSL_CLIENT_SHA256 ->
                     authenticated |= isForwarded(request, head, field);
                 case X_FORWARDED_HOST, X_FORWARDED_PROTO ->
-                    forwarding += isForwarded(request, head, field) ? line(head, field) : "";
+                    forwarding +=
+                            isForwarded(request, head, field) || isCopied(route, head, field) ? line(head, field) : "";
                 case FORWARDED ->
                     forwarding += isForwarded(request, head, field)
                             ? FORWARDED_ADDRESS.matcher(line(head, field)).replaceAll("")
@@ -165,6 +171,18 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
     /** Millrace replaces these headers unless they come from a trusted proxy or a header edit. */
     private static boolean isForwarded(Request request, RequestHead head, int field) {
         return request.trusted() || !head.received(field);
+    }
+
+    /** Whether an edit has put the value into another header, which the backend does get. */
+    private static boolean isCopied(RouteCache route, RequestHead head, int field) {
+        for (int other = 0; other < head.fieldCount(); other++) {
+            if (!head.received(other)
+                    && isAny(route.derivedHeaders, head, other)
+                    && head.value(other).contains(head.value(field))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isAny(HeaderName[] names, RequestHead head, int field) {

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,9 @@ final class RouteCache implements Interceptor, ResponseFilter {
     private static final HeaderName DESTINATION = HeaderName.of("Destination");
     private static final List<HeaderName> LOCATIONS =
             List.of(HeaderName.of("Location"), HeaderName.of("Content-Location"));
+
+    /** The groups are the host without a default port, and the target. */
+    private static final Pattern ABSOLUTE = Pattern.compile("(?i)(?:https?://([^/]+?)(?::80|:443)?)?(/(?!/)[^#\\s]*)");
 
     final String id;
     final CacheConfig config;
@@ -136,8 +141,8 @@ final class RouteCache implements Interceptor, ResponseFilter {
         if (!head.method().safe() && response.status() < 400 && hasBypassed(request, response)) {
             String url = CacheRequest.url(head);
             store.invalidate(url);
-            if (head.method() != Method.POST && url.contains("?")) {
-                // The query of a PUT or DELETE is often a signature. That of a POST names an action of any page.
+            if (url.contains("?") && (head.method() != Method.POST || url.contains("uploadId="))) {
+                // The query is often a signature. That of a POST names an action of any page, or ends an S3 upload.
                 store.invalidate(url.substring(0, url.indexOf('?')));
             }
             LOCATIONS.forEach(name -> invalidateNamed(store, url, response.header(name)));
@@ -158,6 +163,13 @@ final class RouteCache implements Interceptor, ResponseFilter {
     static @Nullable String sameHostUrl(String base, String reference) {
         String authority = base.substring(0, base.indexOf('/'));
         int query = base.indexOf('?');
+        // URI refuses characters that clients send as they are, such as brackets.
+        Matcher absolute = ABSOLUTE.matcher(reference);
+        if (absolute.matches()
+                && !reference.contains("/.")
+                && (absolute.group(1) == null || authority.equalsIgnoreCase(absolute.group(1)))) {
+            return authority + absolute.group(2);
+        }
         try {
             URI resolved =
                     new URI("http://" + (query < 0 ? base : base.substring(0, query))).resolve(new URI(reference));

@@ -175,7 +175,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     public void begin(RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
         RouteRequest routed = http.routeRequest()
                 .set(requestHead, client, trusted ? current.forwarded().trusted() : null);
-        RoutePlan route = Preflight.route(current.routes(), routed, RoutePlan::respondsToPreflights);
+        RoutePlan route = Preflight.route(current.routes(), routed, RoutePlan::preflightRule);
         OtherReadings<RoutePlan> readings = current.routes().otherReadingsOrNull(routed);
         if (readings != null && !readings.refused()) {
             route = route.withRateLimitsOf(readings.targets());
@@ -188,7 +188,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         }
         // On every route, because a client may read through one that compresses and write through another.
         EntityTags.restore(head);
-        if (head.expectContinueEmpty()) {
+        if (head.expectContinueEmpty() && !downstream.spoken().multiplexed()) {
             // Without it, the AWS SDK for Python misreads the connection's next response.
             responder.sendContinue();
             if (state == State.IDLE) {

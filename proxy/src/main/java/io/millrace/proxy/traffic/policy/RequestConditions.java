@@ -18,7 +18,6 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.TargetForm;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -169,10 +168,8 @@ public final class RequestConditions {
         boolean onlyPresence = match.values().isEmpty() && match.regex() == null;
         return request -> {
             Preflight announced = request.announced();
-            if (announced != null
-                    && (onlyPresence || announced.assumesValues())
-                    && announced.headers().contains(match.name().toLowerCase(Locale.ROOT))) {
-                return match.present();
+            if (announced != null && announced.hasHeader(match.name())) {
+                return onlyPresence ? match.present() : announced.guess();
             }
             RequestHead head = request.head();
             if (forHost && head.targetForm() == TargetForm.ABSOLUTE) {

@@ -1,6 +1,8 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.millrace.proxy.config.policy.PreflightRule;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A policy that sees a request before the route's action. It runs on the event loop and must not block. */
 @NullMarked
@@ -29,9 +31,9 @@ public interface RequestFilter {
         return false;
     }
 
-    /** Whether it keeps every CORS preflight from the route's action. */
-    default boolean respondsToPreflights() {
-        return false;
+    /** Null unless it responds to CORS preflights. */
+    default @Nullable PreflightRule preflightRule() {
+        return null;
     }
 
     /** Whether this limit has the same count as the other, and is at least as strict. */

@@ -1,9 +1,9 @@
 package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.policy.PreflightRule;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -131,8 +131,9 @@ public final class RoutePlan {
         return forwarding.interceptor() != null && proxyAction != null;
     }
 
-    public boolean respondsToPreflights() {
-        return Arrays.stream(requestFilters).anyMatch(RequestFilter::respondsToPreflights);
+    /** That of its first filter, since no other can come before CORS. */
+    public @Nullable PreflightRule preflightRule() {
+        return requestFilters.length == 0 ? null : requestFilters[0].preflightRule();
     }
 
     public boolean filtersResponses() {

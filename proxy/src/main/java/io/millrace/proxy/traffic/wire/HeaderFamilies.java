@@ -17,10 +17,10 @@ public final class HeaderFamilies {
 
     private HeaderFamilies() {}
 
-    /** The user's metadata for an object store, {@code X-VENDOR-Meta-NAME}. No proxy vouches for such a header. */
+    /** The user's metadata for an object store, {@code [X-]VENDOR-Meta-NAME}. No proxy vouches for such a header. */
     static boolean isObjectMetadata(byte[] name, int from, int to) {
-        return Octets.startsAnyCase(X, name, from, to)
-                && Octets.startsAnyCase(META, name, wordEnd(name, from + X.length, to), to);
+        int vendor = Octets.startsAnyCase(X, name, from, to) ? from + X.length : from;
+        return Octets.startsAnyCase(META, name, wordEnd(name, vendor, to), to);
     }
 
     /** Such as X-Forwarded-Port or its alias X_Forwarded_Port, from which frameworks build the request's URL. */

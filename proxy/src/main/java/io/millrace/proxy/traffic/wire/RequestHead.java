@@ -22,6 +22,7 @@ public final class RequestHead extends Head {
     private static final HeaderName HOST = HeaderName.of("Host");
     private static final HeaderName CONTENT_LENGTH = HeaderName.of("Content-Length");
     private static final HeaderName EXPECT = HeaderName.of("Expect");
+    private static final HeaderName AUTHORIZATION = HeaderName.of("Authorization");
     private static final byte[] NO_BYTES = {};
     private static final int RETAINED_TARGET_BYTES = 2048;
 
@@ -273,9 +274,14 @@ public final class RequestHead extends Head {
     public void dropExpect() {
         expectContinue = false;
         int field = find(EXPECT);
-        if (field != NONE) {
+        if (field != NONE && !signsExpect()) {
             drop(field);
         }
+    }
+
+    /** An S3 signature lists its headers, and Host follows Expect there. */
+    private boolean signsExpect() {
+        return list(AUTHORIZATION).contains("expect;");
     }
 
     /** Whether the client may wait for 100 (Continue) before it sends the body; never without a body or in HTTP/1.0. */
@@ -283,7 +289,7 @@ public final class RequestHead extends Head {
         return expectContinue;
     }
 
-    /** Whether the client expects 100 (Continue) for a Content-Length of 0. The backend is not asked for it. */
+    /** Whether the client expects 100 (Continue) for a Content-Length of 0. */
     public boolean expectContinueEmpty() {
         return expectContinueEmpty;
     }
@@ -558,7 +564,7 @@ public final class RequestHead extends Head {
         }
         expectContinue = minorVersion() == 1 && hasBody();
         expectContinueEmpty = minorVersion() == 1 && contentLength() == 0;
-        if (!expectContinue) {
+        if (!expectContinue && !(expectContinueEmpty && signsExpect())) {
             drop(field);
         }
         return null;

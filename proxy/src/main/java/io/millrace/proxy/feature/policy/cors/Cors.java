@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.policy.cors;
 import static io.millrace.proxy.traffic.route.Preflight.REQUEST_HEADERS;
 import static io.millrace.proxy.traffic.route.Preflight.REQUEST_METHOD;
 
+import io.millrace.proxy.config.policy.PreflightRule;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
@@ -64,8 +65,8 @@ final class Cors implements RequestFilter {
     }
 
     @Override
-    public boolean respondsToPreflights() {
-        return true;
+    public PreflightRule preflightRule() {
+        return config;
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.millrace.proxy.feature.policy.cors;
 
 import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.policy.PreflightRule;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,7 +22,7 @@ record CorsConfig(
         String exposeHeaders,
         boolean credentials,
         long maxAgeSeconds)
-        implements PolicyConfig {
+        implements PolicyConfig, PreflightRule {
 
     boolean allows(String origin) {
         for (int i = 0; i < origins.size(); i++) {
@@ -31,8 +34,14 @@ record CorsConfig(
     }
 
     @Override
-    public boolean respondsToPreflights() {
-        return true;
+    public boolean permits(String origin, String method, Set<String> names) {
+        return allows(origin)
+                && (lists("GET, HEAD, POST", method) || lists(methods, method))
+                && names.stream().allMatch(name -> lists(headers, name));
+    }
+
+    private static boolean lists(String list, String word) {
+        return list.equals("*") || Stream.of(list.split(",")).map(String::strip).anyMatch(word::equalsIgnoreCase);
     }
 
     @Override

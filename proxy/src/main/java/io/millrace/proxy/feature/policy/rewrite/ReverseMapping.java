@@ -58,8 +58,17 @@ record ReverseMapping(
     /** Like {@link #url}, for the redirect of a GET of {@code target}. One that only leaves TLS must not become a loop. */
     String redirect(String url, String target) {
         String mapped = url(url);
-        boolean leavesTls = url.startsWith("http://" + client + "/") && mapped.equals("https://" + client + target);
-        return leavesTls && client != null && client.port() == UrlHost.NO_PORT ? "http://" + client + target : mapped;
+        if (!secure || client == null || client.port() != UrlHost.NO_PORT) {
+            return mapped;
+        }
+        boolean leavesTls = (url + "/")
+                .toLowerCase(Locale.ROOT)
+                .replace('?', '/')
+                .replace('#', '/')
+                .startsWith("http://" + client + "/");
+        return leavesTls && (mapped + "#").startsWith("https://" + client + target + "#")
+                ? mapped.replaceFirst("https", "http")
+                : mapped;
     }
 
     /** The origin that the client gets: empty if it named no host, and null if this one is another site's. */

@@ -81,6 +81,7 @@ final class ReverseMappingTest {
             a,      http://a/dir/,      https://a/dir/
             a,      http://a:443/dir/,  https://a/dir/
             a,      http://a/dir,       http://a/dir
+            a,      http://A/dir#x,     http://a/dir#x
             a:8443, http://a:81/dir/,   http://a:81/dir/
             a:8443, http://b:8443/dir/, http://b:8443/dir/
             """)
