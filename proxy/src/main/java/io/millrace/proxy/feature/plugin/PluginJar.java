@@ -2,14 +2,12 @@ package io.millrace.proxy.feature.plugin;
 
 import io.millrace.plugin.EndpointSourceFactory;
 import io.millrace.plugin.FilterFactory;
-import io.millrace.plugin.HttpFilter;
 import io.millrace.proxy.config.value.FileStamp;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.net.URLConnection;
 import java.net.URLDecoder;
 import java.net.URLStreamHandler;
@@ -37,7 +35,7 @@ final class PluginJar {
     private final Path path;
     private final FileStamp stamp;
     private final JarFile content;
-    final ClassLoader loader;
+    final PluginClassLoader loader;
     private volatile List<PluginFactory> factories = List.of();
 
     PluginJar(Path path) throws IOException {
@@ -48,7 +46,7 @@ final class PluginJar {
         this.stamp = FileStamp.of(path);
         this.content = openCopy(path);
         URL root = new URL("millrace-plugin", "", -1, "/", new Entries());
-        this.loader = new URLClassLoader(String.valueOf(path.getFileName()), new URL[] {root}, new ApiOnly());
+        this.loader = new PluginClassLoader(String.valueOf(path.getFileName()), root);
     }
 
     private static JarFile openCopy(Path path) throws IOException {
@@ -75,7 +73,8 @@ final class PluginJar {
     }
 
     /** Runs the plug-in's code. */
-    List<PluginFactory> loadFactories() {
+    List<PluginFactory> loadFactories() throws Exception {
+        loader.registerDrivers();
         factories = PluginFactory.of(
                 ServiceLoader.load(FilterFactory.class, loader),
                 ServiceLoader.load(EndpointSourceFactory.class, loader),
@@ -96,6 +95,7 @@ final class PluginJar {
     }
 
     void close() {
+        loader.releaseDrivers();
         try {
             content.close();
         } catch (IOException e) {
@@ -121,20 +121,6 @@ final class PluginJar {
                     return content.getInputStream(entry);
                 }
             };
-        }
-    }
-
-    private static final class ApiOnly extends ClassLoader {
-        ApiOnly() {
-            super(ClassLoader.getPlatformClassLoader());
-        }
-
-        @Override
-        protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (!name.startsWith(HttpFilter.class.getPackageName() + ".")) {
-                throw new ClassNotFoundException(name);
-            }
-            return HttpFilter.class.getClassLoader().loadClass(name);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.JdbcFilter;
 import io.millrace.proxy.testing.PluginJars;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.ResourceFilter;
@@ -148,6 +149,30 @@ final class PluginLifeCycleIT extends PluginFixture {
         admin("POST /rollback");
         assertThat(get("/my%20version+").text()).isEqualTo("one");
         assertThat(admin("GET /metrics")).containsPattern("millrace_plugin_events_total.*lookups.* 5");
+    }
+
+    @Test
+    @ExpectedLog("roll|refused|unknown filter|Missing")
+    void jdbcDriversComeAndGoWithTheirJar() throws IOException {
+        for (String jar : List.of("1.jar", "2.jar", "3.jar")) {
+            PluginJars.write(
+                    directory.resolve(jar),
+                    JdbcFilter.class,
+                    Map.of("META-INF/services/java.sql.Driver", "Missing\n" + JdbcFilter.TestDriver.class.getName()));
+        }
+        String config = config("pool: app, filters: jdbc");
+        millrace = builder.file(write(config + "plugins: [ 1.jar ]")).start();
+        millrace.reload(config + "plugins: [ 2.jar ]");
+        assertThat(get("/").text()).isEqualTo("2.jar");
+        admin("POST /rollback");
+        assertThat(get("/").text()).isEqualTo("1.jar");
+
+        assertThatThrownBy(() -> millrace.reload(withJars("3.jar"))).hasMessageContaining("unknown filter");
+        assertThat(System.getProperties())
+                .containsKeys("driver.1.jar", "driver.2.jar")
+                .doesNotContainKey("driver.3.jar");
+        millrace.close();
+        assertThat(System.getProperties()).doesNotContainKeys("driver.1.jar", "driver.2.jar");
     }
 
     @Test
