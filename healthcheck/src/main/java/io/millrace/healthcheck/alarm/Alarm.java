@@ -2,6 +2,7 @@ package io.millrace.healthcheck.alarm;
 
 import io.millrace.healthcheck.command.Program;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.http.HostNames;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +100,7 @@ public record Alarm(
         URI url = ((Call.Webhook) call).url();
         boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
         if (!http || url.getHost() == null) {
-            return "webhook: (expected: http://HOST/... or https://HOST/...)";
+            return "webhook" + HostNames.hint(url.toString()) + ": (expected: http://HOST/... or https://HOST/...)";
         }
         return url.getRawUserInfo() == null && url.getRawFragment() == null
                 ? null

@@ -150,7 +150,7 @@ public final class Alarms implements Journal.Listener {
             return new AlertmanagerNotifier(
                     alarm,
                     protocol,
-                    new WebhookCalling(http, webhookThreads, webhook, protocol, alarm.timeout())::post,
+                    new WebhookCalling(http, webhookThreads, webhook, protocol, alarm.timeout(), wallClock)::post,
                     Objects.requireNonNull(problems, "the Alertmanager format needs the status of the pools"),
                     this::later,
                     nanoClock,
@@ -169,7 +169,7 @@ public final class Alarms implements Journal.Listener {
             return new CommandCalling(programs, command.words());
         }
         Alarm.Call.Webhook webhook = (Alarm.Call.Webhook) alarm.call();
-        return new WebhookCalling(http, webhookThreads, webhook, protocol(webhook), alarm.timeout());
+        return new WebhookCalling(http, webhookThreads, webhook, protocol(webhook), alarm.timeout(), wallClock);
     }
 
     private WebhookProtocol protocol(Alarm.Call.Webhook webhook) {

@@ -152,7 +152,7 @@ final class AlertmanagerNotifier implements Notifier {
             raised.keySet().retainAll(firing.keySet());
         } else if (answer.worthRetry() && failures < alarm.retries()) {
             retried.increment();
-            thread.later(this::round, backoffNanos.applyAsLong(++failures));
+            thread.later(this::round, Math.max(backoffNanos.applyAsLong(++failures), answer.retryAfterNanos()));
             return;
         } else {
             failed.increment();
@@ -164,7 +164,7 @@ final class AlertmanagerNotifier implements Notifier {
         }
         failures = 0;
         cancelResend = thread.later(this::resend, RESEND_NANOS);
-        thread.later(this::idle, spacingNanos);
+        thread.later(this::idle, Math.max(spacingNanos, answer.retryAfterNanos()));
     }
 
     private void resend() {

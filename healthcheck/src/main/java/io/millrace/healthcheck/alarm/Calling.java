@@ -18,6 +18,11 @@ interface Calling {
             return new Answer(false, true, why);
         }
 
+        /** Makes the call after a failure wait at least this long. */
+        Answer waiting(long nanos) {
+            return taken ? this : new Answer(false, worthRetry, why, Math.max(retryAfterNanos, nanos));
+        }
+
         /** Adds the outgoing proxy of a webhook to the reason for a failure. */
         Answer namingProxy(Alarm.Call call) {
             return !taken && call instanceof Alarm.Call.Webhook webhook

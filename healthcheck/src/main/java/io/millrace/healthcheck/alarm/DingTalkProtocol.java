@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.healthcheck.alarm.Calling.Answer;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpHeaders;
 import java.security.GeneralSecurityException;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -79,7 +78,7 @@ final class DingTalkProtocol implements WebhookProtocol {
     }
 
     @Override
-    public Answer judge(int status, HttpHeaders headers, String body) {
+    public Answer judge(int status, String body) {
         Answer answer = WebhookProtocol.byStatus(status);
         if (!answer.taken()) {
             return answer;

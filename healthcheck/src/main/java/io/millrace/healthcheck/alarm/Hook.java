@@ -197,13 +197,13 @@ final class Hook implements Notifier {
         dropTimer.run();
         endCall.run();
         endCall = () -> {};
+        long atLeastNanos = Math.max(answer.retryAfterNanos(), calling.pauseNanos());
         if (answer.taken()) {
             sent.increment();
-            finish();
+            finish(atLeastNanos);
         } else if (answer.worthRetry() && failures < alarm.retries()) {
             failures++;
             retried.increment();
-            long atLeastNanos = Math.max(answer.retryAfterNanos(), calling.pauseNanos());
             thread.later(this::call, Math.max(backoff.nanos(failures, chance), atLeastNanos));
         } else {
             failed.increment();
@@ -214,17 +214,17 @@ final class Hook implements Notifier {
                     underWay.transition().kind(),
                     failures + 1,
                     answer.why());
-            finish();
+            finish(atLeastNanos);
         }
     }
 
-    private void finish() {
+    private void finish(long pauseNanos) {
         synchronized (lock) {
             underWay = null;
         }
-        pausing = calling.pauseNanos() > 0;
+        pausing = pauseNanos > 0;
         if (pausing) {
-            thread.later(this::endPause, calling.pauseNanos());
+            thread.later(this::endPause, pauseNanos);
         } else {
             callNext();
         }

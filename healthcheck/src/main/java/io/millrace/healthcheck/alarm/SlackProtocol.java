@@ -1,8 +1,6 @@
 package io.millrace.healthcheck.alarm;
 
 import io.millrace.healthcheck.alarm.Calling.Answer;
-import io.millrace.healthcheck.http.OutgoingResponse;
-import java.net.http.HttpHeaders;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -51,12 +49,12 @@ record SlackProtocol(String node) implements WebhookProtocol {
     }
 
     @Override
-    public Answer judge(int status, HttpHeaders headers, String body) {
+    public Answer judge(int status, String body) {
         Answer answer = WebhookProtocol.byStatus(status);
         if (answer.taken()) {
             return answer;
         }
         String error = ERRORS.contains(body.strip()) ? " (" + body.strip() + ")" : "";
-        return new Answer(false, answer.worthRetry(), answer.why() + error, OutgoingResponse.retryAfterNanos(headers));
+        return new Answer(false, answer.worthRetry(), answer.why() + error);
     }
 }

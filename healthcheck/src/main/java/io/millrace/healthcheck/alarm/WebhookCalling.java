@@ -6,6 +6,7 @@ import io.millrace.healthcheck.http.OutgoingResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
@@ -19,18 +20,21 @@ final class WebhookCalling implements Calling {
     private final Alarm.Call.Webhook webhook;
     private final WebhookProtocol protocol;
     private final Duration timeout;
+    private final InstantSource wallClock;
 
     WebhookCalling(
             OutgoingHttp http,
             ExecutorService threads,
             Alarm.Call.Webhook webhook,
             WebhookProtocol protocol,
-            Duration timeout) {
+            Duration timeout,
+            InstantSource wallClock) {
         this.http = http;
         this.threads = threads;
         this.webhook = webhook;
         this.protocol = protocol;
         this.timeout = timeout;
+        this.wallClock = wallClock;
     }
 
     @Override
@@ -73,7 +77,10 @@ final class WebhookCalling implements Calling {
             int status = response.status();
             if (fallbackOrNull == null || !isWrongPath(status)) {
                 String start = response.excerpt(protocol.responseBytes(status));
-                return protocol.judge(status, response.head().headers(), start).namingProxy(webhook);
+                return protocol.judge(status, start)
+                        .waiting(
+                                OutgoingResponse.retryAfterNanos(response.head().headers(), wallClock.instant()))
+                        .namingProxy(webhook);
             }
         } catch (IOException failed) {
             return Answer.later(failed.getMessage());

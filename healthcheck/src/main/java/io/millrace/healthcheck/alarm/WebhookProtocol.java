@@ -2,7 +2,6 @@ package io.millrace.healthcheck.alarm;
 
 import io.millrace.healthcheck.alarm.Calling.Answer;
 import java.net.URI;
-import java.net.http.HttpHeaders;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,7 @@ interface WebhookProtocol {
         return 0;
     }
 
-    default Answer judge(int status, HttpHeaders headers, String body) {
+    default Answer judge(int status, String body) {
         return byStatus(status);
     }
 

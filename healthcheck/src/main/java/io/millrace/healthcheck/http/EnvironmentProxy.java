@@ -20,14 +20,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proxies that {@code http_proxy}, {@code https_proxy} and {@code no_proxy} name, for the JDK's HTTP clients.
+ * The proxies that {@code http_proxy}, {@code https_proxy} and {@code no_proxy} name, for the HTTP clients of this process.
  * Java's own {@code http.proxyHost} and {@code https.proxyHost} take precedence.
  */
 @NullMarked
 public final class EnvironmentProxy extends ProxySelector {
 
     private static final List<String> SCHEMES = List.of("http", "https");
-    private static final String TUNNEL_DISABLED_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
     private static final Pattern HOST_AND_PORT = Pattern.compile("([\\w.-]+|\\[[0-9A-Fa-f:.]+])(?::([0-9]{1,5}))?");
 
     private record Server(InetSocketAddress address, Map<String, String> headers) {}
@@ -62,10 +61,6 @@ public final class EnvironmentProxy extends ProxySelector {
                 && variable(environment, "https").isEmpty()) {
             return;
         }
-        if (System.getProperty(TUNNEL_DISABLED_SCHEMES) == null) {
-            // By default the JDK drops Basic credentials from CONNECT.
-            System.setProperty(TUNNEL_DISABLED_SCHEMES, "");
-        }
         setDefault(new EnvironmentProxy(environment, getDefault()));
     }
 
@@ -74,7 +69,7 @@ public final class EnvironmentProxy extends ProxySelector {
         return getDefault() instanceof EnvironmentProxy installed ? List.copyOf(installed.problems) : List.of();
     }
 
-    /** The proxy's credentials for a request to {@code url}. The JDK sends them to the proxy only. */
+    /** The proxy's credentials for a request to {@code url}. They go to the proxy only. */
     public static Map<String, String> headers(URI url) {
         Server server = installedFor(url);
         return server == null ? Map.of() : server.headers();

@@ -1,24 +1,33 @@
 package io.millrace.healthcheck.http;
 
 import io.millrace.healthcheck.thread.OnDemandThread;
-import io.millrace.healthcheck.thread.ThreadScope;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.security.cert.Certificate;
+import java.net.http.HttpTimeoutException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP client of the control plane. It uses the {@link EnvironmentProxy}, and follows no redirects.
+ * Why not the JDK's client: it connects only to the first address of a name.
  *
  * <p>Threading: any thread. Ownership: it needs no closing. The threads and connections for a server exist from the
  * first request until {@value #LINGER_SECONDS} s after the last one, so the requests under way bound their number.
@@ -28,17 +37,14 @@ public final class OutgoingHttp {
     /** Long enough that a caller with a request each second keeps its connection. */
     private static final long LINGER_SECONDS = 2;
 
-    /** They resolve names, which blocks. Their queue has no bound, because a rejected task breaks the JDK's client. */
-    private static final int THREADS_PER_SERVER = 2;
+    /** For a spare connection to a server that is still in use. A firewall may forget it later. */
+    private static final long IDLE_SECONDS = 30;
 
-    /** The settings that requests must share to share connections. */
-    record Server(
-            String authority,
-            List<Certificate> trusted,
-            @Nullable SSLContext tls,
-            boolean direct,
-            Duration connectTimeout) {}
+    private static final int LOOKUPS_PER_SERVER = 2;
 
+    private record Idle(ServerConnection connection, Future<?> expiry) {}
+
+    private final Connector connector = new Connector();
     private final Map<Server, Connections> servers = new HashMap<>();
     private boolean lingering = true;
 
@@ -70,31 +76,81 @@ public final class OutgoingHttp {
         return connections;
     }
 
-    /** The JDK's client for one server. */
+    /** The connections to one server. The lock of the client guards them. */
     final class Connections {
-        final HttpClient client;
-        final ScheduledExecutorService timer = OnDemandThread.named("millrace-http-timer");
-        private final ThreadPoolExecutor threads =
-                OnDemandThread.pool("millrace-http", THREADS_PER_SERVER, Integer.MAX_VALUE);
-        private final ThreadGroup selectorGroup = Thread.currentThread().getThreadGroup();
-        private final Server server;
-        private final ThreadScope scope = ThreadScope.current();
+        final Server server;
+        private final ScheduledExecutorService timer = OnDemandThread.named("millrace-http-timer");
+        private final ThreadPoolExecutor lookups =
+                OnDemandThread.pool("millrace-http", LOOKUPS_PER_SERVER, Integer.MAX_VALUE);
+        private final @Nullable SSLContext tls;
+        private final Deque<Idle> idle = new ArrayDeque<>();
         private long acquired;
         private long released;
 
         private Connections(Server server) {
             this.server = server;
-            // HTTP/1.1, so that giving up a request also closes its connection. No Authenticator: with one, Java 17
-            // drops the Authorization header of a request.
-            HttpClient.Builder builder = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(server.connectTimeout())
-                    .executor(threads);
-            SSLContext tls = server.trusted().isEmpty() ? server.tls() : TrustedCas.context(server.trusted());
-            if (tls != null) {
-                builder.sslContext(tls);
+            tls = server.trusted().isEmpty() ? server.tls() : TrustedCas.context(server.trusted());
+        }
+
+        /** Fails {@code ended} after this time, unless the result is cancelled. */
+        Future<?> limit(CompletableFuture<?> ended, Duration timeout) {
+            Runnable expire = () -> ended.completeExceptionally(new HttpTimeoutException("deadline"));
+            return timer.schedule(expire, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        }
+
+        /** Opens a new connection. It gives up when {@code ended} fails. */
+        ServerConnection connect(HttpRequest request, CompletableFuture<?> ended)
+                throws IOException, ExecutionException, InterruptedException, GeneralSecurityException {
+            SSLContext context = !server.secure() ? null : tls == null ? SSLContext.getDefault() : tls;
+            FutureTask<List<InetSocketAddress>> lookup = new FutureTask<>(server::resolve);
+            lookups.execute(lookup);
+            var unused = ended.whenComplete((none, failure) -> {
+                lookup.cancel(false);
+                lookups.remove(lookup);
+            });
+            List<InetSocketAddress> addresses = lookup.get();
+            Future<?> limit = limit(ended, server.connectTimeout());
+            try {
+                return connector.connect(addresses, each -> each.open(server, context, request), ended);
+            } finally {
+                limit.cancel(false);
             }
-            client = (server.direct() ? builder.proxy(HttpClient.Builder.NO_PROXY) : builder).build();
+        }
+
+        @Nullable
+        ServerConnection takeIdle() {
+            synchronized (OutgoingHttp.this) {
+                for (Idle each = idle.poll(); each != null; each = idle.poll()) {
+                    each.expiry().cancel(false);
+                    if (each.connection().isQuiet()) {
+                        return each.connection();
+                    }
+                    each.connection().close();
+                }
+                return null;
+            }
+        }
+
+        /** Call it before {@link #release}. */
+        void keep(ServerConnection connection) {
+            synchronized (OutgoingHttp.this) {
+                idle.push(new Idle(
+                        connection,
+                        timer.schedule(() -> closeIdle(connection::equals), IDLE_SECONDS, TimeUnit.SECONDS)));
+            }
+        }
+
+        /** Sends later requests to another address, if there is one. */
+        void avoid(InetSocketAddress address) {
+            connector.demote(address);
+            closeIdle(each -> each.address.equals(address));
+        }
+
+        private void closeIdle(Predicate<ServerConnection> unwanted) {
+            synchronized (OutgoingHttp.this) {
+                idle.stream().map(Idle::connection).filter(unwanted).forEach(ServerConnection::close);
+                idle.removeIf(each -> unwanted.test(each.connection()));
+            }
         }
 
         void release() {
@@ -111,17 +167,8 @@ public final class OutgoingHttp {
                     return;
                 }
             }
-            // Java 17 cannot close a client, but its selector thread closes the connections when it is interrupted.
-            // If a JDK names that thread otherwise, it ends when the client is garbage-collected.
-            String name = client.toString().replaceFirst(".*\\((\\d+)\\)", "HttpClient-$1-SelectorManager");
-            for (Thread thread : ThreadScope.threadsOf(selectorGroup)) {
-                if (thread.getName().equals(name)) {
-                    scope.add(thread);
-                    thread.interrupt();
-                }
-            }
-            // No shutdown: the client still submits tasks while it closes.
-            threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+            closeIdle(each -> true);
+            lookups.shutdown();
             timer.shutdown();
         }
     }

@@ -1,7 +1,6 @@
 package io.millrace.healthcheck.http;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
 import java.security.cert.Certificate;
 import java.time.Duration;
@@ -29,7 +28,6 @@ public final class OutgoingRequest {
 
     OutgoingRequest(OutgoingHttp http, HttpRequest.Builder message, Duration timeout, long maxBytes) {
         this.http = http;
-        // The JDK sends Proxy-* headers only to a proxy: never into a tunnel, or over a direct connection.
         this.message = message.copy();
         EnvironmentProxy.headers(message.build().uri()).forEach(this.message::setHeader);
         this.timeout = timeout;
@@ -72,13 +70,9 @@ public final class OutgoingRequest {
     /** Waits for the response headers. The caller reads the body as it arrives, and closes the response. */
     public OutgoingResponse open() throws IOException, InterruptedException {
         HttpRequest request = message.build();
-        var server = new OutgoingHttp.Server(request.uri().getRawAuthority(), trusted, tls, direct, connectTimeout);
+        Server server = Server.of(request.uri(), direct, trusted, tls, connectTimeout);
         String route = direct ? "" : EnvironmentProxy.describe(request.uri());
-        try {
-            return new OutgoingResponse(http.acquire(server), request, route, timeout, maxBytes);
-        } catch (UncheckedIOException noFileDescriptor) {
-            throw noFileDescriptor.getCause();
-        }
+        return new OutgoingResponse(http.acquire(server), request, route, timeout, maxBytes);
     }
 
     /** Waits for the whole response, which needs no closing. */

@@ -1,43 +1,51 @@
 package io.millrace.healthcheck.http;
 
+import io.netty.handler.codec.DateFormatter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.channels.UnresolvedAddressException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Date;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CancellationException;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A response and the stream of its body, which fails at the deadline or the size limit of its {@link OutgoingRequest}.
  *
- * <p>Threading: one reader; any thread may close it. Limits: it reads ahead by one delivery of the JDK's client.
+ * <p>Threading: one reader; any thread may close it. Limits: it reads ahead by one read of the socket.
  */
 @NullMarked
 public final class OutgoingResponse extends InputStream {
+    private static final int MAX_RETRY_AFTER_SECONDS = 600;
+
     private final String route;
     private final long maxBytes;
     private final HttpResponse<InputStream> head;
@@ -45,8 +53,12 @@ public final class OutgoingResponse extends InputStream {
     /** Completes at the end of the body, and fails with whatever ends the exchange before that. */
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
-    private final BlockingQueue<List<ByteBuffer>> deliveries = new LinkedBlockingQueue<>();
+    /** Whoever takes it out closes or keeps it. */
+    private final AtomicReference<@Nullable ServerConnection> connection = new AtomicReference<>();
+
+    private final OutgoingHttp.Connections connections;
+    private final ResponseReader reader;
+    private @Nullable SSLSession session;
     private final Deque<ByteBuffer> buffers = new ArrayDeque<>();
     private String limited = "the response";
     private long countedBytes;
@@ -57,36 +69,99 @@ public final class OutgoingResponse extends InputStream {
             throws IOException, InterruptedException {
         this.route = route;
         this.maxBytes = maxBytes;
-        // First, so that the deadline also releases the client of a request that cannot start.
-        var unusedRelease = ended.whenComplete((none, failure) -> connections.release());
-        Runnable expire = () -> ended.completeExceptionally(new HttpTimeoutException("deadline"));
-        Future<?> deadline = connections.timer.schedule(expire, timeout.toMillis(), TimeUnit.MILLISECONDS);
-        var exchange = connections.client.sendAsync(request, info -> new Receiver());
+        this.connections = connections;
+        Future<?> deadline = connections.limit(ended, timeout);
+        Future<?> headDeadline = connections.limit(ended, request.timeout().orElse(timeout));
         var unused = ended.whenComplete((none, failure) -> {
             deadline.cancel(false);
-            deliveries.add(List.of());
-            if (failure != null) {
-                exchange.cancel(true);
-                var unusedToo = subscription.thenAccept(Flow.Subscription::cancel);
-            }
+            disconnect();
+            connections.release();
         });
         try {
-            head = exchange.get();
-        } catch (ExecutionException | CancellationException failed) {
-            // The JDK leaves the connection open after an invalid response. Only an incomplete future can cancel it.
-            exchange.newIncompleteFuture().cancel(true);
-            ended.completeExceptionally(Objects.requireNonNullElse(failed.getCause(), failed));
-            throw failure();
+            reader = send(request);
+            var received = reader.awaitHead();
+            Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            received.headers()
+                    .forEach(each -> headers.computeIfAbsent(each.getKey(), name -> new ArrayList<>())
+                            .add(each.getValue()));
+            head = new ResponseView(
+                    received.status().code(), HttpHeaders.of(headers, (name, value) -> true), request, session, this);
+        } catch (IOException | ExecutionException | GeneralSecurityException | RuntimeException failed) {
+            IOException failure = fail(failed, "the connection was refused or closed");
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            throw failure.getCause() instanceof ServerConnection.TunnelException refused && refused.status == 407
+                    ? needsPassword(request)
+                    : failure;
         } catch (InterruptedException stopped) {
             close();
             throw stopped;
+        } finally {
+            headDeadline.cancel(false);
         }
         if (status() == 407) {
-            // After a refused CONNECT, the JDK delivers no body at all.
             close();
-            throw new IOException(describeStatus() + " (expected: the proxy's user and password in "
-                    + request.uri().getScheme() + "_proxy)");
+            throw needsPassword(request);
         }
+        endIfComplete();
+    }
+
+    /** Only a GET or HEAD is sent a second time, and only if its connection ends without a byte of the response. */
+    private ResponseReader send(HttpRequest request)
+            throws IOException, ExecutionException, InterruptedException, GeneralSecurityException {
+        CompletableFuture<byte[]> bytes = RequestBytes.of(connections.server, request);
+        CompletableFuture.anyOf(ended, bytes).get();
+        for (boolean first = true; ; first = false) {
+            ServerConnection idle = first ? connections.takeIdle() : null;
+            ServerConnection next = idle == null ? connections.connect(request, ended) : idle;
+            connection.set(next);
+            if (ended.isDone()) {
+                disconnect();
+            }
+            session = next.session();
+            ResponseReader response = next.newReader(request.method(), buffers);
+            try {
+                next.write(bytes.join());
+                response.awaitHead();
+                return response;
+            } catch (IOException failed) {
+                disconnect();
+                if (Thread.currentThread().isInterrupted()) {
+                    throw failed;
+                }
+                connections.avoid(next.address);
+                if (!first
+                        || response.begun()
+                        || ended.isDone()
+                        || !request.method().matches("GET|HEAD")) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    private synchronized void disconnect() {
+        ServerConnection open = connection.getAndSet(null);
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    /** It shares a lock with {@link #disconnect}, so that a connection is kept before its server is released. */
+    private synchronized void endIfComplete() {
+        ServerConnection spare = reader.reusable() ? connection.getAndSet(null) : null;
+        if (spare != null) {
+            connections.keep(spare);
+        }
+        if (reader.complete()) {
+            ended.complete(null);
+        }
+    }
+
+    private IOException needsPassword(HttpRequest request) {
+        return new IOException("status 407" + route + " (expected: the proxy's user and password in "
+                + request.uri().getScheme() + "_proxy)");
     }
 
     public int status() {
@@ -103,13 +178,28 @@ public final class OutgoingResponse extends InputStream {
         return head;
     }
 
-    /** The seconds of a {@code Retry-After} header, at most 10 minutes; 0 without one. */
+    /** As {@link #retryAfterNanos(HttpHeaders, Instant)}, but a date counts only beside a {@code Date} header. */
     public static long retryAfterNanos(HttpHeaders headers) {
-        long seconds = headers.firstValue("Retry-After")
-                .filter(value -> value.matches("[0-9]{1,9}"))
-                .map(Long::parseLong)
-                .orElse(0L);
-        return Math.min(TimeUnit.SECONDS.toNanos(seconds), TimeUnit.MINUTES.toNanos(10));
+        return retryAfterNanos(headers, Instant.MAX);
+    }
+
+    /**
+     * The wait that {@code Retry-After} asks for, at most 10 minutes; 0 without one. A date counts from the response's
+     * {@code Date}, so that the clocks need not agree, or else from {@code now}.
+     */
+    public static long retryAfterNanos(HttpHeaders headers, Instant now) {
+        String value = headers.firstValue("Retry-After").orElse("");
+        double seconds = value.matches("[0-9]+")
+                ? Double.parseDouble(value)
+                : date(headers, "Retry-After")
+                        .map(then -> then.getEpochSecond()
+                                - date(headers, "Date").orElse(now).getEpochSecond())
+                        .orElse(0L);
+        return TimeUnit.SECONDS.toNanos((long) Math.max(0, Math.min(seconds, MAX_RETRY_AFTER_SECONDS)));
+    }
+
+    private static Optional<Instant> date(HttpHeaders headers, String name) {
+        return headers.firstValue(name).map(DateFormatter::parseHttpDate).map(Date::toInstant);
     }
 
     public String text() throws IOException {
@@ -163,45 +253,46 @@ public final class OutgoingResponse extends InputStream {
         return count;
     }
 
-    /** Waits for the next delivery. Returns false at the end of the body. */
+    /** Waits for more of the body. Returns false at its end. */
     private boolean receive() throws IOException {
-        if (ended.isDone() && deliveries.isEmpty()) {
-            if (ended.isCompletedExceptionally()) {
-                throw failure();
-            }
+        if (reader.complete()) {
             return false;
         }
-        var unused = subscription.thenAccept(source -> source.request(1));
         try {
-            buffers.addAll(deliveries.take());
-            return true;
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("stopped");
+            if (ended.isDone()) {
+                throw new ClosedChannelException();
+            }
+            reader.receive();
+        } catch (IOException broken) {
+            IOException failure = fail(broken, "the connection broke during the response");
+            throw Thread.currentThread().isInterrupted() ? new InterruptedIOException("stopped") : failure;
         }
+        endIfComplete();
+        return true;
     }
 
-    private IOException failure() {
+    /** Ends the exchange. The first cause counts, so a deadline is not reported as the closed socket that it leaves. */
+    private IOException fail(Exception failed, String usualReason) {
+        ended.completeExceptionally(
+                failed instanceof ExecutionException ? Objects.requireNonNullElse(failed.getCause(), failed) : failed);
         Throwable cause = ended.handle((none, failure) -> failure).join();
-        return new IOException(reason(cause) + route, cause);
+        return new IOException(reason(cause, usualReason) + route, cause);
     }
 
-    /** Most of the JDK's exceptions have no message, or quote the response, which may repeat a secret of the request. */
-    private String reason(@Nullable Throwable failure) {
-        String reason = subscription.isDone()
-                ? "the connection broke during the response"
-                : "the connection was refused or closed";
+    /** Other exceptions have no message, or may quote the response, which may repeat a secret of the request. */
+    private static String reason(@Nullable Throwable failure, String usual) {
+        String reason = usual;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             String message = Objects.requireNonNullElse(cause.getMessage(), reason);
             if (cause instanceof HttpTimeoutException) {
                 return "timed out";
-            } else if (cause instanceof UnresolvedAddressException) {
+            } else if (cause instanceof UnknownHostException) {
                 return "unknown host";
             } else if (cause instanceof ProtocolException) {
                 return "the response is not valid HTTP";
-            } else if (message.matches("Tunnel failed, got: \\d+")) {
-                return "status " + message.replaceAll("\\D", "") + " for CONNECT";
-            } else if (cause instanceof SocketException
+            } else if (cause instanceof ServerConnection.TunnelException) {
+                return message;
+            } else if ((cause instanceof SocketException && !(cause instanceof ConnectException))
                     || cause instanceof SSLException
                     || cause instanceof GeneralSecurityException) {
                 reason = message.replaceAll("\\p{Cntrl}", " ");
@@ -214,32 +305,5 @@ public final class OutgoingResponse extends InputStream {
     @Override
     public void close() {
         ended.cancel(false);
-    }
-
-    private final class Receiver implements HttpResponse.BodySubscriber<InputStream> {
-        @Override
-        public CompletionStage<InputStream> getBody() {
-            return CompletableFuture.completedStage(OutgoingResponse.this);
-        }
-
-        @Override
-        public void onSubscribe(Flow.Subscription source) {
-            subscription.complete(source);
-        }
-
-        @Override
-        public void onNext(List<ByteBuffer> delivery) {
-            deliveries.add(delivery);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            ended.completeExceptionally(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            ended.complete(null);
-        }
     }
 }

@@ -119,6 +119,16 @@ class AlertmanagerNotifierTest {
     }
 
     @Test
+    void aRetryAndTheNextRoundWaitForRetryAfter() {
+        response = Answer.later("status 429").waiting(SECONDS.toNanos(100));
+        failOver();
+        for (int calls = 1; calls <= 3; calls++) {
+            thread.move(SECONDS.toNanos(99));
+            assertThat(bodies).hasSize(calls);
+        }
+    }
+
+    @Test
     void aLostNameIsResolvedWhenItIsBackOrNoLongerUsed() {
         happen(Kind.NAME_LOST, "back");
         happen(Kind.NAME_LOST, "removed");

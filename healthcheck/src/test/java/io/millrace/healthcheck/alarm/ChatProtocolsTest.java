@@ -11,14 +11,12 @@ import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.thread.Backoff;
 import java.net.URI;
-import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -28,8 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ChatProtocolsTest {
-
-    private static final HttpHeaders NO_HEADERS = HttpHeaders.of(Map.of(), (name, value) -> true);
 
     private final SlackProtocol slack = new SlackProtocol("lb-1");
     private final DingTalkProtocol dingTalk =
@@ -60,8 +56,8 @@ class ChatProtocolsTest {
 
     @Test
     void slackErrorsAreNamedButUnknownBodiesAreNotQuoted() {
-        assertThat(slack.judge(404, NO_HEADERS, "no_service")).isEqualTo(Answer.never("status 404 (no_service)"));
-        assertThat(slack.judge(404, NO_HEADERS, "no /services/secret")).isEqualTo(Answer.never("status 404"));
+        assertThat(slack.judge(404, "no_service")).isEqualTo(Answer.never("status 404 (no_service)"));
+        assertThat(slack.judge(404, "no /services/secret")).isEqualTo(Answer.never("status 404"));
     }
 
     @Test
@@ -77,11 +73,10 @@ class ChatProtocolsTest {
 
     @Test
     void dingTalkAcceptsOnlyWithErrcodeZero() {
-        assertThat(dingTalk.judge(200, NO_HEADERS, "{\"errmsg\":\"ok\", \"errcode\" : 0}"))
-                .isEqualTo(Answer.TAKEN);
-        assertThat(dingTalk.judge(200, NO_HEADERS, "{\"errcode\":430102}")).isEqualTo(Answer.never("errcode 430102"));
-        assertThat(dingTalk.judge(200, NO_HEADERS, "<html>").taken()).isFalse();
-        assertThat(dingTalk.judge(200, NO_HEADERS, "{\"errcode\":410100}").retryAfterNanos())
+        assertThat(dingTalk.judge(200, "{\"errmsg\":\"ok\", \"errcode\" : 0}")).isEqualTo(Answer.TAKEN);
+        assertThat(dingTalk.judge(200, "{\"errcode\":430102}")).isEqualTo(Answer.never("errcode 430102"));
+        assertThat(dingTalk.judge(200, "<html>").taken()).isFalse();
+        assertThat(dingTalk.judge(200, "{\"errcode\":410100}").retryAfterNanos())
                 .isEqualTo(MINUTES.toNanos(10));
     }
 
@@ -90,8 +85,8 @@ class ChatProtocolsTest {
         HandMovedThread thread = new HandMovedThread();
         long startNanos = thread.nowNanos;
         List<Long> callSeconds = new ArrayList<>();
-        HttpHeaders wait = HttpHeaders.of(Map.of("retry-after", List.of("30")), (name, value) -> true);
-        Queue<Answer> answers = new ArrayDeque<>(List.of(slack.judge(429, wait, ""), Answer.TAKEN, Answer.TAKEN));
+        Queue<Answer> answers = new ArrayDeque<>(
+                List.of(slack.judge(429, "").waiting(Duration.ofSeconds(30).toNanos()), Answer.TAKEN, Answer.TAKEN));
         Calling calling = new Calling() {
             @Override
             public Runnable call(Message message, Consumer<Answer> answer) {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.SequenceInputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -15,18 +17,25 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.net.http.HttpHeaders;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client against a socket that the test serves by hand. */
@@ -93,6 +102,86 @@ final class OutgoingHttpIT {
     @Test
     void aFailureDoesNotQuoteTheServer() throws IOException {
         assertFailsAndHangsUp(send(LONG), "GET /secret HTTP/1.1\r\n\r\n", "the response is not valid HTTP");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "HTTP/1.0 200 OK\n\nhello",
+                "HTTP/1.1 103 Hints\r\n\r\nHTTP/1.1 200\r\nContent-Length: 5\r\n\r\nhello",
+                "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2;a=b\r\nhe\r\n3\r\nllo\r\n0\r\nA: b\r\n\r\n"
+            })
+    void eachFramingIsReadWhereverItIsSplit(String response) throws IOException {
+        byte[] bytes = response.getBytes(ISO_8859_1);
+        for (int at = 1; at <= bytes.length; at++) {
+            var in = new SequenceInputStream(
+                    new ByteArrayInputStream(bytes, 0, at), new ByteArrayInputStream(bytes, at, bytes.length));
+            Deque<ByteBuffer> body = new ArrayDeque<>();
+            ResponseReader reader = new ResponseReader(in, "GET", body);
+            assertThat(reader.awaitHead().status().code()).isEqualTo(200);
+            while (!reader.complete()) {
+                reader.receive();
+            }
+            assertThat(body.stream().map(ISO_8859_1::decode).collect(Collectors.joining()))
+                    .isEqualTo("hello");
+        }
+    }
+
+    @Test
+    void aGetIsSentAgainAfterAHangUpButAPostIsNot() throws Exception {
+        Future<OutgoingResponse> get = send(LONG);
+        accept("").close();
+        try (Socket kept = accept("HTTP/1.1 204 OK\r\n\r\n")) {
+            assertThat(get.get().status()).isEqualTo(204);
+            Future<?> post = caller.submit(http.request(url, LONG, 1).postJson("")::send);
+            respond(kept, "");
+            kept.shutdownOutput();
+            assertThatThrownBy(post::get).cause().hasMessage("the connection was refused or closed");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "HTTP/1.1 500 Unasked\r\n\r\n"})
+    void aPostDoesNotUseAConnectionThatWasClosedOrHasSpareBytes(String spare) throws Exception {
+        Future<OutgoingResponse> get = send(LONG);
+        try (Socket first = accept("HTTP/1.1 204 OK\r\n\r\n" + spare)) {
+            get.get();
+            if (spare.isEmpty()) {
+                first.shutdownOutput();
+            }
+            var post = caller.submit(http.request(url, LONG, 1).postJson("")::send);
+            accept("HTTP/1.1 204 OK\r\n\r\n").close();
+            assertThat(post.get().status()).isEqualTo(204);
+        }
+    }
+
+    @Test
+    void anInterruptClosesTheConnection() throws Exception {
+        Future<OutgoingResponse> call = send(LONG);
+        try (Socket socket = accept("")) {
+            caller.shutdownNow();
+            assertThatThrownBy(call::get).hasCauseInstanceOf(InterruptedException.class);
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            8 | '' | 8
+            99999999999999999999 | '' | 600
+            -1 | '' | 0
+            soon | '' | 0
+            Sun, 01 Mar 2026 10:00:30 GMT | '' | 30
+            Sunday, 01-Mar-26 10:00:30 GMT | '' | 30
+            Sun Mar  1 10:00:30 2026 | '' | 30
+            Sun, 01 Mar 2026 09:00:30 GMT | '' | 0
+            Sun, 01 Mar 2026 09:00:30 GMT | Sun, 01 Mar 2026 09:00:10 GMT | 20
+            """)
+    void retryAfterIsSecondsOrADate(String value, String date, long seconds) {
+        var headers =
+                HttpHeaders.of(Map.of("Retry-After", List.of(value), "Date", List.of(date)), (name, text) -> true);
+        assertThat(OutgoingResponse.retryAfterNanos(headers, Instant.parse("2026-03-01T10:00:00Z")))
+                .isEqualTo(Duration.ofSeconds(seconds).toNanos());
     }
 
     @Test
@@ -176,11 +265,11 @@ final class OutgoingHttpIT {
         try (Socket socket = accept(full)) {
             List<Thread> started = Thread.getAllStackTraces().keySet().stream()
                     .filter(thread ->
-                            !before.contains(thread) && thread.getName().matches("HttpClient.*|millrace-http.*"))
+                            !before.contains(thread) && thread.getName().matches("millrace-http.*"))
                     .toList();
             respond(socket, full);
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
-            assertThat(started).hasSizeGreaterThanOrEqualTo(3);
+            assertThat(started).map(Thread::getName).contains("millrace-http", "millrace-http-timer");
             for (Thread thread : started) {
                 thread.join();
             }

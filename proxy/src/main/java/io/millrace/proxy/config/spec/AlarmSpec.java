@@ -3,6 +3,7 @@ package io.millrace.proxy.config.spec;
 import io.millrace.healthcheck.alarm.Alarm;
 import io.millrace.healthcheck.alarm.Alarm.Call;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.http.HostNames;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
 import io.millrace.proxy.config.schema.Located;
@@ -93,7 +94,7 @@ public final class AlarmSpec {
                 text -> {
                     URI url = urlOrNull(text);
                     if (url == null) {
-                        throw Refused.unseen("not valid", URL_EXPECTED);
+                        throw Refused.unseen("not valid" + HostNames.hint(text), URL_EXPECTED);
                     }
                     return url;
                 });

@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.client;
 
+import io.millrace.healthcheck.http.HostNames;
 import io.millrace.proxy.net.tls.PemContext;
 import java.io.IOException;
 import java.net.URI;
@@ -68,7 +69,8 @@ public final class AdminOptions {
         } catch (IllegalArgumentException ignored) {
             // Told of below, like what is an address of something else.
         }
-        throw CommandFailure.misused("--address: \"" + address + "\" (expected: such as http://127.0.0.1:9900)");
+        throw CommandFailure.misused(
+                "--address: \"" + address + "\"" + HostNames.hint(full) + " (expected: such as http://127.0.0.1:9900)");
     }
 
     private String tokenOrNull() throws CommandFailure {

@@ -5,6 +5,8 @@ import io.millrace.healthcheck.http.OutgoingRequest;
 import io.millrace.healthcheck.http.OutgoingResponse;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.value.Workload;
+import io.millrace.proxy.control.RetryAfter;
+import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -43,6 +45,7 @@ public final class DemandReporter {
     private final Set<URI> busy = ConcurrentHashMap.newKeySet();
     private final Set<URI> failing = ConcurrentHashMap.newKeySet();
     private final OutgoingHttp http;
+    private final RetryAfter retryAfter = new RetryAfter();
     private final ThreadPoolExecutor senders;
 
     public DemandReporter(DemandReportConfig config, String balancer, DemandTracker tracker, OutgoingHttp http) {
@@ -81,7 +84,9 @@ public final class DemandReporter {
         }
         Workload load = window.stream().reduce(Workload.ZERO, Workload::plus).times(1.0 / WINDOW);
         tracker.report(config.addressPool(), balancer, load, nowNanos + VALIDITY.toNanos());
-        config.to().stream().filter(busy::add).forEach(url -> senders.execute(() -> post(url, load)));
+        config.to().stream()
+                .filter(url -> retryAfter.remainingNanos(url, NanoClock.now()) == 0 && busy.add(url))
+                .forEach(url -> senders.execute(() -> post(url, load)));
     }
 
     private void post(URI admin, Workload load) {
@@ -100,7 +105,9 @@ public final class DemandReporter {
                 .postJson(body);
         config.headers().byName().forEach(request::header);
         try {
-            onResult(admin, describe(request.send()));
+            OutgoingResponse response = request.send();
+            retryAfter.hold(admin, RetryAfter.nanos(response), NanoClock.now());
+            onResult(admin, describe(response));
         } catch (IOException | InterruptedException failed) {
             onResult(admin, String.valueOf(failed.getMessage()));
         } finally {

@@ -6,6 +6,8 @@ import io.millrace.healthcheck.http.OutgoingRequest;
 import io.millrace.healthcheck.http.OutgoingResponse;
 import io.millrace.proxy.config.value.CaFileType;
 import io.millrace.proxy.config.value.SecretFileType;
+import io.millrace.proxy.control.RetryAfter;
+import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -37,12 +39,13 @@ public final class RegistryClients {
     /** A response that reports no success. */
     public static final class StatusException extends IOException {
         private final int status;
+        private final long retryAfterNanos;
 
         StatusException(int status, String message) {
-            this(status, "status " + status, message);
+            this(status, "status " + status, message, 0);
         }
 
-        private StatusException(int status, String summary, String message) {
+        private StatusException(int status, String summary, String message, long retryAfterNanos) {
             super(summary
                     + (message.isBlank()
                             ? ""
@@ -50,6 +53,7 @@ public final class RegistryClients {
                                     + message.substring(0, Math.min(message.length(), MAX_ERROR_CHARACTERS))
                                             .strip()));
             this.status = status;
+            this.retryAfterNanos = retryAfterNanos;
         }
 
         public int status() {
@@ -58,9 +62,15 @@ public final class RegistryClients {
     }
 
     private final OutgoingHttp http;
+    private final RetryAfter retryAfter = new RetryAfter();
 
     public RegistryClients(OutgoingHttp http) {
         this.http = http;
+    }
+
+    /** The least wait before a request that failed in this way is sent again. */
+    public static long retryAfterNanos(Throwable failure) {
+        return failure instanceof StatusException refused ? refused.retryAfterNanos : 0;
     }
 
     /** Null without a file. */
@@ -111,6 +121,10 @@ public final class RegistryClients {
     /** Reads or changes one Kubernetes object, and returns it. A PATCH is a JSON merge patch. */
     public JsonNode callKubernetes(RegistryServer server, String method, String target, @Nullable JsonNode body)
             throws IOException, InterruptedException {
+        URI url = URI.create(server.url() + target);
+        if (retryAfter.remainingNanos(url, NanoClock.now()) > 0) {
+            throw new IOException("the API server has asked to wait (Retry-After)");
+        }
         HttpRequest.Builder message = HttpRequest.newBuilder()
                 .method(method, HttpRequest.BodyPublishers.ofString(body == null ? "" : body.toString()))
                 .header("User-Agent", "millrace")
@@ -120,6 +134,9 @@ public final class RegistryClients {
             // Reading to the end keeps the connection.
             JsonResponse.require(object != null && response.next() == null);
             return Objects.requireNonNull(object);
+        } catch (StatusException refused) {
+            retryAfter.hold(url, refused.retryAfterNanos, NanoClock.now());
+            throw refused;
         }
     }
 
@@ -154,7 +171,8 @@ public final class RegistryClients {
             throw new StatusException(
                     response.status(),
                     response.describeStatus(),
-                    token == null ? message : message.replace(token, "(token)"));
+                    token == null ? message : message.replace(token, "(token)"),
+                    RetryAfter.nanos(response));
         }
     }
 }

@@ -81,6 +81,7 @@ final class SourceThread {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
             pauseNanos = onFailure(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            pauseNanos = Math.max(pauseNanos, RegistryClients.retryAfterNanos(e));
         } catch (RuntimeException | VirtualMachineError | LinkageError bug) {
             LOG.debug("discovery of pool {}: internal error", set.pool(), bug);
             pauseNanos = onFailure("internal error: " + bug);

@@ -4,6 +4,7 @@ import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.healthcheck.http.OutgoingRequest;
 import io.millrace.healthcheck.http.OutgoingResponse;
 import io.millrace.healthcheck.thread.Backoff;
+import io.millrace.proxy.control.RetryAfter;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.traffic.log.ProcessLog;
@@ -63,6 +64,7 @@ final class ExportSender implements HttpSender, ComponentLoader {
 
     private final OutgoingHttp http;
     private final URI url;
+    private final RetryAfter retryAfter = new RetryAfter();
     private final Map<String, String> headers = new LinkedHashMap<>();
     private final RandomGenerator random = new SplittableRandom(Seeds.next());
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -100,7 +102,10 @@ final class ExportSender implements HttpSender, ComponentLoader {
 
     private Accepted post(HttpRequest.Builder message) throws IOException, InterruptedException {
         long deadlineNanos = NanoClock.now() + TIMEOUT.toNanos();
-        long waitNanos = 0;
+        long waitNanos = retryAfter.remainingNanos(url, NanoClock.now());
+        if (waitNanos >= TIMEOUT.toNanos()) {
+            throw new IOException("the collector has asked to wait (Retry-After)");
+        }
         for (int attempt = 1; !closed.await(waitNanos, TimeUnit.NANOSECONDS); attempt++) {
             waitNanos = RETRY.nanos(attempt, random);
             Duration left = Duration.ofNanos(deadlineNanos - NanoClock.now());
@@ -113,9 +118,9 @@ final class ExportSender implements HttpSender, ComponentLoader {
                     return new Accepted(response.status(), "");
                 }
                 busy = RETRYABLE.contains(response.status());
-                waitNanos = Math.max(
-                        waitNanos,
-                        OutgoingResponse.retryAfterNanos(response.head().headers()));
+                long askedNanos = RetryAfter.nanos(response);
+                retryAfter.hold(url, askedNanos, NanoClock.now());
+                waitNanos = Math.max(waitNanos, askedNanos);
                 throw new IOException(response.describeStatus());
             } catch (IOException failed) {
                 boolean retryable = busy || (failed.getCause() != null && !(failed.getCause() instanceof SSLException));

@@ -188,7 +188,7 @@ public final class Watches implements AutoCloseable {
             } catch (IOException | RuntimeException | VirtualMachineError e) {
                 recoveriesTried = recoveriesBefore;
                 onFailure(e);
-                pauseNanos = BACKOFF.nanos(++failures, random);
+                pauseNanos = Math.max(BACKOFF.nanos(++failures, random), RegistryClients.retryAfterNanos(e));
             }
             if (!attempted) {
                 attempted = true;

@@ -207,7 +207,7 @@ final class JwtPart implements FeaturePart, UpgradePart {
         startedNanos = clock.getAsLong();
         sinceStart = node.inheritance().waiting() ? Set.of() : active;
         // The provider may be behind one of the listeners, which were closed until now.
-        watched.values().stream().filter(WatchedKeys::failing).forEach(WatchedKeys::refresh);
+        watched.values().stream().forEach(WatchedKeys::retryNow);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.auth;
 
+import io.millrace.healthcheck.http.HostNames;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.ScalarType;
@@ -59,7 +60,9 @@ final class KeyLocationType implements ValueType<KeyLocation> {
     private static @Nullable KeyLocation url(String text, Spot spot, Reading reading) {
         URI uri = parseOrNull(text);
         if (uri == null || uri.getHost() == null || uri.getRawUserInfo() != null || uri.getPort() > 65_535) {
-            reading.refuse(spot, "not a valid URL (expected: https://HOST/PATH, without a user name)");
+            reading.refuse(
+                    spot,
+                    "not a valid URL" + HostNames.hint(text) + " (expected: https://HOST/PATH, without a user name)");
             return null;
         }
         String host = uri.getHost();

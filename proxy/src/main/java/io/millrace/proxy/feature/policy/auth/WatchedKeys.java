@@ -5,6 +5,7 @@ import io.millrace.healthcheck.http.OutgoingResponse;
 import io.millrace.healthcheck.thread.Backoff;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.control.RetryAfter;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -49,6 +50,9 @@ final class WatchedKeys implements AutoCloseable {
 
     private volatile long confirmedNanos;
     private volatile @Nullable String failure;
+
+    /** The wait that the last response asked for. Until the timer ends it, no token starts a read. */
+    private volatile long retryAfterNanos;
 
     // Guarded by this.
     private @Nullable CompletableFuture<Void> running;
@@ -156,11 +160,18 @@ final class WatchedKeys implements AutoCloseable {
         if (!keys.equals(tried)) {
             return CompletableFuture.completedFuture(null);
         }
-        if (running == null && clock.getAsLong() - demandedNanos >= DEMAND_INTERVAL_NANOS) {
+        if (running == null && retryAfterNanos == 0 && clock.getAsLong() - demandedNanos >= DEMAND_INTERVAL_NANOS) {
             demandedNanos = clock.getAsLong();
             refresh();
         }
         return running;
+    }
+
+    /** Repeats a failed read, unless the provider has asked to wait. */
+    void retryNow() {
+        if (failing() && retryAfterNanos == 0) {
+            refresh();
+        }
     }
 
     boolean failing() {
@@ -168,6 +179,7 @@ final class WatchedKeys implements AutoCloseable {
     }
 
     private void read() {
+        retryAfterNanos = 0;
         long delayNanos =
                 Math.min(RETRY.nanos(++failuresInARow), source.refresh().toNanos());
         try {
@@ -184,7 +196,7 @@ final class WatchedKeys implements AutoCloseable {
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } finally {
-            finish(delayNanos);
+            finish(Math.max(delayNanos, retryAfterNanos));
         }
     }
 
@@ -194,6 +206,7 @@ final class WatchedKeys implements AutoCloseable {
                 .trusting(source.trusted())
                 .open()) {
             if (response.status() != 200) {
+                retryAfterNanos = RetryAfter.nanos(response);
                 throw new IOException(response.describeStatus());
             }
             String text = response.text();
