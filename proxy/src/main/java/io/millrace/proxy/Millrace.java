@@ -9,9 +9,11 @@ import io.millrace.plugin.HttpFilter;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.control.BorrowedFilter;
 import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.LibraryVersions;
 import io.millrace.proxy.control.client.Problems;
 import io.millrace.proxy.control.report.InForce.BoundListener;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.socket.NettyInternals;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.admin.RunningNode;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -118,7 +121,7 @@ public final class Millrace implements AutoCloseable {
      */
     public void reload(String yaml) {
         String name = file == null ? TEXT_NAME : file.resolveSibling(TEXT_NAME).toString();
-        apply(name, ConfigReader.read(name, yaml));
+        apply(name, () -> ConfigReader.read(name, yaml));
     }
 
     /**
@@ -128,15 +131,17 @@ public final class Millrace implements AutoCloseable {
      * @throws IllegalStateException if the node is closed
      */
     public void reload() {
-        apply(Objects.toString(file, TEXT_NAME), running.reloads().readFile());
+        apply(Objects.toString(file, TEXT_NAME), running.reloads()::readFile);
     }
 
-    private void apply(String name, ConfigReader.Result read) {
+    private void apply(String name, Supplier<ConfigReader.Result> read) {
         synchronized (lifeCycle) {
             requireOpen();
             threads.run(() -> {
                 try {
-                    running.reloads().reloadOrThrow(read);
+                    running.reloads().reloadOrThrow(read.get());
+                } catch (LinkageError wrongLibrary) {
+                    throw MillraceException.of(name, wrongLibrary);
                 } catch (ConfigChangeException refused) {
                     throw MillraceException.of(name, refused);
                 }
@@ -254,6 +259,28 @@ public final class Millrace implements AutoCloseable {
          * @throws IllegalStateException if no configuration was given
          */
         public Millrace start() {
+            String name = Objects.toString(file, TEXT_NAME);
+            try {
+                checkLibraries();
+                return readAndStart();
+            } catch (ConfigChangeException refused) {
+                throw MillraceException.of(name, refused);
+            } catch (LinkageError wrongLibrary) {
+                throw MillraceException.of(name, wrongLibrary);
+            }
+        }
+
+        private static void checkLibraries() throws ConfigChangeException {
+            LibraryVersions libraries = LibraryVersions.read();
+            libraries.require(LibraryVersions.Strict.NETTY);
+            libraries.require(LibraryVersions.Strict.TCNATIVE);
+            NettyInternals.link();
+            if (!libraries.differences().isEmpty()) {
+                LOG.warn("Millrace was tested with other versions of these libraries: {}", libraries.differences());
+            }
+        }
+
+        private Millrace readAndStart() {
             ConfigReader.Valid read = read();
             read.warnings().forEach(warning -> LOG.warn("{}", warning));
             LOG.info("starting an embedded node: it handles no signals, and millrace upgrade cannot replace it");

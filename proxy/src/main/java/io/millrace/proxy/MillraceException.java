@@ -2,6 +2,7 @@ package io.millrace.proxy;
 
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.LibraryVersions;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -32,6 +33,13 @@ public final class MillraceException extends RuntimeException {
         return refused.problems().isEmpty()
                 ? new MillraceException(file, refused.getMessage())
                 : new MillraceException(refused.problems());
+    }
+
+    static MillraceException of(String file, LinkageError cause) {
+        MillraceException failure =
+                new MillraceException(file, LibraryVersions.read().explain(cause));
+        failure.initCause(cause);
+        return failure;
     }
 
     /** The file with the first problem. A configuration that was given as text has the file name {@code (text)}. */

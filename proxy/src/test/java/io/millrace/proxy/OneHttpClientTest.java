@@ -35,9 +35,9 @@ class OneHttpClientTest {
     private static final Pattern SET_UP =
             Pattern.compile("java.net.http.HttpClient.new.*|java.net.URL.(open|getContent).*|.*OutgoingHttp.<init>.*");
 
-    /** The client itself, and those that have no node to ask for it. The demo's load is traffic, not a call to a service. */
-    private static final Set<String> OWNERS = Set.of(
-            "OutgoingHttp$Connections", "NodeFeatures", "Alarms", "AdminClient", "ReadinessCheck", "DemoTraffic");
+    /** Those that have no node to ask for the client. The demo's load is traffic, and LibraryVersions opens only a jar. */
+    private static final Set<String> OWNERS =
+            Set.of("LibraryVersions", "NodeFeatures", "Alarms", "AdminClient", "ReadinessCheck", "DemoTraffic");
 
     @ArchTest
     static final ArchRule othersGetTheClientFromTheirContext = noClasses()
@@ -55,7 +55,7 @@ class OneHttpClientTest {
         assertThat(setUps)
                 .filteredOn(access -> !access.getTargetOwner().isEquivalentTo(OutgoingHttp.class))
                 .map(OneHttpClientTest::owner)
-                .containsOnly("OutgoingHttp$Connections", "DemoTraffic");
+                .containsOnly("LibraryVersions", "DemoTraffic");
     }
 
     @Test

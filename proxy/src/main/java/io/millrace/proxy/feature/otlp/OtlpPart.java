@@ -1,8 +1,11 @@
 package io.millrace.proxy.feature.otlp;
 
 import io.micrometer.core.instrument.Tags;
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.FeaturePart;
+import io.millrace.proxy.control.LibraryVersions;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.TraceSource;
 import io.millrace.proxy.net.transfer.Inheritance;
@@ -20,6 +23,7 @@ final class OtlpPart implements FeaturePart, TraceSource, UpgradePart {
 
     private final Collectors collectors;
     private final Inheritance inheritance;
+    private final boolean embedded = ThreadScope.current().embedded();
     private volatile @Nullable OtlpConfig spansTo;
 
     OtlpPart(Collectors collectors, Inheritance inheritance) {
@@ -28,9 +32,13 @@ final class OtlpPart implements FeaturePart, TraceSource, UpgradePart {
     }
 
     @Override
-    public Prepared<Void> prepare(Config next) {
+    public Prepared<Void> prepare(Config next) throws ConfigChangeException {
         OtlpFeature.Telemetry telemetry = next.find(OtlpFeature.Telemetry.class);
         TracingConfig tracing = telemetry.tracing();
+        boolean exports = telemetry.metrics() != null || (tracing != null && tracing.spans() != null);
+        if (exports && embedded) {
+            LibraryVersions.read().require(LibraryVersions.Strict.OPENTELEMETRY);
+        }
         // Two processes that export the metrics of one node would overwrite each other's series.
         return Prepared.onCommit(() -> inheritance.onceReleased(() -> {
             spansTo = tracing == null ? null : tracing.spans();

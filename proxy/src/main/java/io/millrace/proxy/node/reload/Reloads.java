@@ -4,11 +4,13 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.GuardConfig;
 import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.LibraryVersions;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.client.Problems;
 import io.millrace.proxy.control.report.GuardReport;
@@ -398,6 +400,11 @@ public final class Reloads {
         } catch (ConfigChangeException refused) {
             return refused.problems().isEmpty() ? fail(refused.getMessage()) : refuse(refused.problems());
         } catch (RuntimeException | Error bug) {
+            if (bug instanceof LinkageError wrongLibrary
+                    && ThreadScope.current().embedded()) {
+                LOG.warn("cannot link a class", wrongLibrary);
+                return fail(LibraryVersions.read().explain(wrongLibrary));
+            }
             LOG.error("reload failed by a bug in Millrace, the old configuration keeps running", bug);
             return result(Outcome.FAILED, List.of("a bug in Millrace, which the log tells more of"));
         } catch (Exception refused) {

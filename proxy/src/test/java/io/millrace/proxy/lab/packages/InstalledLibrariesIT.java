@@ -8,7 +8,9 @@ import io.millrace.proxy.lab.Packages;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.lab.UpgradeOutput;
 import io.millrace.proxy.node.Versions;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.MockReceiver;
 import io.millrace.proxy.testing.NotifySocket;
 import io.millrace.proxy.testing.RecordingBackend;
 import java.io.IOException;
@@ -157,6 +159,57 @@ final class InstalledLibrariesIT {
                 }
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.5.7, Netty 4.1., OpenTelemetry 1.49.0", "4.0.0, Netty 4.2.7, OpenTelemetry 1.55.0"})
+    void springBootRunsByTheManualAndEachMissingStepIsNamed(
+            String version, String netty, String telemetry, @TempDir Path project) throws Exception {
+        SpringBootProject boot = new SpringBootProject(repository, project, version);
+        int port = FreePorts.next();
+        int admin = FreePorts.next();
+        try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
+                MockReceiver collector = new MockReceiver()) {
+            String plain = """
+                    admin: { bind: "127.0.0.1:%d" }
+                    listeners: { name: web, bind: "127.0.0.1:%d", protocol: http, routes: [ { pool: app, cache: on } ] }
+                    pools: { name: app, health-check: off, endpoints: [ "%s" ] }
+                    """.formatted(admin, port, backend.address());
+            String traced =
+                    plain + "tracing: { sample: 100%, otlp: { url: '" + collector.respond("/spans", 200, "") + "' } }";
+            Path file = Files.writeString(project.resolve("millrace.yaml"), plain);
+            try (ChildProcess app = boot.start("netty.version", "opentelemetry.version")) {
+                assertThat(app.awaitLine(line -> line.contains("MillraceException:")))
+                        .contains(netty, "netty.version to 4.2.");
+                assertThat(app.awaitExit()).isEqualTo(1);
+            }
+            try (ChildProcess app = boot.start("opentelemetry.version")) {
+                app.awaitCount("Started Gateway", 1);
+                Files.writeString(file, traced);
+                assertThat(curl(admin, "/reload --json {}")).contains(telemetry, "opentelemetry.version to 1.");
+                assertThat(curl(port, "/")).isEqualTo("hello");
+            }
+            Files.writeString(file, plain);
+            try (ChildProcess app = boot.start()) {
+                app.awaitCount("Started Gateway", 1);
+                assertThat(app.awaitLine(line -> line.contains("tested with other versions")))
+                        .contains("jackson-core 2.", "micrometer-core", "caffeine")
+                        .doesNotContain("Netty", "OpenTelemetry");
+                Files.writeString(file, traced);
+                assertThat(curl(admin, "/reload --json {}")).contains("\"ok\"");
+                assertThat(curl(port, "/")).isEqualTo("hello");
+                Await.until("a span", () -> !collector.requests("/spans").isEmpty());
+                assertThat(curl(admin, "/status")).contains(backend.address());
+                assertThat(curl(admin, "/metrics")).contains("millrace_otlp_calls");
+                app.signal("TERM");
+                app.awaitExit();
+                assertThat(app.lines()).noneMatch(line -> line.matches(".*(ERROR|Exception|still run).*"));
+            }
+        }
+    }
+
+    private static String curl(int port, String pathAndOptions) throws Exception {
+        return Shell.HOST.run("curl -sS --noproxy '*' -m 20 127.0.0.1:" + port + pathAndOptions);
     }
 
     private static void assertAdmitsOnly(int port, String known, String unknown) throws Exception {
