@@ -38,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -84,7 +85,7 @@ final class CtlCommand extends Ctl {
         StatusReport status = all.core();
         List<Line> lines = new ArrayList<>();
         lines.add(TopPicture.title(status));
-        lines.addAll(Tables.problems(status.problems(), PROBLEMS));
+        lines.addAll(SummaryLines.of(status.summary(), PROBLEMS, true));
         lines.addAll(all.summaries());
         if (!all.summaries().isEmpty()
                 && status.listeners().isEmpty()
@@ -92,7 +93,8 @@ final class CtlCommand extends Ctl {
             return lines;
         }
         lines.add(Line.plain(""));
-        lines.addAll(Tables.pools(status.pools()));
+        Set<String> unserved = Set.copyOf(status.summary().unservedPools());
+        lines.addAll(Tables.pools(status.pools(), pool -> unserved.contains(pool.name())));
         lines.addAll(all.tables());
         lines.add(Line.plain(""));
         lines.addAll(Tables.listeners(status.listeners()));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A response to {@code GET /status}, as {@code ctl} and {@code top} show it.
  *
- * @param core with its problems also if the node is too old to list them
+ * @param core with its problems and summary, also if the node is too old to send them
  * @param summaries the features' lines above the pools
  * @param tables the features' lines below the pools
  */
@@ -31,9 +31,11 @@ record NodeStatus(StatusReport core, List<Line> summaries, List<Line> tables) {
         for (StatusMember<?> member : StatusMember.all()) {
             status.add(member, answer, problems);
         }
-        return core.problems() != null
+        List<ProblemReport> listed =
+                core.problems() == null ? List.of() : core.problems().items();
+        return core.summary() != null
                 ? status
-                : new NodeStatus(core.withProblems(problems, List.of()), status.summaries, status.tables);
+                : new NodeStatus(core.withProblems(problems, listed), status.summaries, status.tables);
     }
 
     private <T> void add(StatusMember<T> member, AdminClient.Answer answer, List<ProblemReport> problems)

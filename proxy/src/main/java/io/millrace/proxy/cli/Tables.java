@@ -13,12 +13,13 @@ import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.ListenerReport;
 import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.PoolReport;
-import io.millrace.proxy.control.report.ProblemList;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Answers of the admin API as tables. */
@@ -44,12 +45,12 @@ final class Tables {
         }
     }
 
-    /** The problems of a node in at most {@code most} lines. */
-    static List<Line> problems(ProblemList problems, int most) {
-        List<Line> lines = problems.items().stream()
-                .map(problem -> new Line(Tone.of(problem.severity()), problem.text()))
-                .toList();
-        return lines.isEmpty() ? List.of(Line.plain("nothing is wrong")) : Line.first(most, lines, problems.omitted());
+    /** Red is only for unserved clients. */
+    static Tone tone(Condition condition, boolean unserved) {
+        if (unserved) {
+            return Tone.BAD;
+        }
+        return condition.severity() == Severity.CRITICAL ? Tone.WARN : Tone.of(condition.severity());
     }
 
     static List<Line> withNote(List<Line> lines, String noteOrNull) {
@@ -59,7 +60,7 @@ final class Tables {
 
     static List<Line> listeners(List<ListenerReport> listeners) {
         TextTable table =
-                new TextTable("LISTENER", "PROTOCOL", "ADDRESS", "OPEN", "ACCEPTED", "REQUESTS", "FAILED", "P99");
+                new TextTable("LISTENER", "PROTOCOL", "ADDRESS", "OPEN", "ACCEPTED", "REQUESTS", "UNSERVED", "P99");
         for (ListenerReport listener : listeners) {
             table.add(
                     Tone.PLAIN,
@@ -69,7 +70,7 @@ final class Tables {
                     listener.open(),
                     listener.accepted(),
                     listener.exchanges(),
-                    listener.failures(),
+                    listener.unserved(),
                     Words.p99(listener.latency()));
         }
         return table.lines();
@@ -92,11 +93,15 @@ final class Tables {
     }
 
     static List<Line> pools(List<PoolReport> pools) {
+        return pools(pools, pool -> Condition.ofPool(pool).with(pool.recent()).severity() == Severity.CRITICAL);
+    }
+
+    static List<Line> pools(List<PoolReport> pools, Predicate<PoolReport> unserved) {
         TextTable table = new TextTable("POOL", "AVAILABLE", "TIERS", "P50", "P99", "UNSERVED", "STATE");
         for (PoolReport pool : pools) {
             Condition condition = Condition.ofPool(pool).with(pool.recent());
             table.add(
-                    Tone.of(condition.severity()),
+                    tone(condition, unserved.test(pool)),
                     pool.name(),
                     pool.availability(),
                     tiers(pool),
@@ -147,7 +152,7 @@ final class Tables {
                 + event.before() + " -> " + event.after()
                 + (event.drill() != null ? "  [drill]" : "");
         return new Line(
-                event.trouble() ? Tone.BAD : Tone.PLAIN,
+                event.trouble() ? Tone.WARN : Tone.PLAIN,
                 causes.isEmpty() ? text : text + "  (" + String.join("; ", causes) + ")");
     }
 

@@ -7,11 +7,9 @@ import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.client.Screen;
-import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.StatusReport;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -88,15 +86,15 @@ final class TopCommand implements Callable<Integer> {
         StatusReport now = first;
         do {
             Terminal.Size size = terminal.size();
-            List<Line> lines = new ArrayList<>();
+            List<Line> lines;
             try {
                 StatusReport next = NodeStatus.of(client.get("/status")).core();
                 before = now;
                 now = next;
+                lines = new TopPicture(before, now).lines(size.height());
             } catch (CommandFailure silent) {
-                lines.add(new Line(Tone.BAD, silent.getMessage()));
+                lines = new TopPicture(now, now).outdated(size.height(), silent.getMessage());
             }
-            lines.addAll(new TopPicture(before, now).lines(size.height() - lines.size()));
             terminal.draw(lines, size.width());
         } while (!isOverInASecond());
     }

@@ -221,7 +221,7 @@ class CtlIT {
     @Tag("admin")
     void showsOnePictureToAScript() {
         assertThat(millrace("top", "--once")).as(err.toString()).isZero();
-        assertThat(out.toString()).startsWith("test  Millrace ").contains("PER SECOND", "app/" + ONE, "app/" + OTHER);
+        assertThat(out.toString()).startsWith("test  Millrace ").contains("REQ/S", "app/" + ONE, "app/" + OTHER);
     }
 
     @Test
@@ -254,7 +254,7 @@ class CtlIT {
         assertThat(before).matches("[0-9a-f:]{20,}");
         assertThat(shown.strip()).endsWith("\u001b[?25h\u001b[?1049l" + before);
         String picture = shown.substring(shown.indexOf("\u001b[H") + 3, shown.indexOf("\u001b[J"));
-        assertThat(picture).startsWith("test  Millrace ").contains("PER SECOND");
+        assertThat(picture).startsWith("test  Millrace ").contains("REQ/S");
         assertThat(picture.lines().map(line -> line.replaceAll("\u001b\\[[0-9]*[mK]", "")))
                 .hasSizeLessThanOrEqualTo(12)
                 .allMatch(line -> line.length() <= 60);

@@ -1,5 +1,9 @@
 package io.millrace.proxy.cli;
 
+import static io.millrace.proxy.cli.StatusJson.endpoint;
+import static io.millrace.proxy.cli.StatusJson.onBackup;
+import static io.millrace.proxy.cli.StatusJson.repeated;
+import static io.millrace.proxy.cli.StatusJson.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,46 +15,13 @@ import io.millrace.proxy.control.report.ProblemReport.ProblemAction;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.StatusReport;
 import java.util.List;
-import java.util.function.IntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The list of problems, derived from status reports as nodes of several releases send them. */
 class ProblemsTest {
 
-    private static StatusReport status(String members) throws CommandFailure {
-        String json = "{'node': {'readiness': {'ready': true}}, " + members + "}";
-        return NodeStatus.of(new AdminClient.Answer(200, json.replace('\'', '"')))
-                .core();
-    }
-
     private static List<String> lines(StatusReport status) {
-        return Tables.problems(status.problems(), 20).stream().map(Line::text).toList();
-    }
-
-    private static String endpoint(String name, String zone, String health, int share) {
-        return ("{'name': '%s', 'zone': '%s', 'state': 'ready', 'weight': 1, 'ejection': 'none', 'health': '%s',"
-                        + " 'healthForMillis': 3000, 'share': %d}")
-                .formatted(name, zone, health, share);
-    }
-
-    /** A pool that has moved from zone a, which has one endpoint, to zone b. */
-    private static String onBackup(String name, String healthInA, String members) {
-        return """
-                {'name': '%s', 'mode': 'normal', 'tiers': [{'tier': 0, 'share': 0}, {'tier': 1, 'share': 100}], %s
-                 'zones': [{'name': 'a', 'tier': 0, 'available': %d, 'endpoints': [%s]},
-                           {'name': 'b', 'tier': 1, 'available': 1, 'endpoints': [%s]}]}
-                """.formatted(
-                        name,
-                        members,
-                        healthInA.equals("up") ? 1 : 0,
-                        endpoint("one", "a", healthInA, 0),
-                        endpoint("two", "b", "up", 100));
-    }
-
-    private static String repeated(int count, IntFunction<String> item) {
-        return IntStream.range(0, count).mapToObj(item).collect(Collectors.joining(", ", "[", "]"));
+        return status.problems().items().stream().map(ProblemReport::text).toList();
     }
 
     @Test
@@ -120,8 +91,14 @@ class ProblemsTest {
                 + "}, 'links': [{'name': 'line', 'state': 'down', 'cause': 'no carrier'}]");
         assertThat(status.problems().items()).hasSize(100);
         assertThat(status.problems().omitted()).isEqualTo(51);
-        assertThat(lines(status)).startsWith("link line: DOWN (no carrier)").endsWith("... and 132 more");
-        assertThat(Tables.problems(status.problems(), 1000)).map(Line::text).endsWith("... and 51 more");
+        assertThat(lines(status)).startsWith("link line: DOWN (no carrier)");
+        assertThat(SummaryLines.of(status.summary(), 20, true))
+                .map(Line::text)
+                .contains("link line: DOWN (no carrier)")
+                .endsWith("... and 132 more");
+        assertThat(SummaryLines.of(status.summary(), 1000, true))
+                .map(Line::text)
+                .endsWith("... and 51 more");
     }
 
     @Test
@@ -139,7 +116,10 @@ class ProblemsTest {
     void aNewerNodeHasItsOwnListAndUnknownWords() throws CommandFailure {
         String pool = onBackup("p", "dazed", "'novelty': {'a': [1]},").replace("normal", "novel");
         StatusReport status = status("'pools': [" + pool + "], 'listeners': [{'name': 'web', 'protocol': 'quic'}],"
-                + " 'problems': {'items': [{'severity': 'dire', 'text': 'something new'}]}");
+                + " 'problems': {'items': [{'severity': 'dire', 'text': 'something new'}]},"
+                + " 'summary': {'clients': {'severity': 'dire', 'text': 'odd', 'detail': ''},"
+                + " 'causes': [{'cause': {'severity': 'dire', 'text': 'something new'}}]}");
+        assertThat(SummaryLines.of(status.summary(), 20, true)).map(Line::text).containsExactly("odd", "something new");
         assertThat(lines(status)).containsExactly("something new");
         assertThat(new TopPicture(status, status).lines(100))
                 .map(Line::text)

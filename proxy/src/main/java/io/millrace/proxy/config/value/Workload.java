@@ -35,7 +35,7 @@ public record Workload(
         public String format(double amount) {
             return switch (this) {
                 case REQUESTS -> number(amount) + " requests/s";
-                case CONNECTIONS -> number(amount) + " connections";
+                case CONNECTIONS -> number(amount) + (number(amount).equals("1") ? " connection" : " connections");
                 case BANDWIDTH -> BitRate.format(Math.round(amount));
             };
         }

@@ -20,8 +20,14 @@ public record Line(Tone tone, String text) {
 
     /** The line as a screen of {@code width} columns shows it. */
     public String shown(int width, boolean coloured) {
-        String cut = text.length() > width ? text.substring(0, width) : text;
+        String cut = text.length() > width ? shortened(width) : text;
         return coloured ? tone.paint(cut) : cut;
+    }
+
+    /** Cuts between words, because a part of a number reads as another number. */
+    private String shortened(int width) {
+        int end = text.lastIndexOf(' ', width - "...".length());
+        return end < width / 2 ? text.substring(0, width) : text.substring(0, end) + "...";
     }
 
     /** At most {@code most} of some lines; the last one says how many are missing. */

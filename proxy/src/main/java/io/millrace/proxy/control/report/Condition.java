@@ -44,6 +44,12 @@ public record Condition(@Nullable Severity severity, String words) {
         if (Boolean.TRUE.equals(endpoint.drilled()) && health != Health.DOWN) {
             return new Condition(Severity.MANUAL, "down by a drill");
         }
+        return ofHealth(endpoint);
+    }
+
+    /** By its health checks alone. */
+    static Condition ofHealth(EndpointReport endpoint) {
+        Health health = endpoint.health();
         String since = " for " + Words.lasting(endpoint.healthForMillis());
         if (health == null) {
             return new Condition(Severity.WARNING, Words.word(health) + since);
@@ -75,7 +81,8 @@ public record Condition(@Nullable Severity severity, String words) {
             share += tier.tier() > 0 ? tier.share() : 0;
         }
         if (share == 0) {
-            return new Condition(null, "fine");
+            OutcomeReport recent = OutcomeReport.orNone(pool.recent());
+            return new Condition(null, recent.manyUnserved() ? recent.shares() : "fine");
         }
         return new Condition(
                 Severity.WARNING,

@@ -1,20 +1,21 @@
 package io.millrace.proxy.control.report;
 
-import io.millrace.healthcheck.AdminState;
+import io.millrace.healthcheck.tier.Mode;
 import io.millrace.proxy.control.report.ClusterReport.PeerReport;
 import io.millrace.proxy.control.report.GuardReport.GuardState;
 import io.millrace.proxy.control.report.PoolReport.ZoneReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.RolloutReport.RolloutState;
 import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
+import io.millrace.proxy.control.report.Topic.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Derives the problems of the node, its cluster, its pools and its overrides from a status report. */
@@ -28,10 +29,19 @@ final class CoreProblems {
 
     private final List<ProblemReport> found = new ArrayList<>();
 
-    private CoreProblems() {}
+    private final ZoneCauses zones;
+    private final Set<String> routedPools;
+
+    private CoreProblems(StatusReport status) {
+        zones = new ZoneCauses(status.pools());
+        routedPools = status.listeners().stream()
+                .flatMap(listener -> listener.routes().stream())
+                .flatMap(route -> Stream.concat(Stream.ofNullable(route.pool()), route.pools().stream()))
+                .collect(Collectors.toSet());
+    }
 
     static List<ProblemReport> of(StatusReport status) {
-        CoreProblems problems = new CoreProblems();
+        CoreProblems problems = new CoreProblems(status);
         problems.ofNode(status);
         if (status.reload() != null) {
             problems.ofReload(status.reload());
@@ -40,7 +50,7 @@ final class CoreProblems {
             problems.ofCluster(status.cluster());
         }
         status.listeners().forEach(problems::ofListener);
-        problems.ofZones(status.pools());
+        problems.found.addAll(problems.zones.listed());
         status.pools().forEach(problems::ofPool);
         status.pools().forEach(problems::ofEndpoints);
         status.overrides().forEach(problems::ofOverride);
@@ -52,7 +62,8 @@ final class CoreProblems {
         ReadyReport readiness = status.node().readiness();
         if (!readiness.ready()) {
             found.add(ProblemReport.of(
-                    "ready", Severity.CRITICAL, "this node is not ready: " + Words.list(readiness.reasons())));
+                            "ready", Severity.CRITICAL, "this node is not ready: " + Words.list(readiness.reasons()))
+                    .survivable());
         }
         if (status.state() != null) {
             status.state().problems().forEach(problem -> add(Severity.CRITICAL, problem));
@@ -100,7 +111,8 @@ final class CoreProblems {
 
     private void ofListener(ListenerReport listener) {
         if (listener.paused()) {
-            add(Severity.WARNING, ListenerReport.pausedProblem(listener.name()));
+            found.add(ProblemReport.of(Severity.WARNING, ListenerReport.pausedProblem(listener.name()))
+                    .withImpact(Severity.CRITICAL));
         }
         if (listener.http3Problem() != null) {
             add(
@@ -108,26 +120,6 @@ final class CoreProblems {
                     "listener " + listener.name() + ": HTTP/3 is off, because the QUIC library cannot be loaded: "
                             + listener.http3Problem());
         }
-    }
-
-    /** A zone that is down in several pools has one cause, and can be drained in all of them at once. */
-    private void ofZones(List<PoolReport> pools) {
-        Map<String, List<ZoneReport>> byName = pools.stream()
-                .flatMap(pool -> pool.zones().stream())
-                .collect(Collectors.groupingBy(ZoneReport::name, LinkedHashMap::new, Collectors.toList()));
-        byName.forEach((name, parts) -> {
-            long down = parts.stream().filter(CoreProblems::isDown).count();
-            if (down > 1) {
-                String text = "zone " + name + ": no available endpoint in " + down + " of " + parts.size() + " pools";
-                found.add(ProblemReport.of("zone " + name, Severity.CRITICAL, text)
-                        .offering("drain", null, name, null));
-            }
-        });
-    }
-
-    private static boolean isDown(ZoneReport zone) {
-        return zone.available() == 0
-                && zone.endpoints().stream().anyMatch(each -> each.state() == AdminState.READY && each.weight() > 0);
     }
 
     private void ofPool(PoolReport pool) {
@@ -138,10 +130,17 @@ final class CoreProblems {
                 .map(ZoneReport::name)
                 .toList();
         if (severity == Severity.WARNING && !backups.isEmpty()) {
-            found.add(onBackups(pool, condition.words() + "; served by " + Words.list(backups)));
+            found.add(onBackups(pool, condition.words() + "; served by " + Words.list(backups))
+                    .survivable()
+                    .following(ZoneCauses.suspects(pool, zone -> zone.tier() == 0)));
         } else if (severity != null) {
             String count = "; " + pool.availability() + " endpoints are available";
-            found.add(inPool(pool, "service", severity, condition.words() + count));
+            List<Topic> suspects = new ArrayList<>(ZoneCauses.suspects(pool, zone -> true));
+            suspects.add(Kind.POOL_WEAKENED.of(pool.name()));
+            ProblemReport problem = inPool(pool, "service", severity, condition.words() + count)
+                    .following(suspects)
+                    .explaining(severity == Severity.CRITICAL ? List.of(Kind.POOL_LOST.of(pool.name())) : List.of());
+            found.add(routedPools.contains(pool.name()) && !servesInPanic(pool) ? problem : problem.survivable());
         }
         Double failed = pool.failedPercent();
         // A node that reports outcomes lists this problem itself, with its cause.
@@ -150,7 +149,13 @@ final class CoreProblems {
         }
     }
 
-    private static boolean hasTraffic(ZoneReport zone) {
+    /** The health check may be wrong, or the cache may cover the errors. */
+    private static boolean servesInPanic(PoolReport pool) {
+        OutcomeReport recent = OutcomeReport.orNone(pool.recent());
+        return pool.mode() == Mode.PANIC && recent.served() + recent.covered() > 0 && !recent.manyUnserved();
+    }
+
+    static boolean hasTraffic(ZoneReport zone) {
         return zone.endpoints().stream().anyMatch(endpoint -> endpoint.share() > 0);
     }
 
@@ -167,7 +172,7 @@ final class CoreProblems {
         List<ZoneReport> weak = primaries.stream()
                 .filter(zone -> zone.available() < zone.endpoints().size())
                 .toList();
-        return weak.size() == 1 && isDown(weak.get(0))
+        return weak.size() == 1 && ZoneCauses.isDown(weak.get(0))
                 ? problem.offering("drain", pool.name(), weak.get(0).name(), null)
                 : problem;
     }
@@ -185,8 +190,17 @@ final class CoreProblems {
             if (severity != null && severity != Severity.MANUAL) {
                 String name = pool.name() + "/" + endpoint.name();
                 String id = "endpoint " + name + " " + endpoint.zone();
+                Topic address = Kind.ENDPOINT_LOST.of(endpoint.name());
                 failing.add(new ProblemReport(id, severity, name + ": " + condition.words(), pool.name(), null)
-                        .offering("drain", pool.name(), endpoint.zone(), endpoint.name()));
+                        .offering("drain", pool.name(), endpoint.zone(), endpoint.name())
+                        .survivable()
+                        .explaining(List.of(
+                                address,
+                                Kind.ZONE_WEAKENED.of(pool.name(), endpoint.zone()),
+                                Kind.POOL_WEAKENED.of(pool.name())))
+                        .following(List.of(
+                                Kind.ZONE_LOST.of(pool.name(), endpoint.zone()),
+                                ZoneCauses.isDrilled(endpoint) ? Topic.DRILL : address)));
             }
         }
         if (failing.size() <= MAX_ENDPOINTS) {
@@ -195,7 +209,11 @@ final class CoreProblems {
         }
         ProblemReport worst = Collections.min(failing, Comparator.comparing(ProblemReport::severity));
         String words = failing.size() + " of " + pool.endpoints().size() + " endpoints are not up; for example, ";
-        found.add(inPool(pool, "endpoints", worst.severity(), words + worst.text()));
+        found.add(inPool(pool, "endpoints", worst.severity(), words + worst.text())
+                .with(worst.relations())
+                .explaining(failing.stream()
+                        .flatMap(each -> each.relations().explains().stream())
+                        .toList()));
     }
 
     private void ofOverride(OverrideReport override) {
@@ -209,18 +227,19 @@ final class CoreProblems {
         String text = what + ": " + wish + Words.whoAndWhy(override.until(), override.by(), override.reason())
                 + Words.where(override.scope(), override.node());
         found.add(ProblemReport.of(Severity.MANUAL, text)
-                .offering("restore", override.pool(), override.zone(), override.endpoint()));
+                .offering("restore", override.pool(), override.zone(), override.endpoint())
+                .explaining(zones.closedBy(override)));
     }
 
     private void ofHold(HoldReport hold) {
-        add(
-                Severity.MANUAL,
-                "pool " + hold.pool() + ": tier " + hold.tier() + " is held until a failback, since "
-                        + Words.instant(hold.at()) + Words.where(hold.scope(), hold.node())
-                        + (hold.unused() ? " (no client has used the backup yet)" : ""));
+        String text = "pool " + hold.pool() + ": tier " + hold.tier() + " is held until a failback, since "
+                + Words.instant(hold.at()) + Words.where(hold.scope(), hold.node())
+                + (hold.unused() ? " (no client has used the backup yet)" : "");
+        found.add(ProblemReport.of(Severity.MANUAL, text)
+                .following(List.of(Kind.POOL_RECOVERED.of(hold.pool()), Kind.POOL_WEAKENED.of(hold.pool()))));
     }
 
     private void add(Severity severity, String text) {
-        found.add(ProblemReport.of(severity, text));
+        found.add(ProblemReport.of(severity, text).survivable());
     }
 }

@@ -33,6 +33,10 @@ public record ListenerReport(
         @JsonPropertyDescription("Requests that did not end with a backend response")
         long failures,
 
+        @JsonPropertyDescription(
+                "Requests and connections that failed, were abandoned or were shed; missing in older releases")
+        Long unserved,
+
         @JsonPropertyDescription("Missing if there was no response in the last minute")
         LatencyReport latency,
 

@@ -25,16 +25,65 @@ public record OutcomeReport(
         @JsonPropertyDescription("The severity of that problem; missing without one") @Nullable
         Severity severity) {
 
+    public static final OutcomeReport NONE = new OutcomeReport(0, 0, 0, 0, 0, 0, null, null);
+
+    public static OutcomeReport orNone(@Nullable OutcomeReport report) {
+        return report == null ? NONE : report;
+    }
+
+    public long total() {
+        return served + covered + refused + unserved();
+    }
+
+    long unserved() {
+        return failed + abandoned + shed;
+    }
+
+    public double unservedPercent() {
+        return 100.0 * unserved() / Math.max(1, total());
+    }
+
+    /** A busy site always loses a few clients. */
+    boolean manyUnserved() {
+        return unservedPercent() >= 1;
+    }
+
+    OutcomeReport plus(OutcomeReport other) {
+        return new OutcomeReport(
+                served + other.served,
+                failed + other.failed,
+                abandoned + other.abandoned,
+                covered + other.covered,
+                shed + other.shed,
+                refused + other.refused,
+                null,
+                null);
+    }
+
+    /** For example "480 served, 2 shed". */
+    String counts() {
+        return total() == 0
+                ? "no request or connection ended"
+                : Stream.of(
+                                served + " served",
+                                failed + " failed",
+                                abandoned + " abandoned",
+                                shed + " shed",
+                                covered + " stale",
+                                refused + " refused")
+                        .filter(each -> !each.startsWith("0 "))
+                        .collect(Collectors.joining(", "));
+    }
+
     /** The shares of the outcomes that clients or the cache suffer from, such as "40 % abandoned, 2 % shed". */
     String shares() {
-        long total = served + failed + abandoned + covered + shed + refused;
         return Stream.of(
                         Map.entry("failed", failed),
                         Map.entry("abandoned", abandoned),
                         Map.entry("shed", shed),
-                        Map.entry("covered", covered))
+                        Map.entry("stale", covered))
                 .filter(each -> each.getValue() > 0)
-                .map(each -> Percent.coarse(100.0 * each.getValue() / total) + " " + each.getKey())
+                .map(each -> Percent.coarse(100.0 * each.getValue() / total()) + " " + each.getKey())
                 .collect(Collectors.joining(", "));
     }
 }

@@ -3,13 +3,13 @@ package io.millrace.proxy.control.report;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The problems of a node, as the console, {@code ctl status} and {@code top} show them. */
+/** The problems of a node, as a flat list. */
 @NullMarked
 public record ProblemList(
         @JsonPropertyDescription("Worst first; at most 100") List<ProblemReport> items,
@@ -19,22 +19,29 @@ public record ProblemList(
 
     private static final int MAX_ITEMS = 100;
 
-    /** A pure function of the other members, so that a client can apply it to the status of an older node. */
-    public static ProblemList of(StatusReport status, List<ProblemReport> ofFeatures, List<ProblemReport> watched) {
-        List<ProblemReport> all = merged(CoreProblems.of(status), ofFeatures, watched);
-        all.sort(Comparator.comparing(ProblemReport::severity));
+    static ProblemList of(List<ProblemReport> problems) {
+        List<ProblemReport> all = new ArrayList<>(problems);
+        all.sort(Comparator.comparing(ProblemReport::severity, Comparator.nullsLast(Comparator.naturalOrder())));
         int kept = Math.min(MAX_ITEMS, all.size());
         return new ProblemList(List.copyOf(all.subList(0, kept)), all.size() - kept);
     }
 
     /** Unserved clients come first. Their problem replaces a plainer one with its ID. */
-    private static List<ProblemReport> merged(
+    static List<ProblemReport> merged(
             List<ProblemReport> core, List<ProblemReport> ofFeatures, List<ProblemReport> watched) {
-        Set<String> replaced = watched.stream().map(ProblemReport::id).collect(Collectors.toSet());
         List<ProblemReport> all = new ArrayList<>(watched);
-        Stream.concat(core.stream(), ofFeatures.stream())
-                .filter(problem -> !replaced.contains(problem.id()))
-                .forEach(all::add);
+        Map<String, Integer> positions = new HashMap<>();
+        for (int i = 0; i < watched.size(); i++) {
+            positions.put(watched.get(i).id(), i);
+        }
+        Stream.concat(core.stream(), ofFeatures.stream()).forEach(problem -> {
+            Integer position = positions.get(problem.id());
+            if (position == null) {
+                all.add(problem);
+            } else {
+                all.set(position, all.get(position).with(problem.relations()));
+            }
+        });
         return all;
     }
 }

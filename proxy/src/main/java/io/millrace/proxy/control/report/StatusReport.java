@@ -50,10 +50,14 @@ public record StatusReport(
         WarmUpReport warmUp,
 
         @JsonPropertyDescription("What an operator has to know now; missing in older releases")
-        ProblemList problems) {
+        ProblemList problems,
+
+        @JsonPropertyDescription("What clients get, and the problems by cause; missing in older releases")
+        Summary summary) {
 
     /** This report with the problems that follow from its other members, and those that the node has watched arise. */
     public StatusReport withProblems(List<ProblemReport> ofFeatures, List<ProblemReport> watched) {
+        List<ProblemReport> all = ProblemList.merged(CoreProblems.of(this), ofFeatures, watched);
         return new StatusReport(
                 at,
                 uptimeMillis,
@@ -71,6 +75,7 @@ public record StatusReport(
                 lastReload,
                 reload,
                 warmUp,
-                ProblemList.of(this, ofFeatures, watched));
+                ProblemList.of(all),
+                Summary.of(this, all));
     }
 }

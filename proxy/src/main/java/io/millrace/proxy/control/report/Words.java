@@ -56,6 +56,11 @@ public final class Words {
         return String.join(", ", texts);
     }
 
+    /** At most three names, and the number of the others. */
+    static String some(List<String> names) {
+        return names.size() <= 3 ? list(names) : list(names.subList(0, 3)) + " and " + (names.size() - 3) + " more";
+    }
+
     /** A constant as the API writes it. Null stands for a constant that only a newer release has. */
     public static String word(@Nullable Enum<?> constant) {
         return constant == null

@@ -212,7 +212,9 @@ final class PoolForecast {
             outcome.unserved(
                     "pool " + name,
                     "would be left with nothing: none of its %d endpoints could serve%s"
-                            .formatted(members.size(), demand.known() ? " its peak of " + demand : ""));
+                            .formatted(
+                                    members.size(),
+                                    demand.known() ? " its peak of " + PredictionText.firstMeasure(demand) : ""));
             return false;
         }
         if (working < 1 - EPSILON) {

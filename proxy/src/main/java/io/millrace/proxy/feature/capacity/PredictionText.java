@@ -117,7 +117,7 @@ public final class PredictionText {
                 ratio == null ? "-" : Percent.compact(ratio));
     }
 
-    private static String firstMeasure(@Nullable Workload workload) {
+    static String firstMeasure(@Nullable Workload workload) {
         return workload == null
                 ? "-"
                 : Stream.of(Workload.Measure.values())
@@ -127,12 +127,12 @@ public final class PredictionText {
                         .orElse("-");
     }
 
-    /** For example "x1.50", or "from idle" for a standby. */
+    /** For example "x1.50", or "idle now" for a standby. */
     static String growth(Destination destination) {
         if (destination.lost() || destination.shareAfter() == 0) {
             return "-";
         }
-        return destination.growth() == null ? "from idle" : String.format(Locale.ROOT, "x%.2f", destination.growth());
+        return destination.growth() == null ? "idle now" : String.format(Locale.ROOT, "x%.2f", destination.growth());
     }
 
     /** The first row holds the titles. An empty line follows the table. */

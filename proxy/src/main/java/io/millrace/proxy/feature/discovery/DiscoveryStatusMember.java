@@ -7,6 +7,7 @@ import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.client.TextTable;
 import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.ProblemReport;
+import io.millrace.proxy.control.report.Topic;
 import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,11 +47,17 @@ final class DiscoveryStatusMember extends StatusMember<DiscoveryStatusMember.Dis
                                 each.cause(),
                                 each.endpoints());
                 problems.add(new ProblemReport(
-                        "discovery " + each.pool(),
-                        each.endpoints() == 0 ? ProblemReport.Severity.CRITICAL : ProblemReport.Severity.WARNING,
-                        text,
-                        each.pool(),
-                        null));
+                                "discovery " + each.pool(),
+                                each.endpoints() == 0
+                                        ? ProblemReport.Severity.CRITICAL
+                                        : ProblemReport.Severity.WARNING,
+                                text,
+                                each.pool(),
+                                null)
+                        .survivable()
+                        .following(List.of())
+                        .explaining(
+                                each.endpoints() == 0 ? List.of(Topic.Kind.POOL_WEAKENED.of(each.pool())) : List.of()));
             }
         }
         if (report.storeProblem() != null) {
@@ -67,7 +74,7 @@ final class DiscoveryStatusMember extends StatusMember<DiscoveryStatusMember.Dis
         TextTable table = new TextTable("POOL", "DISCOVERY", "STATE", "ENDPOINTS", "AGE");
         for (DiscoveryStatus each : report.pools()) {
             table.add(
-                    each.troubled() ? Tone.BAD : Tone.PLAIN,
+                    each.troubled() ? Tone.WARN : Tone.PLAIN,
                     each.pool(),
                     each.source(),
                     each.stale() ? "stale" : each.state(),

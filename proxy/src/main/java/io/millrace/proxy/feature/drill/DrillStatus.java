@@ -4,12 +4,14 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.Topic;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.drill.report.DrillProgress;
 import io.millrace.proxy.net.loop.WallClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -107,12 +109,15 @@ public record DrillStatus(
     }
 
     public static List<ProblemReport> listProblems(DrillStatus running) {
-        ProblemReport title = ProblemReport.of(Severity.MANUAL, running.describe());
+        Stream<Topic> targets = running.targets().stream().map(Topic.Kind.TARGET::of);
+        ProblemReport title = ProblemReport.of(Severity.MANUAL, running.describe())
+                .explaining(Stream.concat(Stream.of(Topic.DRILL), targets).toList());
         return running.alarm() == null
                 ? List.of(title)
                 : List.of(
                         title,
-                        ProblemReport.of("hold", Severity.CRITICAL, "the hold continues, although " + running.alarm()));
+                        ProblemReport.of("hold", Severity.CRITICAL, "the hold continues, although " + running.alarm())
+                                .survivable());
     }
 
     private static long seconds(Instant from, Instant to) {

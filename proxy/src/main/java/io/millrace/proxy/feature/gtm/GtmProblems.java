@@ -20,6 +20,7 @@ import org.jspecify.annotations.NullMarked;
 final class GtmProblems {
 
     private static final int MAX_OF_A_KIND = 3;
+    private static final int MAX_POOLS = 100;
 
     private final List<GtmProblem> found = new ArrayList<>();
 
@@ -58,7 +59,8 @@ final class GtmProblems {
                 file -> new GtmProblem(
                         false,
                         "GeoIP file " + file.path() + " cannot be reloaded",
-                        file.problem() + "; the old data stays in use"),
+                        file.problem() + "; the old data stays in use",
+                        List.of()),
                 "GeoIP files cannot be reloaded");
         problems.found.sort(Comparator.comparing(problem -> !problem.critical()));
         return problems.found;
@@ -73,13 +75,26 @@ final class GtmProblems {
             found.add(new GtmProblem(
                     first.critical(),
                     matching.size() + " " + plural,
-                    "for example, " + first.summary() + ": " + first.detail()));
+                    "for example, " + first.summary() + ": " + first.detail(),
+                    matching.stream()
+                            .limit(MAX_POOLS)
+                            .flatMap(each -> describe.apply(each).addressPools().stream())
+                            .distinct()
+                            .limit(MAX_POOLS)
+                            .toList()));
         }
     }
 
     private static GtmProblem ofPolicy(boolean critical, PolicyStatus policy, String what) {
         return new GtmProblem(
-                critical, policy.id().service() + " (policy " + policy.id().policy() + ") " + what, policy.describe());
+                critical,
+                policy.id().service() + " (policy " + policy.id().policy() + ") " + what,
+                policy.describe(),
+                policy.pools(PoolRole.DEFAULT).stream()
+                        .filter(pool -> !pool.available())
+                        .map(AddressPoolStatus::name)
+                        .limit(MAX_POOLS)
+                        .toList());
     }
 
     private static GtmProblem ofPool(boolean critical, AddressPoolStatus pool, String what) {
@@ -92,7 +107,8 @@ final class GtmProblems {
                 critical,
                 "address pool " + pool.name() + " " + what,
                 pool.availableAddresses() + " of " + pool.addresses().size() + " available, "
-                        + pool.pool().requiredAddresses() + " required" + addresses);
+                        + pool.pool().requiredAddresses() + " required" + addresses,
+                pool.available() ? List.of() : List.of(pool.name()));
     }
 
     /** Overrides are listed separately, so their details are left out. */

@@ -49,6 +49,8 @@ final class KubernetesStatusMember extends StatusMember<KubernetesReport> {
     public List<Line> table(KubernetesReport report) {
         return Line.first(
                 SHOWN_WARNINGS,
-                report.warnings().stream().map(text -> new Line(Tone.BAD, text)).toList());
+                report.warnings().stream()
+                        .map(text -> new Line(Tone.WARN, text))
+                        .toList());
     }
 }

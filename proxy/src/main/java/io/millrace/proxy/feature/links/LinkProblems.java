@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.links;
 import io.millrace.healthcheck.link.LinkState;
 import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.Topic;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.links.LinkReport.LinkDrain;
 import io.millrace.proxy.feature.links.LinkReport.LinkRole;
@@ -27,7 +28,10 @@ public final class LinkProblems {
             String name = "link " + link.name();
             if (isFailed(link)) {
                 Severity severity = link.state() == LinkStatus.State.DOWN ? Severity.CRITICAL : Severity.WARNING;
-                found.add(ProblemReport.of(name, severity, name + ": " + failure(link)));
+                found.add(ProblemReport.of(name, severity, name + ": " + failure(link))
+                        .survivable()
+                        .explaining(paths(link))
+                        .following(List.of(Topic.Kind.TARGET.of(name))));
             }
             if (link.warning() != null) {
                 found.add(ProblemReport.of("load of " + name, Severity.WARNING, link.warning()));
@@ -36,15 +40,24 @@ public final class LinkProblems {
             if (drain != null) {
                 String text = name + ": draining" + Words.whoAndWhy(drain.until(), drain.by(), drain.reason())
                         + Words.where(drain.scope(), drain.node());
-                found.add(ProblemReport.of(Severity.MANUAL, text).offering("restore-link", null, null, link.name()));
+                found.add(ProblemReport.of(Severity.MANUAL, text)
+                        .offering("restore-link", null, null, link.name())
+                        .explaining(paths(link)));
             }
             link.zones().stream()
                     .filter(zone -> zone.active() && zone.role() == LinkRole.BACKUP)
                     .forEach(zone -> onBackup.add(zoneName(zone)));
         }
-        onBackup.forEach(
-                zone -> found.add(ProblemReport.of(Severity.WARNING, "zone " + zone + " uses its backup links")));
+        onBackup.forEach(zone -> found.add(ProblemReport.of(Severity.WARNING, "zone " + zone + " uses its backup links")
+                .following(List.of(Topic.Kind.LINK_TO_ZONE_LOST.of(zone)))));
         return found;
+    }
+
+    private static List<Topic> paths(LinkReport link) {
+        return link.zones().stream()
+                .filter(zone -> link.drained() || zone.state() != LinkState.UP)
+                .map(zone -> Topic.Kind.LINK_TO_ZONE_LOST.of(zoneName(zone)))
+                .toList();
     }
 
     public static boolean isFailed(LinkReport link) {

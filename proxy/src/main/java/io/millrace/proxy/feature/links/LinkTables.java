@@ -42,9 +42,6 @@ final class LinkTables {
     }
 
     private static Tone tone(LinkReport link) {
-        if (link.state() == LinkStatus.State.DOWN) {
-            return Tone.BAD;
-        }
         if (LinkProblems.isFailed(link) || link.warning() != null) {
             return Tone.WARN;
         }

@@ -75,6 +75,7 @@ import java.util.function.ToLongFunction;
 public final class Reporter {
 
     private static final int EVENTS_SHOWN = 100;
+    private static final Set<Outcome> UNSERVED = Set.of(Outcome.FAILED, Outcome.ABANDONED, Outcome.SHED);
 
     private final Node node;
     private volatile List<String> frozenReasons;
@@ -128,6 +129,7 @@ public final class Reporter {
                 ReloadReport.ofOrNull(reloading.reloads().lastOrNull()),
                 reloading.status(),
                 node.warmUp(),
+                null,
                 null);
     }
 
@@ -214,6 +216,7 @@ public final class Reporter {
                 listener.httpCounters().failures().values().stream()
                         .mapToLong(LongAdder::sum)
                         .sum(),
+                listener.outcomes().snapshot().count(UNSERVED),
                 LatencyReport.ofOrNull(figures.listener(listener.name())),
                 bound.config().http3() ? QuicRouter.unavailability() : null,
                 node.problems().recent(listener.outcomes()));
@@ -263,7 +266,7 @@ public final class Reporter {
                 tiers(pool, status),
                 zones,
                 unavailable,
-                pool.counters().outcomes().snapshot().count(Set.of(Outcome.FAILED, Outcome.ABANDONED, Outcome.SHED)),
+                pool.counters().outcomes().snapshot().count(UNSERVED),
                 pool.counters().connectFailovers().sum(),
                 pool.counters().replays().sum(),
                 LatencyReport.ofOrNull(figures.pool(pool.name())),

@@ -129,7 +129,10 @@ record Explanation(String cause, String advice) {
     }
 
     private static Explanation timeout(String key, String relief) {
-        return of("the backends are slow or overloaded, and time out", relief + ", or raise " + key);
+        return of(
+                "responses time out",
+                "for long polls and slow requests, raise the route's " + key + "; if the backends are overloaded, "
+                        + relief);
     }
 
     private static Explanation of(String cause, String advice) {

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class ProblemWatch {
 
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final OutcomeReport NO_TRAFFIC = new OutcomeReport(0, 0, 0, 0, 0, 0, null, null);
 
     private final UnservedClients clients = new UnservedClients();
     private final ProblemAlarms clientAlarms;
@@ -70,13 +69,13 @@ public final class ProblemWatch {
 
     public OutcomeReport recent(OutcomeCounts counts) {
         Place place = clients.place(counts);
-        return place == null ? NO_TRAFFIC : place.report();
+        return place == null ? OutcomeReport.NONE : place.report();
     }
 
     /** Null in place of zeros, which would only enlarge the status of thousands of endpoints. */
     public @Nullable OutcomeReport recentIfAny(OutcomeCounts counts) {
         OutcomeReport report = recent(counts);
-        return report.equals(NO_TRAFFIC) ? null : report;
+        return report.equals(OutcomeReport.NONE) ? null : report;
     }
 
     /** Also for a process that drains: it gets no clients, and would take that for the end of their problems. */

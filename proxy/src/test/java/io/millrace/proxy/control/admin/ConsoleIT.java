@@ -203,6 +203,18 @@ public class ConsoleIT {
         browser.await("document.querySelector('#findings').textContent.includes('refused')");
         browser.await(
                 "[...document.querySelectorAll('.event')].some(e => e.textContent.match(/traffic leaves zone-a.*moved within/))");
+        browser.await("document.querySelector('#now-title').textContent === 'Clients are served'");
+        browser.await(
+                "document.querySelector('#findings').children.length === 1 && !document.querySelector('[data-state=bad], .hot')");
+        awaitFinding("down for");
+        go("3 consequences");
+        browser.press(Browser.ENTER);
+        browser.run("window.before = document.querySelector('#findings').textContent");
+        browser.await("document.querySelector('#findings').textContent !== window.before");
+        assertThat(browser.run("return document.activeElement.matches('details[open] > summary')")
+                        .asBoolean())
+                .as("unfolded and focused after a refresh")
+                .isTrue();
         for (String scheme : List.of("light", "dark")) {
             browser.look(360, 800, scheme);
             assertThat(browser.run("return document.documentElement.scrollWidth")
@@ -244,6 +256,8 @@ public class ConsoleIT {
             node.change("/zones/" + zone, "{\"state\": \"maintenance\"}");
         }
         awaitFinding("Pool shop: nobody can serve");
+        browser.await(
+                "document.querySelector('#now-title[data-state=bad]') && document.querySelector('.pool [data-state=bad]')");
         browser.photograph(PICTURES.resolve("nobody.png"));
 
         for (RecordingBackend each : all) {
@@ -286,7 +300,8 @@ public class ConsoleIT {
         for (RecordingBackend each : List.of(one, two, backup)) {
             node.change("/pools/shop/endpoints/" + each.address(), "{\"state\": \"draining\"}");
         }
-        for (String zone : List.of("/zones/zone-a", "/zones/zone-b", "/pools/shop/zones/zone-a")) {
+        for (String zone :
+                List.of("/zones/zone-a", "/zones/zone-b", "/pools/shop/zones/zone-a", "/pools/shop/zones/zone-b")) {
             node.change(zone, "{\"state\": \"maintenance\"}");
         }
         browser.await("!document.querySelector('#now > button').hidden");
@@ -389,10 +404,11 @@ public class ConsoleIT {
         traffic.close();
         node.close();
         browser.await(
-                "document.querySelector('#silence').textContent.match(/No answer for/) && !document.querySelector('#silence').hidden");
+                "document.querySelector('#silence').textContent.match(/No response for/) && !document.querySelector('#silence').hidden");
         assertThat(browser.run("return document.querySelector('#link').textContent")
                         .asText())
-                .isEqualTo("no answer");
+                .isEqualTo("no response");
+        browser.await("document.querySelector('#now-title').textContent === 'What clients get is unknown'");
         browser.photograph(PICTURES.resolve("silence.png"));
         node = AdminNode.start(folder, twoZones(port));
         browser.await(

@@ -128,7 +128,7 @@ class DrillConsoleIT {
         awaitText("#drill", "Started by alice: <img src=x>");
         browser.await("/requests[1-9].*failed0/.test(" + text("#drill dl") + ")");
         awaitText(".channel", "zone-b 100");
-        awaitText(".endpoint .words", "failed by the drill");
+        awaitText(".endpoint .words", "down by a drill");
         awaitText(".event .tag:not(:empty)", "drill console-drill");
         GtmSetup.client(node.node()).await(WWW, WEST);
         inspect("drill-running");

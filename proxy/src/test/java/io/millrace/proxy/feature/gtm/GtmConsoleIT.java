@@ -54,12 +54,14 @@ class GtmConsoleIT {
                 AdminNode node = AdminNode.start(directory, ADMIN + GtmSetup.checkingEast(check.port(), "/"))) {
             DnsClient dns = GtmSetup.client(node.node());
             open(node);
-            awaitText("#now", "All is well: one service");
+            awaitText("#now-title", "No known fault affects clients");
+            awaitText("#now", "One service in DNS");
             awaitText("#gtm-services", "203.0.113.0/24west (default)" + WEST);
 
             check.passes(false);
             awaitText("#gtm-services", "anyonewest (backup)" + WEST);
             awaitText("#findings", "Address pool east is unavailable");
+            awaitText("#findings > [data-state=warn] details", "is on backup west");
             awaitText(".events", "policy anyone switched to the backup pools");
             browser.run("document.querySelector('.explain input').focus()");
             browser.press(WWW + Browser.TAB + "192.0.2.99" + Browser.ENTER);

@@ -188,6 +188,14 @@ class UnservedClientsTest {
     }
 
     @Test
+    void aResponseTimeoutFirstAdvisesTheTimeoutOfTheRoute() {
+        assertThat(run(6, 1, new Cause(Outcome.FAILED, "head_too_late")))
+                .singleElement()
+                .asString()
+                .containsSubsequence("long polls", "the route's timeouts.response-head", "overload: on");
+    }
+
+    @Test
     void aBackupZoneIsAdvisedOnlyIfThePoolHasNone() throws Exception {
         Cause unavailable = Failure.UNAVAILABLE.cause();
         assertThat(run(6, 1, unavailable)).singleElement().asString().endsWith("; check the endpoints");

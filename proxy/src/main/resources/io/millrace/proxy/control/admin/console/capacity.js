@@ -1,18 +1,19 @@
 // The N-1 check: would the rest carry the peak load if any one zone, address pool or link were lost?
 
-import {Following, el, say, sign, turn} from './dom.js';
+import {Following, el, mark, say, sign, turn} from './dom.js';
 import {sentence} from './gtm.js';
-import {bitRate, count, list, percent, whole} from './words.js';
+import {bitRate, count, percent, whole} from './words.js';
 
 const LOSSES_SHOWN = 8;
+const SURVIVORS_SHOWN = 3;
 const REFRESH_MILLIS = 5000;
 
 const SIGNS = {yes: 'good', unknown: 'unknown', no: 'warn'};
-const VERDICTS = {yes: 'any single loss is carried', unknown: 'not known for every loss', no: 'not every loss is carried'};
+const VERDICTS = {yes: 'enough for any one failure', unknown: 'unknown for some failures', no: 'short for some failures'};
 
 const MEASURES = [
   ['requests', (rate) => `${whole(rate)} req/s`],
-  ['connections', (open) => `${whole(open)} connections`],
+  ['connections', (open) => `${whole(open)} connection${open > 0 && open < 1.5 ? '' : 's'}`],
   ['bandwidth', bitRate],
 ];
 
@@ -30,7 +31,7 @@ export function loadOf({loadAfter, capacity, capacityLearned, utilization}) {
 }
 
 export function growthOf({growth}) {
-  return growth === undefined ? 'from idle' : `×${growth.toFixed(2)}`;
+  return growth === undefined ? 'idle now' : `×${growth.toFixed(2)}`;
 }
 
 export class CapacityView {
@@ -85,7 +86,10 @@ class LossRow {
     turn(this.sign, SIGNS[carried] ?? 'unknown');
     say(this.name, name);
     say(this.figure, utilization !== undefined ? `${percent(utilization)} full` : growth !== undefined ? `load ${growthOf({growth})}` : '');
-    say(this.detail, list(findings.length > 0 ? findings
-      : survivors.map((survivor) => `${survivor.name}: ${survivor.utilization === undefined ? growthOf(survivor) : loadOf(survivor)}`)));
+    const lines = findings.length > 0 ? findings
+      : survivors.map((survivor) => `${survivor.name}: ${survivor.utilization !== undefined ? loadOf(survivor) : survivor.growth === undefined ? 'would take over' : `load ${growthOf(survivor)}`}`);
+    mark(this.detail, 'title', lines.join('\n'));
+    const shown = findings.length > 0 ? 1 : SURVIVORS_SHOWN;
+    say(this.detail, lines.slice(0, shown).join('\n') + (lines.length > shown ? ` (and ${lines.length - shown} more)` : ''));
   }
 }

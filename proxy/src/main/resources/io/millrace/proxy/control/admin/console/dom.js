@@ -48,6 +48,7 @@ export function mark(element, name, value) {
 const SHAPES = {
   good: 'M6 2.5a3.5 3.5 0 1 0 0 7a3.5 3.5 0 1 0 0-7z',
   bad: 'M0 0h12v12h-12zM3.2 2l-1.2 1.2 2.8 2.8-2.8 2.8 1.2 1.2 2.8-2.8 2.8 2.8 1.2-1.2-2.8-2.8 2.8-2.8-1.2-1.2-2.8 2.8z',
+  down: 'M2.5 1l-1.5 1.5 3.5 3.5-3.5 3.5 1.5 1.5 3.5-3.5 3.5 3.5 1.5-1.5-3.5-3.5 3.5-3.5-1.5-1.5-3.5 3.5z',
   warn: 'M6 .5l6 11h-12zM5.2 4v4h1.6v-4zM5.2 8.8v1.5h1.6v-1.5z',
   hand: 'M2 1h3v10h-3zM7 1h3v10h-3z',
   unknown: 'M6 1.5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 1 0 0-9zM6 3a3 3 0 1 1 0 6a3 3 0 1 1 0-6z',
@@ -84,7 +85,14 @@ export class Following {
   }
 
   show(items, keyOf) {
-    const gone = new Map(this.views);
+    // Removed first: moving the others past them would take the focus away.
+    const keys = new Set(items.map((item) => keyOf(item)));
+    this.views.forEach((view, key) => {
+      if (!keys.has(key)) {
+        view.element.remove();
+        this.views.delete(key);
+      }
+    });
     let place = this.after ? this.after.nextElementSibling : this.parent.firstElementChild;
     for (const item of items) {
       const key = keyOf(item);
@@ -93,7 +101,6 @@ export class Following {
         view = this.newView(item);
         this.views.set(key, view);
       }
-      gone.delete(key);
       view.show(item);
       if (view.element === place) {
         place = place.nextElementSibling;
@@ -101,9 +108,5 @@ export class Following {
         this.parent.insertBefore(view.element, place);
       }
     }
-    gone.forEach((view, key) => {
-      view.element.remove();
-      this.views.delete(key);
-    });
   }
 }

@@ -44,7 +44,7 @@ export function previewOf({targets, refusals, warnings, impact, nodes}) {
       table('Remaining links', ['Links', 'Now', 'After', 'Load at peak'], impact.links.map((links) => [...shares(links), load(links)]))] : [],
   ];
   return [
-    ...refusals.map((refusal) => notice('bad', el('strong', {}, 'Refused.'), ` ${sentence(refusal)}.`)),
+    ...refusals.map((refusal) => notice('warn', el('strong', {}, 'Refused.'), ` ${sentence(refusal)}.`)),
     ...nodes.filter(({survivors}) => survivors.length > 0)
       .map(({name, survivors}) => notice('good', `Node ${name} would report unready. Ready to take over: ${list(survivors)}.`)),
     ...refusals.length === 0 && nodes.length < targets.length && VERDICTS[impact.carried] ? [notice(...VERDICTS[impact.carried])] : [],

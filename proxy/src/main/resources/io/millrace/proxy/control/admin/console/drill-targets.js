@@ -24,7 +24,7 @@ export class TargetPicker {
   constructor(get) {
     this.get = get;
     this.chosen = new Map();
-    this.filter = el('input', {type: 'search', placeholder: 'Find a zone, address pool, link, node or endpoint', 'aria-label': 'Find a target',
+    this.filter = el('input', {type: 'search', placeholder: 'Find a target', 'aria-label': 'Find a target',
       on: {input: () => this.refresh()}});
     const list = el('div', {class: 'targets'});
     this.rows = new Following(list, (target) => new TargetRow(target, this.chosen));

@@ -10,7 +10,7 @@ const REFRESH_MILLIS = 15_000;
 /** How long a report's address stays valid, so that its tab can be reloaded. */
 const REPORT_URL_MILLIS = 600_000;
 
-const VERDICT_SIGNS = {passed: 'good', failed: 'bad', inconclusive: 'warn', running: 'rising'};
+const VERDICT_SIGNS = {passed: 'good', failed: 'down', inconclusive: 'warn', running: 'rising'};
 
 /** The live figures that are known so far, as pairs of name and value. */
 function figuresOf(progress = {}) {
@@ -49,7 +49,7 @@ export class DrillBanner {
     if (!drill) {
       return;
     }
-    const state = drill.alarm ? 'bad' : 'hand';
+    const state = drill.alarm ? 'warn' : 'hand';
     turn(this.sign, state);
     mark(this.element, 'data-state', state);
     say(this.title, `${drill.hold ? 'Hold' : 'Drill'} ${drill.name} fails ${list(drill.targets)}.`);

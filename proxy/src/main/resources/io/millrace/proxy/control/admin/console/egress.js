@@ -4,7 +4,7 @@ import {Following, el} from './dom.js';
 import {Row} from './gtm.js';
 import {bitRate, count, lasting, percent} from './words.js';
 
-const SIGNS = {up: 'good', down: 'bad', partial: 'warn', 'hold-down': 'rising'};
+const SIGNS = {up: 'good', down: 'down', partial: 'warn', 'hold-down': 'rising'};
 
 export function linkSteering({name, drained, override}) {
   const common = {title: `link ${name}`, path: `links/${encodeURIComponent(name)}`};

@@ -9,11 +9,11 @@ const SHOWN = 40;
 const SAYINGS = {
   ENDPOINT_UP: (subject) => `${subject} is up`,
   ENDPOINT_DOWN: (subject) => `${subject} is down`,
-  ENDPOINT_DEGRADED: (subject) => `${subject} asks for no new traffic`,
+  ENDPOINT_DEGRADED: (subject) => `${subject} is degraded`,
   ENDPOINT_EJECTED: (subject) => `${subject} is ejected`,
   ENDPOINT_RETURNED: (subject) => `${subject} is used again`,
   ADMIN_CHANGED: (subject) => `${subject} was changed by hand`,
-  ZONE_MARKED: (subject) => `${subject} went bad as a whole`,
+  ZONE_MARKED: (subject) => `${subject} is ejected`,
   ZONE_CLEARED: (subject) => `${subject} is used again`,
   FAILOVER: (subject) => `traffic leaves ${subject}`,
   FAILBACK_BEGUN: (subject) => `traffic begins to return to ${subject}`,
@@ -67,10 +67,10 @@ const GTM_SAYINGS = {
 /** Steps of a transition, counted from its first sign, the one that tells most last. */
 const STEPS = [
   ['verdictNanos', 'noticed'],
-  ['sharesNanos', 'new requests directed anew'],
-  ['halfMovedNanos', '50 % of them moved'],
-  ['allMovedNanos', 'all of them moved'],
-  ['mostMovedNanos', '90 % of them moved'],
+  ['sharesNanos', 'traffic redirected'],
+  ['halfMovedNanos', '50 % of the traffic moved'],
+  ['allMovedNanos', 'all of the traffic moved'],
+  ['mostMovedNanos', '90 % of the traffic moved'],
 ];
 
 export class EventsView {
@@ -112,7 +112,7 @@ class EventView {
       return;
     }
     this.shown = event.version;
-    turn(this.sign, event.trouble ? 'bad' : event.kind === 'ADMIN_CHANGED' ? 'hand' : 'good');
+    turn(this.sign, event.trouble ? 'warn' : event.kind === 'ADMIN_CHANGED' ? 'hand' : 'good');
     say(this.time, clock(event.at));
     mark(this.time, 'datetime', event.at);
     mark(this.time, 'title', event.at);

@@ -10,7 +10,7 @@ const MANY_FAILED = 0.01;
 const COLUMNS = [
   ['rate', 'req/s', 'req/s', 'Requests or connections begun in a second'],
   ['open', 'open', 'open', 'Requests and connections under way'],
-  ['failed', 'failed', 'failed', 'Share of the clients that got an error, gave up waiting or were shed'],
+  ['failed', 'unserved', 'unserved', 'Share of the clients of the last 10 s that got an error, gave up waiting or were shed'],
   ['half', 'p50 ms', 'ms half', 'Half of the answers began within this time'],
   ['high', 'p99 ms', 'ms p99', '99 of 100 answers began within this time'],
   ['trend', 'p99 of 2 min', '', 'The 99th percentile of the last two minutes; all lines of a pool have one scale'],

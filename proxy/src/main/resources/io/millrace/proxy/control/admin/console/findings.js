@@ -1,11 +1,11 @@
-// The node's list of problems, each with the button that its action names. Pure: from a picture to a list.
+// The node's causes and their consequences, each with the button that its action names. Pure: from a picture to a list.
 
 import {linkSteering} from './egress.js';
 import {clearing, sentence} from './gtm.js';
 import {orderFor} from './picture.js';
 import {count} from './words.js';
 
-const STATES = {critical: 'bad', warning: 'warn', recovering: 'rising', manual: 'hand'};
+export const STATES = {critical: 'bad', warning: 'warn', recovering: 'rising', manual: 'hand'};
 
 function named(items, wanted) {
   return items?.find(({name}) => name === wanted);
@@ -24,16 +24,27 @@ const STEERINGS = {
 };
 
 /**
- * @returns {{key, state, what, more, steering, show, tap}[]} `steering` is what a button for it does, `show` the name of a pool to look at;
+ * @returns {{key, state, what, more, steering, show, tap}} `steering` is what a button for it does, `show` the name of a pool to look at;
  *     `tap` is the pool or listener whose requests show the problem. Each may be missing
  */
-export function findingsOf(picture) {
-  const {items, omitted} = picture.problems;
-  const found = items.map(({id, severity, text, pool, action}) => {
-    const [, what, more = ''] = /^(.*?)(?:(?<=:) (.*))?$/s.exec(sentence(text));
-    const listener = /^listener:(\S+)/.exec(id)?.[1];
-    const tap = severity !== 'manual' && (pool ? {pool} : listener && {listener});
-    return {key: id, state: STATES[severity] ?? 'warn', what, more, show: pool, tap, steering: STEERINGS[action?.kind]?.(picture, action)};
-  });
+function findingOf({id, severity, text, pool, action}, picture) {
+  // The subject ends at a colon, or before the ID of a drill.
+  const [, what, more = ''] = /^(.*?)(?:(?:(?<=:) | (?=\(\d{8}-))(.*))?$/s.exec(sentence(text));
+  const listener = /^listener:(\S+)/.exec(id)?.[1];
+  const tap = severity === 'critical' && (pool ? {pool} : listener && {listener});
+  return {key: id, state: STATES[severity] ?? 'warn', what, more, show: pool, tap, steering: STEERINGS[action?.kind]?.(picture, action)};
+}
+
+function withRest(found, omitted) {
   return omitted > 0 ? [...found, {key: 'omitted', state: 'unknown', what: `${count(omitted)} more are not listed`, more: ''}] : found;
+}
+
+/** A finding for each cause, with its `effect` on clients, its `consequences` and their `total`. */
+export function findingsOf(picture) {
+  return withRest(picture.summary.causes.map(({cause, effect, consequences, omitted}) => ({
+    ...findingOf(cause, picture),
+    effect: effect && sentence(effect),
+    consequences: withRest(consequences.map((each) => findingOf(each, picture)), omitted),
+    total: consequences.length + omitted,
+  })), picture.summary.omitted);
 }

@@ -72,10 +72,10 @@ function addressRow(pool, address) {
   const {override, state} = address;
   return {
     key: `address ${pool.name} ${address.address}`,
-    state: override ? 'hand' : {available: address.health === 'unknown' ? 'unknown' : 'good', down: 'bad', degraded: 'warn', offline: 'hand'}[state],
+    state: override ? 'hand' : {available: address.health === 'unknown' ? 'unknown' : 'good', down: 'down', degraded: 'warn', offline: 'hand'}[state],
     name: address.address,
     cells: [count(address.weight), address.health,
-      override ? `${setting(override)} ${term(override)}` : state === 'offline' ? 'weight 0' : address.drilled ? 'failed by the drill' : address.cause],
+      override ? `${setting(override)} ${term(override)}` : state === 'offline' ? 'weight 0' : address.drilled ? 'down by a drill' : address.cause],
     steering: override ? clearing(override)
       : forcing({pool: pool.name, address: address.address}, `${address.address} of ${pool.name}`, state !== 'available'),
   };
@@ -96,7 +96,7 @@ function serviceRows(service) {
 function poolRows(pool) {
   const whole = pool.addresses.map(({override}) => override).find((override) => override && !override.address);
   return [{key: `pool ${pool.name}`, heading: true, name: pool.name,
-    state: !pool.available ? 'bad' : pool.availableAddresses < pool.addressCount ? 'warn' : 'good',
+    state: !pool.available ? 'down' : pool.availableAddresses < pool.addressCount ? 'warn' : 'good',
     note: `${pool.available ? 'available' : 'unavailable'}: ${pool.availableAddresses} of ${pool.addressCount} addresses, ${pool.minAvailable} required`,
     steering: whole ? clearing(whole) : forcing({pool: pool.name}, `address pool ${pool.name}`, false)},
   ...pool.addresses.map((address) => addressRow(pool, address)), ...omitted(pool.name, pool.addressCount, pool.addresses.length, 'pools')];

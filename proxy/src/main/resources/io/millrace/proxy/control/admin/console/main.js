@@ -26,7 +26,7 @@ const dialogs = document.getElementById('dialogs');
 const beside = document.getElementById('beside');
 const history = new History();
 
-const top = new TopView(() => link.askNow());
+const top = new TopView(() => link.askNow(), () => now.outdate());
 const link = new Link({
   onStatus(status) {
     top.heard();
@@ -61,7 +61,8 @@ const orders = {steer: (steering) => steer.ask(steering), look: (pool) => traffi
   tap: (scope, failuresOnly) => tap.open(scope, failuresOnly)};
 const traffic = new TrafficView(document.getElementById('traffic'), orders);
 const gtm = new GtmView(document.getElementById('traffic'), orders, api.get);
-const views = [top, new NowView(orders), traffic, gtm,
+const now = new NowView(orders);
+const views = [top, now, traffic, gtm,
   new EgressView(document.getElementById('traffic'), orders),
   new DrillBanner(document.getElementById('drill'), (drill) => stopDrill.ask(drill)),
   new ReloadPanel(beside, dialogs, api),

@@ -4,10 +4,24 @@ import {cacheOf} from './cache.js';
 import {clock, count, lasting, list, many, percent} from './words.js';
 
 /** Signs of states, the one to look at first first. */
-const WORST = ['bad', 'warn', 'hand', 'rising', 'unknown', 'good'];
+const WORST = ['bad', 'down', 'warn', 'hand', 'rising', 'unknown', 'good'];
 
 function worst(states) {
   return WORST.find((state) => states.includes(state)) ?? 'unknown';
+}
+
+/** Red is only for unserved clients. */
+function faultIn(pool) {
+  return pool.losesClients ? 'bad' : 'down';
+}
+
+function hasFault({state}) {
+  return state === 'bad' || state === 'down';
+}
+
+/** What the state of a part means for the whole. */
+function asPart(part) {
+  return hasFault(part) ? 'warn' : part.state;
 }
 
 /** 0 to 1, without what adding has left behind the last digit that counts. */
@@ -28,7 +42,8 @@ export function pictureOf(report, history) {
   const orders = report.overrides.map(orderOf);
   const forwarding = report.forwarding?.services ?? [];
   const listeners = report.listeners.map((listener) => listenerOf(listener, forwarding, history));
-  const pools = report.pools.map((pool) => poolOf(pool, listeners, orders, history));
+  const unserved = new Set(report.summary.unservedPools);
+  const pools = report.pools.map((pool) => poolOf({...pool, losesClients: unserved.has(pool.name)}, listeners, orders, history));
   const queries = report.gtm && history.note('gtm', report.gtm.queries, 0).rate;
   const cache = report.cache && cacheOf(report.cache, history);
   history.end();
@@ -43,7 +58,7 @@ export function pictureOf(report, history) {
     cache,
     acme: report.acme,
     links: report.links ?? [],
-    problems: report.problems,
+    summary: report.summary,
     dnsOnly: report.gtm !== undefined && listeners.length === 0 && pools.length === 0,
     listeners, pools, orders, forwarding,
     zones: zonesOf(pools, orders, report.node.zone),
@@ -65,7 +80,7 @@ function titleOf({pool, zone, endpoint}) {
   return `${endpoint ?? zone} ${pool ? `of ${pool}` : 'in all pools'}`;
 }
 
-const WORDS = {draining: 'drained', maintenance: 'in maintenance', ready: 'to be used whatever the file says'};
+const WORDS = {draining: 'draining', maintenance: 'in maintenance', ready: 'to be used whatever the file says'};
 
 /** What an operator said at run time, with what takes it back. */
 function orderOf(override) {
@@ -110,22 +125,16 @@ function most(items, valueOf) {
   return items.reduce((top, item) => valueOf(item) > (top ?? -1) ? valueOf(item) : top, null);
 }
 
-/** What part of all that passed through these failed; null as long as that is not known. */
-function failedOf(flows) {
-  const rate = sum(flows, (flow) => flow.rate);
-  return flows.some((flow) => flow.rate === null) ? null : rate && sum(flows, (flow) => flow.failed * flow.rate) / rate;
-}
-
 /** The share of the last 10 s that failed, was abandoned or was shed. */
 function unservedOf({served = 0, failed = 0, abandoned = 0, covered = 0, shed = 0, refused = 0} = {}) {
   const unserved = failed + abandoned + shed;
   return unserved && unserved / (unserved + served + covered + refused);
 }
 
-/** The same over several listeners. Their rates cannot weigh it, because they leave out refused connections. */
-function unservedOfAll(listeners) {
-  const outcomes = Object.keys(listeners[0]?.recent ?? {});
-  return unservedOf(Object.fromEntries(outcomes.map((outcome) => [outcome, sum(listeners, ({recent}) => recent[outcome])])));
+/** The same over several listeners or endpoints. Their rates cannot weigh it, because they leave out refused connections. */
+function unservedOfAll(places) {
+  const outcomes = Object.keys(places.find(({recent}) => recent)?.recent ?? {});
+  return unservedOf(Object.fromEntries(outcomes.map((outcome) => [outcome, sum(places, ({recent}) => recent?.[outcome])])));
 }
 
 function totalsOf(listeners, node) {
@@ -171,7 +180,7 @@ function poolOf(pool, listeners, orders, history) {
       about: 'Its primary zones take their traffic again now, without the rest of their time of waiting.'},
     zones,
     total: endpoints.length,
-    state: pool.mode === 'none' || pool.mode === 'panic' ? 'bad' : worst([{critical: 'bad', warning: 'warn'}[pool.recent?.severity], ...zones.map((zone) => zone.state)]),
+    state: pool.losesClients ? 'bad' : pool.mode === 'none' || pool.mode === 'panic' ? 'down' : worst([pool.recent?.severity && 'warn', ...zones.map(asPart)]),
     open: sum(endpoints, ({open}) => open),
     half: pool.latency?.p50Millis,
     high,
@@ -194,10 +203,10 @@ function zoneOf(zone, pool, history) {
     total: endpoints.length,
     share: share(sum(endpoints, (endpoint) => endpoint.share)),
     rate: known ? sum(endpoints, ({rate}) => rate) : null,
-    failed: failedOf(endpoints),
+    failed: unservedOfAll(zone.endpoints),
     high: most(endpoints, ({high}) => high),
     open: sum(endpoints, ({open}) => open),
-    state: wanted > 0 && serving === 0 ? 'bad' : worst(endpoints.map(({state}) => state === 'bad' ? 'warn' : state)),
+    state: wanted > 0 && serving === 0 ? faultIn(pool) : worst(endpoints.map(asPart)),
     words: `${zone.role}, ${serving} of ${endpoints.length} up`,
   };
 }
@@ -215,45 +224,37 @@ function endpointOf(endpoint, zone, pool, history) {
     high,
     half: endpoint.latency?.p50Millis,
     ...noted,
-    // An attempt that succeeded elsewhere is no client's outcome, but it is this endpoint's failure.
-    failed: endpoint.recent ? Math.max(noted.failed, unservedOf(endpoint.recent)) : noted.failed,
-    ...standing(endpoint),
+    failed: unservedOf(endpoint.recent),
+    ...standing(endpoint, faultIn(pool), noted.failed),
   };
 }
 
 /** How an endpoint stands: its sign, the words for it, and for one that is not well the reason. */
-function standing(endpoint) {
+function standing(endpoint, fault, failedAttempts) {
   const seconds = endpoint.healthForMillis / 1000;
-  const probed = plain(endpoint.probe?.result ?? '');
+  const probed = endpoint.probe?.result ?? '';
   if (endpoint.state !== 'ready' || endpoint.weight === 0) {
     const word = endpoint.state === 'ready' ? 'weight 0' : WORDS[endpoint.state];
     const byHand = endpoint.configuredState !== undefined || endpoint.configuredWeight !== undefined;
     return {state: 'hand', closed: true, words: `${word}, ${byHand ? 'by hand' : 'as the file says'}`};
   }
   if (endpoint.drilled && endpoint.health !== 'down') {
-    return {state: 'bad', reason: 'failed by the drill', words: 'failed by the drill'};
+    return {state: fault, reason: 'down by a drill', words: 'down by a drill'};
   }
   if (endpoint.ejection !== 'none') {
-    return {state: 'bad', reason: endpoint.ejectedBecause, words: `left out: ${endpoint.ejectedBecause}`};
+    return {state: fault, reason: endpoint.ejectedBecause, words: `ejected: ${endpoint.ejectedBecause}`};
   }
   if (endpoint.health === 'up' && endpoint.recent?.problem) {
-    return {state: 'bad', reason: endpoint.recent.problem, words: `up, but ${endpoint.recent.problem}`};
+    return {state: fault, reason: endpoint.recent.problem, words: `up, but ${endpoint.recent.problem}`};
   }
   switch (endpoint.health) {
-    case 'down': return {state: 'bad', reason: probed, words: `down for ${lasting(seconds)}: ${probed}`};
-    case 'degraded': return {state: 'warn', reason: 'asks for no new traffic', words: `asks for no new traffic, for ${lasting(seconds)}`};
-    case 'unknown': return {state: 'unknown', words: 'has not answered a probe yet'};
+    case 'down': return {state: fault, reason: probed, words: `down for ${lasting(seconds)}: ${probed}`};
+    case 'degraded': return {state: 'warn', reason: 'degraded', words: `degraded for ${lasting(seconds)}`};
+    case 'unknown': return {state: 'unknown', words: 'not probed yet'};
     default: return endpoint.warmPercent < 100
       ? {state: 'rising', words: `slow start, ${percent(endpoint.warmPercent / 100)} of its weight`}
-      : {state: 'good', words: 'up'};
+      : {state: 'good', words: failedAttempts > 0 ? `up, ${percent(failedAttempts)} of attempts failed` : 'up'};
   }
-}
-
-const LAYERS = {L3: 'network', L4: 'connect', L6: 'TLS', L7: 'answer', COMMAND: 'check'};
-
-/** A probe's result without the layers' numbers: connect refused, answer status 503. */
-function plain(result) {
-  return result.replace(/^(L[3467]|COMMAND) /, (all, layer) => `${LAYERS[layer]} `);
 }
 
 /** Gives a zone and its endpoints what their buttons do. */
@@ -261,7 +262,7 @@ function steer(zone, zones, orders) {
   const {pool, name} = zone;
   zone.alone = !zones.some((other) => other !== zone && other.serving > 0);
   zone.closed = zone.endpoints.every(({closed}) => closed);
-  zone.reason = zone.endpoints.find(({state}) => state === 'bad')?.reason ?? '';
+  zone.reason = zone.endpoints.find(hasFault)?.reason ?? '';
   zone.steering = steeringOf({pool, zone: name}, orders, zone.closed, zone.reason, zone.alone ? [pool] : []);
   zone.endpoints.forEach((endpoint) => {
     const alone = zone.alone && !zone.endpoints.some((other) => other !== endpoint && other.serving);
@@ -283,7 +284,7 @@ function zonesOf(pools, orders, here) {
       serving: sum(parts, ({serving}) => serving),
       total: sum(parts, ({total}) => total),
       share: rate ? share(sum(parts, (part) => part.rate) / rate) : null,
-      state: worst(parts.map(({state}) => state)),
+      state: worst(parts.map((part) => part.state === 'bad' || parts.every(hasFault) ? part.state : asPart(part))),
       steering: steeringOf({zone: name}, orders, parts.every(({closed}) => closed), reason, alone),
     };
   });
@@ -316,7 +317,7 @@ function accountOf({node, lastReload, cluster, sessions}) {
   sessions.forEach((table) => lines.push({name: `Sessions of ${table.pool}`, state: table.sessions < table.limit * NEARLY_FULL ? 'good' : 'warn',
     words: `${count(table.sessions)} of at most ${count(table.limit)}${table.evicted ? `, ${count(table.evicted)} had no room` : ''}`}));
   cluster?.peers.forEach((peer) => lines.push({name: peer.name, state: peer.ready && !peer.via?.length ? 'good' : 'warn', words: peerWords(peer)}));
-  cluster?.unreachable?.forEach((name) => lines.push({name, state: 'bad', words: 'unreachable'}));
+  cluster?.unreachable?.forEach((name) => lines.push({name, state: 'down', words: 'unreachable'}));
   return lines;
 }
 

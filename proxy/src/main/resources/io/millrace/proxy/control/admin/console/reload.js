@@ -57,14 +57,14 @@ function shiftOf({listener, kind, from, to, percent: share}) {
 /** The elements that show a response of `reload/preview`. */
 function previewOf({problems, differences, sampled, traffic, endpoints, sessions, needsUpgrade, notes}) {
   if (problems.length > 0) {
-    return section('A reload would be refused', '', problems.map((problem) => ['bad', problem]));
+    return section('A reload would be refused', '', problems.map((problem) => ['down', problem]));
   }
   const optional = (title, rows) => rows.length > 0 ? section(title, '', rows) : [];
   return [
     el('h3', {}, 'Differences'), differences.length === 0 ? el('p', {class: 'quiet'}, 'None.') : el('pre', {}, differences.join('\n')),
     ...sampled === 0 ? section('Traffic', 'No recent HTTP requests to judge by.', [])
       : section(`Traffic, by a sample of ${count(sampled)} recent requests`, 'None would go elsewhere.', traffic.map(shiftOf)),
-    ...optional('New or changed endpoints', endpoints.map(({pool, endpoint, passed, result}) => [passed ? 'good' : 'bad', `${pool}/${endpoint}: ${result}`])),
+    ...optional('New or changed endpoints', endpoints.map(({pool, endpoint, passed, result}) => [passed ? 'good' : 'down', `${pool}/${endpoint}: ${result}`])),
     ...section('Sessions that would move', 'None.', sessions.map((each) => ['warn', `Pool ${each.pool}: ${count(each.sessions)}`])),
     ...optional('Needs millrace upgrade', needsUpgrade.map((key) => ['warn', key])),
     ...optional('Notes', notes.map((note) => ['warn', `${sentence(note)}.`])),

@@ -22,7 +22,7 @@ export class SteerDialog extends FormDialog {
   ask(steering) {
     this.steering = steering;
     this.open(`${steering.word} ${steering.title}`, steering.about, steering.word);
-    mark(this.about, 'class', steering.harm ? 'error' : null);
+    mark(this.about, 'class', steering.harm ? 'error harm' : null);
     this.terms.hidden = !steering.expires;
     this.form.elements.term.value = USUAL;
     this.reason.value = steering.reason;

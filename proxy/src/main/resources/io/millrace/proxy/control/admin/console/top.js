@@ -6,17 +6,21 @@ import {clock, lasting, percent, whole} from './words.js';
 const TOTALS = [
   ['rate', 'req/s', whole],
   ['open', 'open', whole],
-  ['failed', 'failed', (part) => percent(part, 1)],
+  ['failed', 'unserved', (part) => percent(part, 1)],
   ['high', 'ms p99', whole],
   ['queries', 'DNS queries/s', whole],
 ];
 
-/** Two answers late: what is shown may be wrong by now. */
+/** Two responses late: what is shown may be wrong by now. */
 const STALE_MILLIS = 3000;
 
 export class TopView {
-  /** @param askNow what the button of the notice does */
-  constructor(askNow) {
+  /**
+   * @param askNow what the button of the notice does
+   * @param onStale called while the node does not respond
+   */
+  constructor(askNow, onStale) {
+    this.onStale = onStale;
     this.name = el('b');
     this.more = el('span');
     document.getElementById('node').append(this.name, this.more);
@@ -28,7 +32,7 @@ export class TopView {
     this.notice = document.getElementById('silence');
     this.what = el('strong');
     this.next = el('span');
-    this.notice.append(sign('bad'), el('p', {}, this.what, ' ', this.next), el('div', {class: 'does'}, el('button', {type: 'button', on: {click: askNow}}, 'Try now')));
+    this.notice.append(sign('warn'), el('p', {}, this.what, ' ', this.next), el('div', {class: 'does'}, el('button', {type: 'button', on: {click: askNow}}, 'Try now')));
     setInterval(() => this.look(), 1000);
   }
 
@@ -57,13 +61,14 @@ export class TopView {
     const now = Date.now();
     const stale = this.nextTryAt !== null && this.nextTryAt !== undefined && !(now - this.heardAt < STALE_MILLIS)
       || !document.hidden && now - this.heardAt > 2 * STALE_MILLIS;
-    const silent = stale ? 'bad' : this.heardAt ? 'good' : 'unknown';
+    const silent = stale ? 'warn' : this.heardAt ? 'good' : 'unknown';
     turn(this.sign, silent);
     mark(document.body, 'data-stale', stale);
-    say(this.state, stale ? 'no answer' : this.heardAt ? 'live' : 'connecting');
+    say(this.state, stale ? 'no response' : this.heardAt ? 'live' : 'connecting');
     this.notice.hidden = !stale;
     if (stale) {
-      say(this.what, this.heardAt ? `No answer for ${lasting((now - this.heardAt) / 1000)}: what you see is of ${clock(this.heardAt)}.` : 'The node does not answer.');
+      this.onStale();
+      say(this.what, this.heardAt ? `No response for ${lasting((now - this.heardAt) / 1000)}: what you see is from ${clock(this.heardAt)}.` : 'The node does not respond.');
       say(this.next, this.nextTryAt > now ? `Next try in ${lasting((this.nextTryAt - now) / 1000)}.` : 'Trying again …');
     }
   }

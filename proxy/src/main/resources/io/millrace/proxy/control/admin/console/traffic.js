@@ -16,7 +16,7 @@ export class TrafficView {
   constructor(parent, orders) {
     const zones = el('section', {class: 'zones', 'aria-label': 'Zones'});
     const listeners = el('tbody');
-    this.find = el('input', {type: 'search', placeholder: 'Find a pool, zone or endpoint', 'aria-label': 'Find a pool, zone or endpoint',
+    this.find = el('input', {type: 'search', placeholder: 'Find a pool or endpoint', 'aria-label': 'Find a pool, zone or endpoint',
       on: {input: () => this.show(this.picture)}});
     const table = el('table', {class: 'flows'},
       el('caption', {class: 'unseen'}, 'Listeners, and pools with their zones and endpoints'),
@@ -137,7 +137,7 @@ class PoolView {
     if (this.element.hidden) {
       return;
     }
-    this.open ??= pool.total <= OPEN_AT_FIRST || pool.state === 'bad';
+    this.open ??= pool.total <= OPEN_AT_FIRST || pool.state === 'bad' || pool.zones.some(({state}) => state === 'down');
     const rows = [{key: 'pool', View: PoolLine, pool}];
     if (this.open || found) {
       pool.zones.forEach((zone) => rows.push(...this.rowsOf(zone, found)));
@@ -241,12 +241,12 @@ class TargetLine {
   constructor(view, kind) {
     this.sign = sign('good');
     this.name = el('span');
-    this.words = el('td', {class: 'words'});
+    this.words = el('span');
     this.share = el('td', {class: 'share n'});
     this.figures = new Figures();
     this.button = new SteerButton(view.orders);
     this.element = el('tr', {class: kind}, el('th', {scope: 'row', class: 'name'}, el('div', {class: 'label'}, this.sign, this.name)),
-      this.words, this.share, this.figures.elements, el('td', {class: 'act'}, this.button.element));
+      el('td', {class: 'words'}, this.words), this.share, this.figures.elements, el('td', {class: 'act'}, this.button.element));
   }
 
   put(target, name, highest) {
@@ -255,6 +255,7 @@ class TargetLine {
     say(this.name, name);
     mark(this.name, 'title', name);
     say(this.words, target.words);
+    mark(this.words, 'title', target.words);
     say(this.share, percent(target.share));
     this.figures.show(target, highest);
     this.button.show(target.steering);
