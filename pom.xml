@@ -101,7 +101,7 @@
     <!-- Each of these tags is a part of .ci/release; .ci/test-tags reads the two lines. A subject runs as the lab does. -->
     <test.subjectTags>acme | admin | cache | cluster | config | discovery | drills | forwarding | ha | http3 | import | kubernetes | manual | overload | process | traffic</test.subjectTags>
     <!-- These need other settings, and have a profile of the same name. -->
-    <test.profileTags>site | soak | recovery | upgrade | conformance | packages | benchmarks</test.profileTags>
+    <test.profileTags>site | soak | recovery | upgrade | conformance | applications | packages | benchmarks</test.profileTags>
     <test.releaseTags>${test.subjectTags} | ${test.profileTags}</test.releaseTags>
     <!-- A JUnit tag expression. -->
     <test.scope>!(lab | ${test.releaseTags})</test.scope>
@@ -706,6 +706,15 @@
       <id>conformance</id>
       <properties>
         <test.scope>conformance</test.scope>
+        <test.phase>integration-test</test.phase>
+        <test.proxyForks>2</test.proxyForks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Real applications behind the files of docs/start/RECIPES.md. -->
+      <id>applications</id>
+      <properties>
+        <test.scope>applications</test.scope>
         <test.phase>integration-test</test.phase>
         <test.proxyForks>2</test.proxyForks>
       </properties>

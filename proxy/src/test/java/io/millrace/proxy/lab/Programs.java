@@ -125,6 +125,18 @@ public final class Programs {
         return fromConda("caddy", "caddy");
     }
 
+    public static String weed() {
+        return fromConda("weed", "seaweedfs");
+    }
+
+    public static String aws() {
+        return fromConda("aws", "awscli");
+    }
+
+    public static String etcdctl() {
+        return fromConda("etcdctl", "etcd");
+    }
+
     public static String consul() {
         return fromConda("consul", "consul");
     }
