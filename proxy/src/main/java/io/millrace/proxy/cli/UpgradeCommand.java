@@ -43,7 +43,7 @@ final class UpgradeCommand implements Callable<Integer> {
             names = "--drain",
             paramLabel = "TIME",
             description = "How long the old process serves the connections that cannot move"
-                    + " (default: node.shutdown-grace, and up to 1h while they carry data).")
+                    + " (default: node.shutdown-grace, and up to 1h while they carry data or await a response).")
     private @Nullable String drain;
 
     @Option(names = "--pid", paramLabel = "PID", description = "The node to upgrade, if several run the file.")

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * How long an old process serves the connections that cannot move.
  *
  * @param grace for all of them
- * @param longest for those that still carry data
+ * @param longest for those that still carry data or await a response
  */
 @NullMarked
 record DrainLimits(Duration grace, Duration longest) {
@@ -37,6 +37,6 @@ record DrainLimits(Duration grace, Duration longest) {
 
     String describe() {
         return "up to " + grace.toSeconds() + " s"
-                + (extended() ? ", or " + longest.toMinutes() + " min while they carry data" : "");
+                + (extended() ? ", or " + longest.toMinutes() + " min while they carry data or await a response" : "");
     }
 }

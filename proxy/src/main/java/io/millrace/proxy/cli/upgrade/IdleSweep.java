@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** Closes the connections of one draining worker that no longer carry data. Threading: that worker. */
+/** Closes the connections of one draining worker that neither carry data nor await a response. Threading: that worker. */
 @NullMarked
 final class IdleSweep {
     private record Seen(long bytes, long closeAtNanos) {}
@@ -30,7 +30,9 @@ final class IdleSweep {
             long bytes = status.receivedBytes() + status.sentBytes() + connection.bufferedBytesSent();
             Seen last =
                     seen.getOrDefault(connection, new Seen(bytes, limits.grace().toNanos()));
-            Seen now = bytes == last.bytes() ? last : new Seen(bytes, limits.closeAtNanos(elapsedNanos));
+            Seen now = bytes == last.bytes() && !connection.awaitsResponse()
+                    ? last
+                    : new Seen(bytes, limits.closeAtNanos(elapsedNanos));
             next.put(connection, now);
             if (elapsedNanos >= now.closeAtNanos()) {
                 idle.add(connection);

@@ -70,6 +70,11 @@ public abstract class DownstreamConnection implements MemoryHolder {
         return 0;
     }
 
+    /** Whether a complete request waits for its response to begin. The request's own timeouts limit that silence. */
+    public boolean awaitsResponse() {
+        return false;
+    }
+
     public boolean overQuic() {
         return false;
     }

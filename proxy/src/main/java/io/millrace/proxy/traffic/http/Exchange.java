@@ -694,6 +694,14 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
                 : state == State.FORWARDING && backend.answering();
     }
 
+    /** Whether the request is complete, and its response has not begun. */
+    public boolean awaitsResponse() {
+        return switch (state) {
+            case FILTERING, FORWARDING, INTERCEPTED, REDIRECTING -> downstream.requestComplete() && !answering();
+            case IDLE, RESPONDING, DRAINING -> false;
+        };
+    }
+
     Phase phase() {
         return switch (state) {
             case IDLE, FILTERING -> Phase.REQUEST;

@@ -2,59 +2,49 @@ package io.millrace.proxy.cli.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.testing.Await;
-import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.Answers;
+import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which connections the old process of an upgrade keeps after the grace period. */
-@ExtendWith(CleanState.class)
-final class IdleSweepIT {
-    /** Half of it is more than the kernel's socket buffers take. */
-    private static final int BODY_BYTES = 16 << 20;
+class IdleSweepIT {
 
-    private final IdleSweep sweep = new IdleSweep(DrainLimits.of(null, Duration.ofSeconds(30)));
+    @ParameterizedTest
+    @ValueSource(strings = {"", "cache: on, buffering: on,"})
+    void requestsThatWaitForTheBackendOutlastTheGracePeriodButAStalledUploadDoesNot(String keys) throws Exception {
+        try (ServerSocket backend = new ServerSocket(0, 4, InetAddress.getLoopbackAddress());
+                TestNode node = TestNode.start(1, """
+                        listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, http2: { enabled: on }, %s pool: p } ]
+                        pools: [ { name: p, endpoints: [ "127.0.0.1:%d" ] } ]
+                        """.formatted(keys, backend.getLocalPort()))) {
+            backend.setSoTimeout(RawClient.READ_MILLIS);
+            try (RawClient http1 =
+                            node.connect().send("POST /report HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\nx");
+                    RawClient first = RawClient.over(backend.accept());
+                    Http2Client http2 = Http2Client.connect(node.web()).get(1, "/poll");
+                    RawClient second = RawClient.over(backend.accept());
+                    RawClient stalled = node.connect()) {
+                stalled.sendSeen("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nx");
+                IdleSweep sweep = new IdleSweep(DrainLimits.of(null, Duration.ofSeconds(30)));
+                AtomicInteger closed = new AtomicInteger();
 
-    private int closedAt(TestNode node, long seconds) {
-        AtomicInteger closed = new AtomicInteger();
-        node.node()
-                .context()
-                .workers()
-                .onEach(worker -> closed.set(sweep.run(worker, TimeUnit.SECONDS.toNanos(seconds))));
-        return closed.get();
-    }
+                node.node()
+                        .context()
+                        .workers()
+                        .onEach(worker -> closed.set(
+                                sweep.run(worker, Duration.ofMinutes(5).toNanos())));
 
-    @Test
-    void aBufferedUploadStaysWhileItsBackendReads() throws Exception {
-        try (ServerSocket server = new ServerSocket()) {
-            server.setReceiveBufferSize(64 * 1024);
-            server.setSoTimeout(30_000);
-            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            try (TestNode node = TestNode.start(1, """
-                    listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: app, buffering: on } ]
-                    pools: [ { name: app, health-check: off, endpoints: [ "127.0.0.1:%d" ] } ]
-                    """.formatted(server.getLocalPort()));
-                    RawClient client = node.connect()) {
-                client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + BODY_BYTES + "\r\n\r\n")
-                        .send(new byte[BODY_BYTES]);
-                try (Socket backend = server.accept()) {
-                    backend.setSoTimeout(30_000);
-                    assertThat(closedAt(node, 0)).isZero();
-                    backend.getInputStream().skipNBytes(BODY_BYTES / 2);
-                    assertThat(closedAt(node, 31)).isZero();
-                    AtomicLong seconds = new AtomicLong(31);
-                    Await.until("the stalled upload is closed", () -> closedAt(node, seconds.addAndGet(100)) == 1);
-                }
+                assertThat(closed).hasValue(1);
+                first.send(Answers.ok("report"));
+                second.send(Answers.ok("event"));
+                assertThat(http1.response().text()).isEqualTo("report");
+                assertThat(http2.answer(1).body()).isEqualTo("event");
             }
         }
     }

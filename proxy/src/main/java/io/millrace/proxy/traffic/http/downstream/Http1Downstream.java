@@ -578,6 +578,11 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     }
 
     @Override
+    public boolean awaitsResponse() {
+        return exchange.awaitsResponse();
+    }
+
+    @Override
     public long bufferedBytesSent() {
         return exchange.sender().bufferedBytesSent();
     }

@@ -164,6 +164,13 @@ abstract class MultiplexedDownstream extends HttpDownstream {
     }
 
     @Override
+    public final boolean awaitsResponse() {
+        boolean[] any = {false};
+        forEachRequest(request -> any[0] |= request.exchange.awaitsResponse());
+        return any[0];
+    }
+
+    @Override
     public final long bufferedBytesSent() {
         long[] sum = {0};
         forEachRequest(request -> sum[0] += request.sender.bufferedBytesSent());
