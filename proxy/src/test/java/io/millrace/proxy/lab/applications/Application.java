@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Application implements AutoCloseable {
 
-    private static final Path FUNCTIONS =
-            Path.of("src/test/resources/io/millrace/proxy/lab/applications/functions.sh").toAbsolutePath();
+    private static final Path FUNCTIONS = Path.of("src/test/resources/io/millrace/proxy/lab/applications/functions.sh")
+            .toAbsolutePath();
     private static final String WORK_IS_OPEN = "waiting for the reload and the upgrade";
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -43,16 +43,27 @@ final class Application implements AutoCloseable {
         int port = direct ? recipe.endpointPort() : recipe.listenerPort();
         url = recipe.protocol() + "://localhost:" + port;
         // An empty environment keeps the user's credentials, proxies and settings away from the programs.
-        shell = Shell.HOST.through("env", "-i", "-C", directory.toString(), "PATH=/usr/bin:/usr/sbin", "LANG=C.UTF-8",
-                "HOME=" + directory, "TMPDIR=" + directory, "URL=" + url, "PORT=" + port,
+        shell = Shell.HOST.through(
+                "env",
+                "-i",
+                "-C",
+                directory.toString(),
+                "PATH=/usr/bin:/usr/sbin",
+                "LANG=C.UTF-8",
+                "HOME=" + directory,
+                "TMPDIR=" + directory,
+                "URL=" + url,
+                "PORT=" + port,
                 "SSL_CERT_FILE=" + Certificates.writeAuthority(directory, "ca", Certificates.authority()));
     }
 
     /** Runs a script that starts servers in the background and waits until they serve. Then starts the node. */
     void start(String script, Object... arguments) throws IOException, InterruptedException {
         // As root, several servers would switch to a user that the namespace lacks.
-        server = bash(shell.through("unshare", "--map-user=65534", "--map-group=65534"),
-                script + "echo the servers are ready; wait", arguments);
+        server = bash(
+                shell.through("unshare", "--map-user=65534", "--map-group=65534"),
+                script + "echo the servers are ready; wait",
+                arguments);
         awaitLine(server, "the servers are ready");
         if (!direct) {
             node = new RecipeNode(recipe, directory);
@@ -72,7 +83,9 @@ final class Application implements AutoCloseable {
             Files.createFile(directory.resolve("upgraded"));
             int exit = client.awaitExit(PATIENCE.toSeconds());
             String result = Files.readString(directory.resolve("result"));
-            assertThat(exit).as("%s%s", result, String.join("\n", client.lines())).isZero();
+            assertThat(exit)
+                    .as("%s%s", result, String.join("\n", client.lines()))
+                    .isZero();
             return result;
         }
     }

@@ -23,13 +23,19 @@ class ConsulWatchIT {
             export CONSUL_HTTP_ADDR=$URL
             "$1" watch -type key -key colour 'grep -Po "Value\\": ?\\"\\K[^\\"]*" | base64 -d; echo' >events 2>&1 &
             await grep -x red events
+            # Consul's client would hide a lost connection with a retry.
+            index=$(fetch -o /dev/null -w '%header{x-consul-index}' $URL/v1/kv/colour)
+            fetch -v "$URL/v1/kv/colour?raw&index=$index" >polled 2>trace &
+            await grep '> GET' trace
             reload_and_upgrade
+            # The open polls outlast the old process's grace period, and the default response-head timeout.
+            sleep 62
             "$1" kv put colour green >&2
             await grep -x green events
-            # The next poll outlasts the default response-head timeout.
-            sleep 62
             "$1" kv put colour blue >&2
             await grep -x blue events
+            wait $!
+            echo "polled: $(<polled)"
             cat events
             """;
 
@@ -38,6 +44,7 @@ class ConsulWatchIT {
         try (Application application = new Application("Long polls", setup, directory)) {
             application.start(SERVER, Programs.consul());
             assertThat(application.run(CLIENT, Programs.consul())).isEqualTo("""
+                    polled: green
                     red
                     green
                     blue

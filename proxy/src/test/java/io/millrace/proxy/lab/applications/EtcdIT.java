@@ -3,9 +3,11 @@ package io.millrace.proxy.lab.applications;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.lab.Programs;
+import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.testing.OwnNetwork;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +54,21 @@ class EtcdIT {
                     Snapshot saved at snapshot
                     Error: etcdserver: mvcc: required revision is a future revision
                     """);
+        }
+    }
+
+    @Test
+    void aListenerWithoutHttp2LogsTheMissingKey(@TempDir Path directory) throws Exception {
+        Recipe recipe = Recipe.simplest("gRPC");
+        recipe.file().withObject("/listeners/0").remove("http2");
+        try (RecipeNode node = new RecipeNode(recipe, directory)) {
+            node.awaitStart();
+
+            Shell.Result result = Shell.HOST.attempt(
+                    "env -i \"$1\" --endpoints 127.0.0.1:$2 get colour", Programs.etcdctl(), recipe.listenerPort());
+
+            assertThat(result.exit()).isNotZero();
+            node.awaitLog("the client speaks HTTP/2 (expected: http2:", 1);
         }
     }
 }

@@ -42,19 +42,26 @@ class JupyterIT {
 
     @EachSetup
     void aRunningCellKeepsItsWebSocket(String setup, @TempDir Path directory) throws Exception {
-        try (Application application = new Application("Jupyter", setup, directory); Browser browser = Browser.start()) {
+        try (Application application = new Application("Jupyter", setup, directory);
+                Browser browser = Browser.start()) {
             application.start(SERVER);
             browser.open(application.url() + "/login");
-browser.run("password_input.value = 'sesame'; password_input.form.submit()");
-browser.await("location.pathname === '/'");
-browser.run(CLIENT);
-browser.await("output");
-application.reloadAndUpgrade();
-browser.run("return api('PUT', 'contents/note.txt', { type: 'file', format: 'text', content: 'saved' })");
-browser.await("output.endsWith('!')");
-assertThat(browser.run("return output").asText().replace(".", "")).isEqualTo("saved".repeat(100_000) + "!");
-assertThat(browser.run("return api('GET', 'contents/note.txt')").path("content").asText()).isEqualTo("saved");
-assertThat(browser.run("return fetch('/api/contents/note.txt', { credentials: 'omit' }).then(response => response.status)").asInt()).isEqualTo(403);
+            browser.run("password_input.value = 'sesame'; password_input.form.submit()");
+            browser.await("location.pathname === '/'");
+            browser.run(CLIENT);
+            browser.await("output");
+            application.reloadAndUpgrade();
+            browser.run("return api('PUT', 'contents/note.txt', { type: 'file', format: 'text', content: 'saved' })");
+            browser.await("output.endsWith('!')");
+            assertThat(browser.run("return output").asText().replace(".", "")).isEqualTo("saved".repeat(100_000) + "!");
+            assertThat(browser.run("return api('GET', 'contents/note.txt')")
+                            .path("content")
+                            .asText())
+                    .isEqualTo("saved");
+            assertThat(browser.run(
+                                    "return fetch('/api/contents/note.txt', { credentials: 'omit' }).then(response => response.status)")
+                            .asInt())
+                    .isEqualTo(403);
         }
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.lab.Packages;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -17,6 +18,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 @NullMarked
 record Recipe(ObjectNode file) {
 
+    static final Path PAGE = Packages.CHECKOUT.resolve("docs/start/RECIPES.md");
+
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
     static Recipe simplest(String heading) throws IOException {
@@ -25,18 +28,21 @@ record Recipe(ObjectNode file) {
 
     static Recipe production(String heading) throws IOException {
         Recipe recipe = simplest(heading);
-        recipe.merge(examples(recipe.protocol().equals("tcp") ? "TCP in production" : "HTTP in production").get(0));
+        recipe.merge(examples(recipe.protocol().equals("tcp") ? "TCP in production" : "HTTP in production")
+                .get(0));
         recipe.merge(examples(heading).get(1));
         return recipe;
     }
 
     private static List<ObjectNode> examples(String heading) throws IOException {
-        String page = Files.readString(Packages.CHECKOUT.resolve("docs/start/RECIPES.md"));
-        String section = Pattern.compile("\n## ").splitAsStream(page)
+        String page = Files.readString(PAGE);
+        String section = Pattern.compile("\n## ")
+                .splitAsStream(page)
                 .filter(each -> each.startsWith(heading + "\n"))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no recipe has the heading " + heading));
-        return YAML.matcher(section).results()
+        return YAML.matcher(section)
+                .results()
                 .map(example -> new Load(LoadSettings.builder().build()).loadFromString(example.group(1)))
                 .<ObjectNode>map(new ObjectMapper()::valueToTree)
                 .toList();

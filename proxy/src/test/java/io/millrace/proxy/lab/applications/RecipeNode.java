@@ -34,7 +34,11 @@ final class RecipeNode implements AutoCloseable {
     RecipeNode(Recipe recipe, Path directory) throws IOException, InterruptedException {
         this.directory = directory;
         file = recipe.file();
-        shell = Shell.HOST.through("env", "-C", directory.toString(),
+        shell = Shell.HOST.through(
+                "env",
+                "-C",
+                directory.toString(),
+                "MILLRACE_RUNTIME_DIR=" + directory,
                 "MILLRACE_JAVA=" + System.getProperty("java.home"),
                 "MILLRACE_JVM_OPTS=" + MillraceProgram.QUICK_START);
         Certificates.write(directory, "site", Certificates.ecdsa("localhost"));
@@ -46,7 +50,7 @@ final class RecipeNode implements AutoCloseable {
     }
 
     void awaitStart() {
-        awaitLog(") on ", 1);
+        awaitLog("listener " + file.at("/listeners/0/name").asText() + " (", 1);
     }
 
     void reloadAndUpgrade() throws IOException, InterruptedException {
@@ -75,12 +79,17 @@ final class RecipeNode implements AutoCloseable {
     }
 
     private void write(ObjectNode next) throws IOException {
-        Files.writeString(directory.resolve("millrace.yaml"), next.toPrettyString().replace("/var/lib/millrace", "state"));
+        Files.writeString(
+                directory.resolve("millrace.yaml"), next.toPrettyString().replace("/var/lib/millrace", "state"));
     }
 
-    private void awaitLog(String text, int count) {
-        Poll.until(() -> count + " times \"" + text + "\" in " + lines("node.log"),
-                () -> lines("node.log").stream().filter(line -> line.contains(text)).count() >= count);
+    void awaitLog(String text, int count) {
+        Poll.until(
+                () -> count + " times \"" + text + "\" in " + lines("node.log"),
+                () -> lines("node.log").stream()
+                                .filter(line -> line.contains(text))
+                                .count()
+                        >= count);
     }
 
     private List<String> lines(String log) {
@@ -97,7 +106,10 @@ final class RecipeNode implements AutoCloseable {
         ProcessHandle.of(first.pid()).ifPresent(ProcessHandle::destroyForcibly);
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
         first.close();
-        assertThat(lines("node.log")).noneMatch(Pattern.compile(" ERROR |reverted").asPredicate());
-        assertThat(lines("access.log")).filteredOn(line -> line.contains("\"status\":5")).isEmpty();
+        assertThat(lines("node.log"))
+                .noneMatch(Pattern.compile(" ERROR |reverted").asPredicate());
+        assertThat(lines("access.log"))
+                .filteredOn(line -> line.contains("\"status\":5"))
+                .isEmpty();
     }
 }

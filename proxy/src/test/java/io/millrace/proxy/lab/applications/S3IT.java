@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.lab.Programs;
 import io.millrace.proxy.testing.OwnNetwork;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +31,7 @@ class S3IT {
             export RCLONE_S3_SECRET_ACCESS_KEY=sesame RCLONE_RETRIES=1 RCLONE_LOW_LEVEL_RETRIES=1
             program=$1
             aws() { "$program" --endpoint-url $URL --ca-bundle ca.pem --output text "$@"; }
+            touch .rclone.conf
             mkdir tree
             touch tree/0-empty
             seq 5000 | tee tree/text.txt 'tree/a b+c%2F;ü?.txt' >tree/..dots
@@ -52,13 +52,14 @@ class S3IT {
             aws s3 cp --only-show-errors s3://lab/large ranges
             cmp large ranges
 
-            link=$(aws s3 presign s3://lab/aws/text.txt)
+            # Of rclone's upload, because SeaweedFS would return the other's "Content-Encoding: aws-chunked".
+            link=$(aws s3 presign s3://lab/moved/text.txt)
             tag=$(fetch -o text -w '%header{etag}' "$link")
             cmp text tree/text.txt
             echo "same tag: $(status -H "If-Match: $tag" "$link")"
             echo "wrong signature: $(status "${link/text.txt/0-empty}")"
             echo "unsigned: $(status $URL/lab/aws/text.txt)"
-            rclone delete :s3:lab/aws
+            rclone delete :s3:lab/moved
             echo "deleted: $(status "$link")"
             """;
 

@@ -34,7 +34,9 @@ class SocketIoBrowserIT {
             window.errors = [];
             window.sessions = [['polling'], ['websocket'], ['polling', 'websocket']].map(transports => {
               const socket = io({ transports, forceNew: true, reconnection: false }), session = { socket, echoes: 0 };
-              const send = () => socket.send(session.echoes, text), fail = why => errors.push(`${transports}: ${why}`);
+              const send = () => window.pollsOnly && !transports.includes('websocket')
+                  ? setTimeout(send, 100) : socket.send(session.echoes, text);
+              const fail = why => errors.push(`${transports}: ${why}`);
               socket.on('connect', send).on('connect_error', fail).on('disconnect', fail).on('message', (number, echo) => {
                 if (number !== session.echoes++ || echo !== text) fail(`wrong message ${number}`);
                 setTimeout(send, 100);
@@ -59,15 +61,20 @@ class SocketIoBrowserIT {
 
     @EachSetup
     void noSessionEndsOrLosesAMessage(String setup, @TempDir Path directory) throws Exception {
-        try (Application application = new Application("socket.io", setup, directory); Browser browser = Browser.start()) {
+        try (Application application = new Application("socket.io", setup, directory);
+                Browser browser = Browser.start()) {
             application.start(SERVER, Programs.node(), packages);
             browser.open(application.url());
-browser.run(CLIENT);
-awaitEchoes(browser);
-application.reloadAndUpgrade();
-awaitEchoes(browser);
-assertThat(browser.run("return sessions.map(each => each.socket.io.engine.transport.name).join()").asText())
-  .isEqualTo("polling,websocket,websocket");
+            browser.run(CLIENT);
+            awaitEchoes(browser);
+            // Chromium fails a request that it starts just as a GOAWAY arrives, so over HTTP/2 the poll only waits.
+            browser.run("window.pollsOnly = location.protocol === 'https:'");
+            application.reloadAndUpgrade();
+            browser.run("window.pollsOnly = false");
+            awaitEchoes(browser);
+            assertThat(browser.run("return sessions.map(each => each.socket.io.engine.transport.name).join()")
+                            .asText())
+                    .isEqualTo("polling,websocket,websocket");
         }
     }
 }

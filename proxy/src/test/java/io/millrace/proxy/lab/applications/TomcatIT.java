@@ -16,10 +16,10 @@ class TomcatIT {
     private static final String SERVER = """
             mkdir -p conf temp webapps/ROOT/docs
             cp /usr/share/tomcat10/skel/conf/{web.xml,catalina.properties} conf
+            [[ $URL != https:* ]] || valve=$(grep '^<Valve' "$2")
             service() {
                 echo "<Service name='s$1'><Connector address='127.0.0.1' port='$1'/>
-                    <Engine name='e$1' defaultHost='localhost'><Host name='localhost'>
-                    <Valve className='org.apache.catalina.valves.RemoteIpValve'/></Host></Engine></Service>"
+                    <Engine name='e$1' defaultHost='localhost'><Host name='localhost'>${valve:-}</Host></Engine></Service>"
             }
             echo "<Server port='-1'>$(service 8081)$(service 8082)</Server>" >conf/server.xml
             seq 5000 | tee webapps/ROOT/index.html >webapps/ROOT/docs/index.html
@@ -58,7 +58,7 @@ class TomcatIT {
     @EachSetup
     void aSessionKeepsItsCart(String setup, @TempDir Path directory) throws Exception {
         try (Application application = new Application("Tomcat", setup, directory)) {
-            application.start(SERVER, System.getProperty("java.home"));
+            application.start(SERVER, System.getProperty("java.home"), Recipe.PAGE);
             assertThat(application.run(CLIENT)).isEqualTo("""
                     /cart.jsp;jsessionid: tea=0
                     /cart.jsp;jsessionid: jam=0
