@@ -12,7 +12,17 @@ interface Activity {
     int BATCH = 4_096;
 
     /** Names a flow only. Its state is read afterwards, so no change falls between the two steps. */
-    record Report(FlowKey key, long ageMillis, boolean ended) {}
+    record Report(FlowKey key, long ageMillis, Kind kind) {
+        boolean ended() {
+            return kind == Kind.ENDED;
+        }
+    }
+
+    enum Kind {
+        BEGAN,
+        USED,
+        ENDED
+    }
 
     List<Report> take() throws IOException;
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record ActivitySets(NftTable table, KeyLayout layout, long eventMillis, List<String> sets, String reported)
         implements Activity {
+    private static final String FRESH = "fresh";
     private static final String ENDED = "ended";
 
     static ActivitySets ofFlows(NftTable table, Service service) {
@@ -21,7 +22,7 @@ record ActivitySets(NftTable table, KeyLayout layout, long eventMillis, List<Str
                 table,
                 KeyLayout.ofFlows(service),
                 eventMillis(service),
-                service.tcp() ? List.of("fresh", "changed", ENDED) : List.of("fresh", "changed"),
+                service.tcp() ? List.of(FRESH, "changed", ENDED) : List.of(FRESH, "changed"),
                 "reported");
     }
 
@@ -49,7 +50,12 @@ record ActivitySets(NftTable table, KeyLayout layout, long eventMillis, List<Str
                     .forEach(element ->
                             ages.put(layout.decode(element.key()), Math.max(0, eventMillis - element.millis())));
             table.discard(set, layout.elements(ages.keySet(), eventMillis));
-            ages.forEach((key, age) -> reports.add(new Report(key, age, set.equals(ENDED))));
+            Kind kind = switch (set) {
+                case FRESH -> Kind.BEGAN;
+                case ENDED -> Kind.ENDED;
+                default -> Kind.USED;
+            };
+            ages.forEach((key, age) -> reports.add(new Report(key, age, kind)));
         }
         return reports;
     }

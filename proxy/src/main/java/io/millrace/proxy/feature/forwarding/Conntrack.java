@@ -11,9 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The conntrack entries of one {@code nat} service. It reads only entries with our mark, and changes only what it has read. */
+/** The conntrack entries of one {@code nat} service. It changes only what it has read. */
 @NullMarked
 final class Conntrack {
     private static final int NEW = 0x100;
@@ -31,6 +32,7 @@ final class Conntrack {
     private static final int MARK = 8;
     private static final int DESTINATION_NAT = 13;
     private static final int MARK_MASK = 21;
+    private static final int STATUS_MASK = 26;
     private static final int ADDRESSES = 1;
     private static final int TRANSPORT = 2;
     private static final int PROTOCOL = 1;
@@ -46,7 +48,10 @@ final class Conntrack {
     private static final int INSERT_FAILED = 9;
 
     private static final int TCP_ESTABLISHED = 3;
+    private static final int TCP_LAST_ACK = 6;
     private static final int TCP_TIME_WAIT = 7;
+    private static final int TCP_CLOSE = 8;
+    private static final int DESTINATION_TRANSLATED = 32;
     private static final int REPLIED_ASSURED_CONFIRMED = 2 | 4 | 8;
 
     /** IP_CT_TCP_FLAG_BE_LIBERAL, as a byte of flags and a byte of mask. */
@@ -218,6 +223,25 @@ final class Conntrack {
         change(keys, (out, key) -> original(out.message(DELETE, 0, service), key));
     }
 
+    /** Deletes the entries that lead to the listener's socket, whichever side began them. They bypass the rules. */
+    void deleteUntranslated() throws IOException {
+        List<FlowKey> clients = new ArrayList<>();
+        netlink.call(
+                out -> out.message(GET, NetlinkRequest.DUMP, service)
+                        .number(STATUS, 4, 0)
+                        .number(STATUS_MASK, 4, DESTINATION_TRANSLATED),
+                entry -> {
+                    // Older kernels ignore that filter.
+                    if ((entry.get(STATUS).number() & DESTINATION_TRANSLATED) == 0) {
+                        Stream.of(entry.get(ORIGINAL), entry.get(REPLY))
+                                .filter(this::leadsToService)
+                                .forEach(tuple -> clients.add(client(tuple)));
+                    }
+                    return clients.size() < Ruleset.MAX_ELEMENTS;
+                });
+        delete(clients);
+    }
+
     /** Deletes all entries, and returns their number. The rules must be gone, so that no more arrive. */
     int clear() throws IOException {
         int deleted = 0;
@@ -271,25 +295,32 @@ final class Conntrack {
         out.number(TIMEOUT, 4, (millis + 999) / 1000);
     }
 
+    private boolean leadsToService(Attributes tuple) {
+        Attributes ports = tuple.get(TRANSPORT);
+        return ports.get(PROTOCOL).number() == protocol
+                && ports.get(DESTINATION_PORT).number() == service.address().getPort()
+                && Arrays.equals(tuple.get(ADDRESSES).get(source + 1).bytes(), vip);
+    }
+
+    private FlowKey client(Attributes tuple) {
+        int port = (int) tuple.get(TRANSPORT).get(SOURCE_PORT).number();
+        return FlowKey.of(tuple.get(ADDRESSES).get(source).bytes(), port);
+    }
+
     private Optional<Entry> read(Attributes entry) {
         int mark = (int) entry.get(MARK).number();
-        Attributes addresses = entry.get(ORIGINAL).get(ADDRESSES);
-        Attributes ports = entry.get(ORIGINAL).get(TRANSPORT);
-        if ((mark & Marks.SIGNATURE_MASK) != Marks.SIGNATURE
-                || ports.get(PROTOCOL).number() != protocol
-                || ports.get(DESTINATION_PORT).number() != service.address().getPort()
-                || !Arrays.equals(addresses.get(source + 1).bytes(), vip)) {
+        if ((mark & Marks.SIGNATURE_MASK) != Marks.SIGNATURE || !leadsToService(entry.get(ORIGINAL))) {
             return Optional.empty();
         }
         Attributes replyPorts = entry.get(REPLY).get(TRANSPORT);
         byte[] endpoint = entry.get(REPLY).get(ADDRESSES).get(source).bytes();
         Attributes tcp = entry.get(PROTOCOL_INFO).get(TCP);
-        // Two FINs on two processors can overwrite each other's bit in the mark.
+        // Two FINs on two processors can overwrite each other's bit in the mark. The state changes under a lock.
+        long state = tcp.get(TCP_STATE).number();
         int ended =
-                tcp.get(TCP_STATE).number() == TCP_TIME_WAIT ? Flow.CLOSED : (mark >> Marks.ENDED_SHIFT) & Flow.CLOSED;
+                state >= TCP_LAST_ACK && state <= TCP_CLOSE ? Flow.CLOSED : (mark >> Marks.ENDED_SHIFT) & Flow.CLOSED;
         Flow flow = new Flow(
-                FlowKey.of(addresses.get(source).bytes(), (int)
-                        ports.get(SOURCE_PORT).number()),
+                client(entry.get(ORIGINAL)),
                 Flow.endpoint(endpoint, (int) replyPorts.get(SOURCE_PORT).number()),
                 (int) replyPorts.get(DESTINATION_PORT).number(),
                 ended);

@@ -10,15 +10,19 @@ final class DirectRules {
     /** Handshakes and closed connections have their own maps, so that a flood of either displaces no open connection. */
     static final String SETS = """
             map targets { type mark : <addressType>; }
-            map flows { <keyType> : meta mark; <dynamic> }
-            [tcp] map opening { <keyType> : meta mark; <dynamic> }
-            [tcp] map closing { <keyType> : meta mark; <dynamic> }
+            map flows { <keyType> : meta mark; <dynamic> timeout <flowTime>; }
+            [tcp] map opening { <keyType> : meta mark; <dynamic> timeout 20s; }
+            [tcp] map closing { <keyType> : meta mark; <dynamic> timeout <closingTime>; }
+            [tcp] set copy_permit { type mark; flags timeout; }
             """;
 
     /**
      * The hook lies between reassembly and conntrack. The unused {@code tproxy} rule only makes the kernel reassemble
      * fragments. Unlike {@code fwd}, {@code dup} finds the interface itself. The last ACK of a connection falls into the
-     * 500 ms after its FIN; later packets show that it is half-closed and must be copied.
+     * 500 ms after its FIN; later packets show that it is half-closed and busy.
+     *
+     * <p>A quiet half-closed connection looks like a closed one. In a cluster, {@code finish} therefore reports even
+     * the FIN of a connection that was never read, up to a rate that keeps short connections cheap.
      */
     static final String CHAINS = """
             chain arrive {
@@ -50,7 +54,9 @@ final class DirectRules {
             }
             chain reconnect {
                 jump access
-                [active] meta mark @keepers goto send
+                [active] meta mark @serving goto send
+                [sticky] meta mark @keepers <source> @sessions goto send
+                [active] jump confirm_syn
                 delete @flows { <key> : meta mark } goto end_in
             }
             chain picked {
@@ -61,6 +67,7 @@ final class DirectRules {
             }
             chain begin {
                 [tcp] meta mark @connected
+                [tcp] delete @closing { <key> : meta mark }
                 update @fresh { <key> timeout <eventTime> }
                 goto open
             }
@@ -73,11 +80,16 @@ final class DirectRules {
             chain finish {
                 [tcp] update @closing { <key> timeout <closingTime> : meta mark }
                 [tcp] update @reported { <key> timeout 500ms }
+                [tcp] meta mark & <signatureMask> @copy_permit tcp flags fin <key> @fresh \
+                    limit rate 500/second burst 2000 packets delete @fresh { <key> }
                 [tcp] delete @flows { <key> : meta mark } jump end_in
                 [tcp] goto send
             }
             chain half_closed {
-                [tcp] update @closing { <key> timeout <closingTime> : meta mark } jump track_in
+                [tcp] update @closing { <key> timeout <closingTime> : meta mark }
+                [tcp] <key> @reported goto send
+                [tcp] jump track_in
+                [tcp] update @reported { <key> timeout <closingReportTime> }
                 [tcp] goto send
             }
             chain send {

@@ -28,6 +28,9 @@ final class FlowCodec {
     private static final int POSITION_BYTES = 24;
     private static final int MAX_RECORD_BYTES = 55;
 
+    /** {@link FlowRecord#afterFin}, in the byte {@code ended}. Readers of version 1 ignore unknown bits. */
+    private static final int AFTER_FIN = 4;
+
     /** A place in a log. The epoch is a random number that changes when the log starts again. */
     record Position(long log, long epoch, long index) {}
 
@@ -70,7 +73,8 @@ final class FlowCodec {
                 out.put(flow.key().address(service.ipv4()))
                         .putChar((char) flow.key().port());
                 out.putLong(record.version()).putInt(record.carrier());
-                out.putInt((int) Math.max(0, nowMillis - record.seenMillis())).put((byte) flow.ended());
+                out.putInt((int) Math.max(0, nowMillis - record.seenMillis()));
+                out.put((byte) (flow.ended() | (record.afterFin() ? AFTER_FIN : 0)));
                 if (!flow.isClosed()) {
                     out.put(flow.endpoint().getAddress().getAddress());
                     out.putChar((char) flow.endpoint().getPort()).putChar((char) flow.sourcePort());
@@ -105,12 +109,13 @@ final class FlowCodec {
             long version = in.getLong();
             int carrier = in.getInt();
             long seenMillis = nowMillis - Integer.toUnsignedLong(in.getInt());
-            int ended = in.get() & Flow.CLOSED;
+            int flags = in.get();
+            int ended = flags & Flow.CLOSED;
             Flow flow = ended == Flow.CLOSED
                     ? Flow.closed(key)
                     : new Flow(key, Flow.endpoint(address(in, service), in.getChar()), in.getChar(), ended);
             if (flow.isClosed() || service.reaches(flow.endpoint())) {
-                records.add(new FlowRecord(flow, version, carrier, seenMillis));
+                records.add(new FlowRecord(flow, version, carrier, seenMillis, (flags & AFTER_FIN) != 0));
             }
         }
         return new FlowLog.Page(records, end);

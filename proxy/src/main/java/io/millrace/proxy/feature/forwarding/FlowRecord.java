@@ -9,9 +9,15 @@ import org.jspecify.annotations.NullMarked;
  *     that a starting process found in the kernel
  * @param carrier identifies the node that saw that packet
  * @param seenMillis the time of that packet on this node's steady clock
+ * @param afterFin with {@code direct}, whether that packet came so long after the client's FIN that the connection is
+ *     half-closed
  */
 @NullMarked
-record FlowRecord(Flow flow, long version, int carrier, long seenMillis) {
+record FlowRecord(Flow flow, long version, int carrier, long seenMillis, boolean afterFin) {
+    FlowRecord(Flow flow, long version, int carrier, long seenMillis) {
+        this(flow, version, carrier, seenMillis, false);
+    }
+
     FlowKey key() {
         return flow.key();
     }

@@ -32,6 +32,9 @@ final class FlowTracker {
     private static final long MIN_CLOSED_MILLIS = 5_000;
     private static final int MAX_EXPIRED_PER_SWEEP = 20_000;
 
+    /** A half-closed connection of {@code direct} counts as open for this long after a report. */
+    private static final long BUSY_MILLIS = 3 * Policy.CLOSING_REPORT_MILLIS;
+
     /**
      * How long records live, and how many.
      *
@@ -147,7 +150,8 @@ final class FlowTracker {
                     stored == null || closed ? Flow.closed(report.key()) : stored.flow(),
                     known == null ? version : Math.max(version, known.version() + 1),
                     self,
-                    known == null ? seen : Math.max(seen, known.seenMillis()));
+                    known == null ? seen : Math.max(seen, known.seenMillis()),
+                    stored != null && closing(stored.flow()) && report.kind() == Activity.Kind.USED);
             put(record, FlowLog.LOCAL);
             listener.accept(record);
         }
@@ -214,9 +218,9 @@ final class FlowTracker {
         for (FlowKey key : keys) {
             FlowRecord record = Objects.requireNonNull(log.get(key));
             Stored stored = found.get(key);
-            if (stored != null && stored.flow().isClosed() && !record.flow().isClosed() && record.carrier() == self) {
-                // No report comes if two FINs overwrite each other in the mark, or if a half-closed entry is reused.
-                put(new FlowRecord(Flow.closed(key), record.version() + 1, self, nowMillis), FlowLog.LOCAL);
+            if (stored != null && missedClose(record, stored.flow())) {
+                Flow flow = stored.flow().isClosed() ? Flow.closed(key) : stored.flow();
+                put(new FlowRecord(flow, record.version() + 1, self, nowMillis), FlowLog.LOCAL);
                 continue;
             }
             long left = record.flow().isClosed() ? 0 : deadline(record) - nowMillis;
@@ -247,6 +251,13 @@ final class FlowTracker {
         store.add(missing);
     }
 
+    /** Whether this node's kernel has seen a close that the record lacks. Reports are limited in number and rate. */
+    private boolean missedClose(FlowRecord record, Flow stored) {
+        return record.carrier() == self
+                && !record.flow().isClosed()
+                && (stored.isClosed() || (closing(stored) && !stored.equals(record.flow())));
+    }
+
     /** Ends the idle flows, drops old records, and counts the rest. */
     Census sweep(long nowMillis) throws IOException {
         List<FlowRecord> closed = new ArrayList<>();
@@ -260,7 +271,9 @@ final class FlowTracker {
             }
             int[] carriedAndCopies = counts.computeIfAbsent(record.flow().endpoint(), unused -> new int[2]);
             if (nowMillis < deadline(record)) {
-                carriedAndCopies[record.carrier() == self ? 0 : 1] += closing(record.flow()) ? 0 : 1;
+                boolean open =
+                        !closing(record.flow()) || (record.afterFin() && nowMillis - record.seenMillis() < BUSY_MILLIS);
+                carriedAndCopies[record.carrier() == self ? 0 : 1] += open ? 1 : 0;
             } else if (closing(record.flow())) {
                 finished.add(record);
             } else if (idle.size() < MAX_EXPIRED_PER_SWEEP) {
@@ -272,6 +285,13 @@ final class FlowTracker {
         finished.forEach(record -> put(
                 new FlowRecord(Flow.closed(record.key()), record.version(), record.carrier(), record.seenMillis()),
                 FlowLog.LOCAL));
+        if (budget.nearlyUsed()) {
+            // Nearly all of these have ended, so they make room for open flows too.
+            keys(record -> closing(record.flow())
+                            && !record.afterFin()
+                            && nowMillis - record.seenMillis() >= MIN_CLOSED_MILLIS)
+                    .forEach(log::remove);
+        }
         idle.removeAll(activity.pending(idle));
         end(idle);
         Map<InetSocketAddress, Integer> carried = new HashMap<>();

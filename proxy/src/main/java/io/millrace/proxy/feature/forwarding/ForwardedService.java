@@ -87,7 +87,7 @@ final class ForwardedService {
         this.id = HashKey.of(service.table());
         table = new NftTable(host.flows(), service);
         NftTable decisions = new NftTable(host.decisions(), service);
-        installation = new Installation(service, table, host.owner());
+        installation = new Installation(service, host.flows(), host.owner());
         targets = new Targets(decisions, service);
         steering = new Steering(decisions, service, targets);
         guard = new AccessGuard(steering, wanted);
@@ -159,7 +159,7 @@ final class ForwardedService {
                 guard.attach();
                 attached = true;
                 attempt("cannot restore the flows", () -> {
-                    HoldPermit.update(service, table);
+                    updatePermits();
                     flows.restore(Forwarder.now());
                     sessions.restore(Forwarder.now());
                 });
@@ -287,12 +287,11 @@ final class ForwardedService {
             if (!loaded) {
                 return;
             }
-            HoldPermit.update(service, table);
-            Placement placement = steering.placement();
-            if (!service.tcp() && !placement.shares().isEmpty()) {
-                flows.end(record -> record.carrier() == host.carrier()
-                        && !placement.keepers().contains(record.flow().endpoint()));
+            updatePermits();
+            if (!service.tcp() && steering.placed()) {
+                endDisplacedFlows();
             }
+            Placement placement = steering.placement();
             census = flows.sweep(Forwarder.now());
             boolean drained =
                     policy.retired() && census.used().isEmpty() && !DirectRules.hasPartlyOpenFlows(service, table);
@@ -306,6 +305,24 @@ final class ForwardedService {
             sessions.repair(Forwarder.now());
             flows.repair(Forwarder.now());
         });
+    }
+
+    private void updatePermits() throws IOException {
+        HoldPermit.update(service, table);
+        if (host.inCluster() && service.tcp() && service.mode() == Mode.DIRECT) {
+            new Permit(table, "copy_permit").update(true);
+        }
+    }
+
+    /** Ends the UDP flows that this node sends to a failed or removed endpoint. */
+    private void endDisplacedFlows() throws IOException {
+        Placement placement = steering.placement();
+        int ended = flows.end(record -> record.carrier() == host.carrier()
+                && !placement.keepers().contains(record.flow().endpoint()));
+        if (ended > 0 && placement.shares().isEmpty()) {
+            // This node may be cut off. It then needs its peers' copies when it returns.
+            closedOnDown.addAll(placement.down());
+        }
     }
 
     /** Passes on what the kernel has counted since the last call. */

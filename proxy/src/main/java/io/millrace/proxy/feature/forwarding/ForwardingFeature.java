@@ -65,8 +65,19 @@ public final class ForwardingFeature implements Feature {
             try (Netlink netlink = new Netlink()) {
                 HostRequirements.require(netlink);
                 HostProblems.find(endpoints, netlink).forEach(problem -> files.warn(problem.text()));
+                checkRules(config, files);
             } catch (IOException e) {
                 files.warn("this host was not checked: " + e.getMessage());
+            }
+        }
+    }
+
+    private static void checkRules(Config config, Loading files) {
+        for (Binding binding : ForwardingConfig.bindings(config)) {
+            try {
+                HostRequirements.requireRules(binding);
+            } catch (IOException e) {
+                files.warn(e.getMessage());
             }
         }
     }

@@ -71,10 +71,10 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
             Forwarder.Wanted before = wanted.get(binding.service());
             try {
                 if (before == null || !before.binding().policy().equals(binding.policy())) {
-                    Nft.check(new Ruleset(binding.service(), binding.policy(), owner()).rules());
+                    HostRequirements.requireRules(binding);
                 }
             } catch (IOException e) {
-                throw new ConfigChangeException("listener " + binding.listener().name() + ": " + e.getMessage());
+                throw new ConfigChangeException(e.getMessage());
             }
         }
         return Prepared.onCommit(this::apply);

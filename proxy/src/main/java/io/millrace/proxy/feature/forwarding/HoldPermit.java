@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.forwarding;
 
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -10,10 +9,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class HoldPermit {
-    private static final String SET = "hold_permit";
-    private static final long LIFE_MILLIS = 20_000;
-    private static final long RENEW_BELOW_MILLIS = 15_000;
-
     private HoldPermit() {}
 
     /** Whether less than a quarter of the conntrack table is in use. */
@@ -24,17 +19,8 @@ final class HoldPermit {
 
     /** Grants, renews or withdraws the permit, if the service holds ports at all. */
     static void update(Service service, NftTable table) throws IOException {
-        if (service.mode() != Mode.NAT || !service.tcp()) {
-            return;
-        }
-        List<NftTable.Element> permit = List.of(new NftTable.Element(NftTable.bytes(Marks.SIGNATURE), LIFE_MILLIS));
-        List<NftTable.Element> found = table.find(SET, permit);
-        if (!hostHasRoom()) {
-            table.delete(SET, found);
-        } else if (found.isEmpty()) {
-            table.add(SET, permit);
-        } else if (found.get(0).millis() < RENEW_BELOW_MILLIS) {
-            table.replace(SET, permit);
+        if (service.mode() == Mode.NAT && service.tcp()) {
+            new Permit(table, "hold_permit").update(hostHasRoom());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.forwarding;
 
+import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,15 @@ final class HostRequirements {
                     "kernel forwarding cannot use nftables: " + e.getMessage()
                             + "; load the module nf_tables, and allow AF_NETLINK sockets",
                     e);
+        }
+    }
+
+    /** Throws if nft or the kernel refuses the rules of a listener. It changes nothing. */
+    static void requireRules(Binding binding) throws IOException {
+        try {
+            Nft.check(new Ruleset(binding.service(), binding.policy(), 0).rules());
+        } catch (IOException e) {
+            throw new IOException("listener " + binding.listener().name() + ": " + e.getMessage(), e);
         }
     }
 

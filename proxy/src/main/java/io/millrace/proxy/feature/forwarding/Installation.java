@@ -15,14 +15,19 @@ import org.jspecify.annotations.Nullable;
 final class Installation {
     private final Service service;
     private final NftTable table;
+    private final Conntrack conntrack;
     private final long owner;
     private NftTable.@Nullable Fingerprint fingerprint;
     private @Nullable Policy installed;
     private boolean damaged;
 
-    Installation(Service service, NftTable table, long owner) {
+    /** Whether UDP clients may have conntrack entries from before the rules. */
+    private boolean bypassed;
+
+    Installation(Service service, Netlink netlink, long owner) {
         this.service = service;
-        this.table = table;
+        this.table = new NftTable(netlink, service);
+        this.conntrack = new Conntrack(netlink, service);
         this.owner = owner;
     }
 
@@ -50,10 +55,19 @@ final class Installation {
     }
 
     void installRules(Policy policy) throws IOException {
-        if (has(policy)) {
-            return;
+        if (!has(policy)) {
+            load(policy);
         }
-        boolean takesOver = service.tcp() && (installed == null || installed.retired());
+        if (bypassed) {
+            conntrack.deleteUntranslated();
+            bypassed = false;
+        }
+    }
+
+    private void load(Policy policy) throws IOException {
+        boolean begins = installed == null || installed.retired();
+        boolean takesOver = begins && service.tcp();
+        bypassed |= begins && !service.tcp() && service.mode() == Mode.NAT;
         if (takesOver) {
             keepLocal(LocalSockets.clients(service.address()), policy);
         }

@@ -15,7 +15,7 @@ final class Marks {
     /** The handshake is complete. */
     static final int ESTABLISHED = 0x40000;
 
-    /** The entry leads to an unusable endpoint, and its client is trying to connect from the same port. */
+    /** The entry leads to an endpoint that takes no new connections, and its client is reusing the port. */
     static final int STALE = 0x80000;
 
     /** Counts the clients that {@code access} refuses. */

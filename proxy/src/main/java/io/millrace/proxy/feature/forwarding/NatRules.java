@@ -14,8 +14,9 @@ final class NatRules {
     static final String SETS = """
             map targets { type mark : <addressType> . inet_service; }
             set endpoints { type <addressType> . inet_service; }
+            [udp] set redirected { <keyType>; <dynamic> }
             [tcp] set challenged { <keyType>; <dynamic> }
-            [tcp] map cleared { typeof numgen inc mod 2 : tcp sport; <dynamic> }
+            [tcp] map cleared { typeof numgen inc mod 2 : tcp sport; <dynamic> timeout 5s; }
             [tcp] set hold_permit { type mark; flags timeout; }
             [tcp] set rates { type mark; <dynamic> }
             [tcp] set busy { type mark; <dynamic> }
@@ -31,6 +32,9 @@ final class NatRules {
      *
      * <p>Within the limit in {@code timeouts}, closed connections hold at most three quarters of an endpoint's ports.
      * Above it, or without a {@link HoldPermit}, they free their ports early.
+     *
+     * <p>A late UDP reply of the listener's socket is not tracked, because its entry would keep the client relayed.
+     * Clients that another table redirects to that socket need their entries.
      */
     static final String HOOKS = """
             chain arrive {
@@ -46,7 +50,7 @@ final class NatRules {
                 [udp] <first> ct mark @started
                 [tcp] <first> <key> != @challenged ct mark @started
                 [tcp] jump timeouts
-                meta l4proto <protocol> dnat to ct mark map @targets
+                meta l4proto <protocol> dnat <ip> addr . port to ct mark map @targets
                 drop
             }
             chain timeouts {
@@ -85,7 +89,12 @@ final class NatRules {
                 type filter hook input priority -10;
                 <ip> daddr <vip> <protocol> dport <port> ct state invalid goto unknown
                 <ip> daddr <vip> ct state invalid,new <ip> saddr . <protocol> sport @endpoints goto stray
+                [udp] <ip> daddr <vip> udp dport <port> ct status dnat update @redirected { <key> timeout <flowTime> }
             }
+            [udp] chain relay_reply {
+                [udp] type filter hook output priority -300;
+                [udp] <ip> saddr <vip> udp sport <port> oif != lo <ip> daddr . th dport != @redirected notrack
+            [udp] }
             chain unknown {
                 [tcp] <key> @not_forwarded accept
                 drop
@@ -98,7 +107,8 @@ final class NatRules {
 
     /**
      * Written once for the packets of clients, and once for those of endpoints. Conntrack can reuse the entry of a closing
-     * connection for a new one, so a SYN must pass {@code access}, and a SYN-ACK clears the state in the mark.
+     * connection for a new one, so a SYN must pass {@code access}, and a SYN-ACK ends the earlier connection. If the
+     * endpoint takes no new connections, the entry is discarded, and the client's next SYN gets another endpoint.
      *
      * <p>An endpoint that still has a socket for the source port responds to a SYN with an ACK (RFC 9293, 3.5.1).
      * The client's reset clears that socket, so its next SYN gets the same port. If the client sends no reset, or the
@@ -127,11 +137,20 @@ final class NatRules {
                 [tcp] ct mark & <established> == 0 accept
                 [tcp] <first> jump access
                 [retiredTcp] <first> goto discard_<side>
-                [tcp] tcp flags ack ct mark & <closed> != 0 ct mark set <endpoint>
-                [tcp] <first> <endpoint> != @keepers ct mark set ct mark | <stale> goto end_<side>
+                [tcp] tcp flags ack ct mark & <closed> != 0 goto reuse_<side>
+                [tcp] <first> <endpoint> != @serving goto reconnect_<side>
+            }
+            chain reuse_<side> {
+                ct mark & <closed> != <closed> ct mark set <endpoint> goto end_<side>
+                ct mark set <endpoint>
+            }
+            chain reconnect_<side> {
+                [sticky] <endpoint> @keepers <source> @sessions accept
+                ct mark & <closed> != <closed> jump confirm_syn
+                goto discard_<side>
             }
             chain discard_<side> {
-                [tcp] ct mark set ct mark | <stale> jump end_<side>
+                [tcp] ct mark set ct mark | <stale> update @ended { <key> timeout <eventTime> }
                 drop
             }
             chain close_<side> {

@@ -7,20 +7,26 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the {@code nft} program. A script is one transaction, so a failure leaves the old rules. */
 @NullMarked
 final class Nft {
     private static final long TIMEOUT_SECONDS = 20;
     private static final int MAX_OUTPUT_BYTES = 16 << 20;
+    private static final String MIN_VERSION = "1.0.6";
+    private static final Pattern VERSION = Pattern.compile("nftables v(\\d{1,4}(\\.\\d{1,4})+)");
 
     private Nft() {}
 
@@ -38,7 +44,26 @@ final class Nft {
 
     /** Has the kernel validate a script without applying it. */
     static void check(String script) throws IOException {
-        run(script, "-c", "-f", "-");
+        try {
+            run(script, "-c", "-f", "-");
+        } catch (IOException refused) {
+            // Only a refusal counts, because an older version can load some rules, or have backported fixes.
+            String outdated = outdated(run("", "--version"));
+            throw outdated == null ? refused : new IOException(outdated + " (" + refused.getMessage() + ")", refused);
+        }
+    }
+
+    /** The remedy if this output of {@code nft --version} names too old a version; otherwise null. */
+    static @Nullable String outdated(String output) {
+        Matcher version = VERSION.matcher(output);
+        return version.find() && Arrays.compare(numbers(version.group(1)), numbers(MIN_VERSION)) < 0
+                ? "kernel forwarding needs nft " + MIN_VERSION + " or later, but this host has " + version.group(1)
+                        + "; upgrade the nftables package, or use forwarding: relay"
+                : null;
+    }
+
+    private static int[] numbers(String version) {
+        return Stream.of(version.split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
     }
 
     static String run(String input, String... arguments) throws IOException {

@@ -32,8 +32,11 @@ record Policy(
     /** The kernel keeps an entry this much longer than the process, which normally removes it. */
     static final long SLACK_MILLIS = 90_000;
 
-    /** The idle timeout of a {@code direct} connection after the client's FIN. The node never sees that of the endpoint. */
-    static final long CLOSING_MILLIS = 60_000;
+    /** How often the kernel reports a {@code direct} connection that is still busy after the client's FIN. */
+    static final long CLOSING_REPORT_MILLIS = 5_000;
+
+    /** How long such a connection lives after its last report. The node never sees the endpoint's FIN. */
+    static final long CLOSING_MILLIS = 60_000 + CLOSING_REPORT_MILLIS;
 
     /** Stands in for {@code off}, so that abandoned flows expire. It is conntrack's default. */
     private static final long MAX_IDLE_MILLIS = TimeUnit.DAYS.toMillis(5);

@@ -30,7 +30,10 @@ final class Ruleset {
     private static final Pattern CONDITION = Pattern.compile("(?m)^ *\\[(\\w+)] (.*\n)");
     private static final Pattern VALUE = Pattern.compile("<(\\w+)>");
 
-    /** No setting changes these, so a reload and a restart keep their contents. */
+    /**
+     * A reload and a restart keep the contents of these. Every dynamic map has a default timeout, because old versions
+     * of nft silently drop the one in a rule.
+     */
     private static final String SETS = """
             map buckets { typeof numgen inc mod 2 : meta mark; size 32768; }
             set serving { type mark; }
@@ -45,7 +48,10 @@ final class Ruleset {
             set reported { <keyType>; <dynamic> }
             [tcp] set ended { <keyType>; <dynamic> }
             [tcp] set not_forwarded { <keyType>; <dynamic> }
-            map sessions { type <addressType> : mark; <dynamic> }
+            [tcp] set syn_numbers { typeof tcp sequence; <dynamic> }
+            [tcp] set syn_dropped { <keyType>; <dynamic> }
+            [tcp] set syn_recent { <keyType>; <dynamic> }
+            map sessions { type <addressType> : mark; <dynamic> timeout <sessionTime>; }
             set sessions_changed { type <addressType>; <dynamic> }
             set sessions_reported { type <addressType>; <dynamic> }
             """;
@@ -89,6 +95,20 @@ final class Ruleset {
             }
             """;
 
+    /**
+     * Drops a SYN that would take a connection from its endpoint, unless it is a retransmission. A client that really
+     * connects repeats its sequence number after a pause, and sends nothing else meanwhile.
+     */
+    private static final String CONFIRM_SYN = """
+            chain confirm_syn {
+                [tcp] <endpoint> @unusable return
+                [tcp] <key> @syn_recent drop
+                [tcp] <key> @syn_dropped tcp sequence @syn_numbers return
+                [tcp] update @syn_recent { <key> timeout 200ms } update @syn_numbers { tcp sequence timeout 10s }
+                [tcp] update @syn_dropped { <key> timeout 10s } delete @reported { <key> } drop
+            }
+            """;
+
     /** Fills the sets that {@link ActivitySets} reads. A connection that ends before it was read is never reported. */
     private static final String TRACK = """
             chain session_<side> {
@@ -100,6 +120,7 @@ final class Ruleset {
             chain track_<side> {
                 <key> @reported return
                 <key> @fresh update @fresh { <key> timeout <eventTime> } return
+                [tcp] delete @syn_dropped { <key> }
                 add @reported { <key> timeout <reportTime> }
                 update @changed { <key> timeout <eventTime> }
                 [sticky] goto session_<side>
@@ -163,6 +184,7 @@ final class Ruleset {
         values.put("flowTime", time(policy.flowMillis() + Policy.SLACK_MILLIS));
         values.put("sessionTime", time(policy.sessionMillis() + Policy.SLACK_MILLIS));
         values.put("closingTime", time(Policy.CLOSING_MILLIS));
+        values.put("closingReportTime", time(Math.min(policy.reportMillis(), Policy.CLOSING_REPORT_MILLIS)));
         values.put("localTime", time(policy.localMillis()));
         values.put("sources", SourcePorts.range(service));
         values.put("sourceAddress", SourcePorts.address(service));
@@ -184,7 +206,8 @@ final class Ruleset {
 
     /** Replaces all rules, and keeps the sets. */
     String rules() {
-        String rules = fill(PICK + TRACK + (nat() ? NatRules.HOOKS + NatRules.SIDE : DirectRules.CHAINS), values);
+        String rules = fill(
+                PICK + CONFIRM_SYN + TRACK + (nat() ? NatRules.HOOKS + NatRules.SIDE : DirectRules.CHAINS), values);
         if (nat()) {
             Map<String, Object> replies = new HashMap<>(values);
             replies.putAll(NatRules.replyValues(service));

@@ -50,6 +50,7 @@ final class Steering {
 
     private boolean attached;
     private boolean decided;
+    private boolean placed;
     private @Nullable Routing applied;
 
     /** As in the kernel; null if they must be read, as after a failed write. */
@@ -89,6 +90,11 @@ final class Steering {
         return decided;
     }
 
+    /** Whether this process has written a decision, even one without any endpoint. */
+    synchronized boolean placed() {
+        return placed;
+    }
+
     synchronized Placement placement() {
         return placement;
     }
@@ -124,6 +130,7 @@ final class Steering {
                         .forEach(toClose::add);
             }
             placement = next;
+            placed = true;
             reachable.retainAll(next.keepers());
             decided = true;
         }

@@ -99,8 +99,8 @@ final class FakeKernel implements FlowStore, Activity {
     @Override
     public List<Report> take() {
         List<Report> reports = new ArrayList<>();
-        events.forEach(
-                (key, event) -> reports.add(new Report(key, clock.getAsLong() - event.atMillis(), event.ended())));
+        events.forEach((key, event) -> reports.add(
+                new Report(key, clock.getAsLong() - event.atMillis(), event.ended() ? Kind.ENDED : Kind.USED)));
         events.clear();
         afterTake.run();
         return reports;

@@ -31,6 +31,26 @@ class FlowTakeoverIT {
     }
 
     @Test
+    @Tag("forwarding")
+    void aNodeThatFoundAllEndpointsDownGetsItsUdpFlowsBack(@TempDir Path directory) throws Exception {
+        String config = config(UDP, "udp: { idle-timeout: 10m },", "");
+        try (ForwardingLab lab = new ForwardingLab(directory)) {
+            lab.backends.get(1).healthy(false);
+            lab.start(0, config);
+            lab.start(1, config);
+            List<Client> clients = lab.connect(UDP, 2, 'a');
+            lab.await(1, state -> state.flows().copies() == 2);
+
+            lab.hosts.get(0).link(false);
+            lab.await(0, state -> state.flows().open() == 0);
+            lab.hosts.get(0).link(true);
+
+            lab.await(0, state -> state.flows().open() == 2);
+            expect(clients, 'a');
+        }
+    }
+
+    @Test
     void flowsSurviveAPoolChangeAJoinAndAMoveInBothDirections(@TempDir Path directory) throws Exception {
         List<Service> all = Stream.concat(TCP.stream(), UDP.stream()).toList();
         String config = config(all, "", "");

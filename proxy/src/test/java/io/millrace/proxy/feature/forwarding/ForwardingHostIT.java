@@ -106,6 +106,29 @@ class ForwardingHostIT {
 
     @Test
     @Tag("forwarding")
+    void checkAndTheStartNameTheVersionOfNftThatTheRulesNeed(@TempDir Path directory) throws Exception {
+        Files.writeString(directory.resolve("f.yaml"), config(List.of(DIRECT4), "", ""));
+        Files.writeString(directory.resolve("nft"), """
+                #!/bin/sh
+                [ "$1" = --version ] || { echo 'Error: unknown syntax'; exit 1; }
+                echo 'nftables v1.0.2 (Lester Gooch)'
+                """);
+        String output = Shell.HOST
+                .through("unshare", "--net")
+                .run("""
+                cd "$1"; chmod +x nft
+                ip link set lo up; ip address add 10.8.0.2 dev lo
+                export PATH="$1:$PATH" MILLRACE_ARCHIVE=off
+                for command in check run; do timeout 50 "$2" $command f.yaml 2>&1 || echo "$command failed"; done
+                """, directory, Path.of("../bin/millrace").toAbsolutePath());
+        String message = "listener direct-tcp4: kernel forwarding needs nft 1.0.6 or later, but this host has 1.0.2";
+        assertThat(output)
+                .containsSubsequence(message, message, "unknown syntax", "run failed")
+                .doesNotContain("check failed");
+    }
+
+    @Test
+    @Tag("forwarding")
     void eachPrintedRemedyEndsItsWarningAndLetsClientsThrough(@TempDir Path unused) throws Exception {
         try (ForwardingLab lab = new ForwardingLab(null)) {
             Machine host = lab.hosts.get(0);

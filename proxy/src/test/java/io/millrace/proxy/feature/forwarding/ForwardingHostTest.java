@@ -22,6 +22,14 @@ class ForwardingHostTest {
     }
 
     @Test
+    void onlyAnOldNftIsNamedAsTheCauseOfRefusedRules() {
+        assertThat(Nft.outdated("nftables v0.9.8 (E.D.S.)")).contains("needs nft 1.0.6 or later", "has 0.9.8;");
+        assertThat(Nft.outdated("nftables v1.0.2 (Lester Gooch)")).contains("has 1.0.2;");
+        assertThat(Stream.of("nftables v1.0.6", "nftables v1.0.6.1", "nftables v1.0.10", "nftables v1.1.3", ""))
+                .allMatch(output -> Nft.outdated(output) == null);
+    }
+
+    @Test
     void conntrackIsReportedFromNinetyPercent() {
         assertThat(HostProblems.conntrack(-1, -1)).isEmpty();
         assertThat(HostProblems.conntrack(899, 1000)).isEmpty();

@@ -109,6 +109,11 @@ final class ForwardingLab implements AutoCloseable {
         return listeners.append(pools).toString();
     }
 
+    /** Leaves b as the only endpoint of each pool. */
+    static String withoutA(String config) {
+        return config.replaceAll("\\{ name: a, .*role: backup,", "{ name: b,");
+    }
+
     /** The name of a service's listener and pool, such as {@code nat-tcp4}. */
     static String name(Service service) {
         return service.mode().name().toLowerCase(Locale.ROOT) + "-" + service.protocol() + (service.ipv4() ? 4 : 6);
@@ -222,6 +227,13 @@ final class ForwardingLab implements AutoCloseable {
             } catch (IOException e) {
                 return e instanceof SocketTimeoutException ? '?' : '!';
             }
+        }
+
+        /** Sends a FIN, after which the backend keeps its side open. */
+        void halfClose() throws IOException {
+            tcp().getOutputStream().write('h');
+            assertThat(tcp().getInputStream().read()).isPositive();
+            tcp().shutdownOutput();
         }
 
         DatagramSocket udp() {

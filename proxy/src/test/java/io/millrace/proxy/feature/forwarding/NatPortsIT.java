@@ -53,7 +53,7 @@ class NatPortsIT {
             nft -f - <<END
             flush ruleset
             table inet clients {
-                chain in {
+                chain arrive {
                     type filter hook input priority 0
                     tcp sport 7000 tcp flags syn ct mark set 1
                     tcp sport 7000 tcp flags == ack ct mark 0 counter drop
