@@ -30,8 +30,11 @@ class ClusterLinksTest {
 
     @Test
     void linksThatAreDownAreProblems() throws CommandFailure {
-        assertThat(Tables.problems(status().problems(), 20))
+        assertThat(SummaryLines.of(status().summary(), 20, true))
                 .map(Line::text)
-                .containsExactly("cluster node lb-5 is unreachable", "cluster node lb-4 is relayed through lb-2, lb-3");
+                .containsExactly(
+                        "no known fault affects clients",
+                        "cluster node lb-5 is unreachable",
+                        "cluster node lb-4 is relayed through lb-2, lb-3");
     }
 }
