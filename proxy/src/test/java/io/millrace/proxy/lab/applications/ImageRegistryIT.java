@@ -27,10 +27,12 @@ class ImageRegistryIT {
             image=docker://localhost:$PORT/shop/web
             large_file large
             tar -c large | gzip -1 >layer.tar.gz
-            digest=$(sha256sum layer.tar.gz | cut -c-64)
-            in_flight copy tarball:layer.tar.gz $image:1
+            # A cache would keep this layer.
+            tar -czf small.tar.gz registry.yaml
+            digest=$(sha256sum small.tar.gz | cut -c-64)
+            in_flight copy tarball:layer.tar.gz:small.tar.gz $image:1
             copy $image:1 dir:first
-            cmp first/$digest layer.tar.gz
+            cmp first/$(sha256sum layer.tar.gz | cut -c-64) layer.tar.gz
             fetch -X DELETE 127.0.0.1:5000/v2/shop/web/blobs/sha256:$digest
             echo "deleted: $(status -I $URL/v2/shop/web/blobs/sha256:$digest)"
             copy dir:first $image:1

@@ -43,6 +43,7 @@ class S3IT {
             # On one connection, so that an upload follows the empty file.
             printf '[default]\\ns3 =\\n  max_concurrent_requests = 1\\n' >serial
             AWS_CONFIG_FILE=serial aws s3 sync --only-show-errors tree s3://lab/aws --metadata user_id=7
+            AWS_CONFIG_FILE=serial aws s3 cp --debug tree/0-empty s3://lab/empty 2>trace >&2
             aws s3api head-object --bucket lab --key aws/text.txt --query '[ContentLength, Metadata.*][]'
             rclone check --download tree :s3:lab/aws
             rclone copy tree :s3:lab/new
@@ -74,6 +75,10 @@ class S3IT {
                     unsigned: 403
                     deleted: 404
                     """);
+            // Some versions of the SDK hang without a 100 for an empty file. SeaweedFS itself sends none.
+            if (!setup.equals(EachSetup.DIRECT)) {
+                assertThat(directory.resolve("trace")).content().contains("100 Continue response seen");
+            }
         }
     }
 }
