@@ -94,7 +94,7 @@ final class CtlCommand extends Ctl {
         }
         lines.add(Line.plain(""));
         Set<String> unserved = Set.copyOf(status.summary().unservedPools());
-        lines.addAll(Tables.pools(status.pools(), pool -> unserved.contains(pool.name())));
+        lines.addAll(Tables.pools(status.pools(), unserved));
         lines.addAll(all.tables());
         lines.add(Line.plain(""));
         lines.addAll(Tables.listeners(status.listeners()));
@@ -107,7 +107,19 @@ final class CtlCommand extends Ctl {
 
     @Command(description = "List the pools.")
     void pools() throws CommandFailure {
-        show(client().get("/pools"), Pools.class, answer -> Tables.pools(answer.pools()));
+        AdminClient client = client();
+        show(client.get("/pools"), Pools.class, answer -> Tables.pools(answer.pools(), unservedPools(client)));
+    }
+
+    /** The pools that {@code ctl status} shows in red. */
+    private static Set<String> unservedPools(AdminClient client) {
+        try {
+            return Set.copyOf(
+                    NodeStatus.of(client.get("/status")).core().summary().unservedPools());
+        } catch (CommandFailure noStatus) {
+            // It only decides colours, so the table is still worth showing.
+            return Set.of();
+        }
     }
 
     @Command(description = "List the endpoints of all pools, or of one pool.")
@@ -115,12 +127,15 @@ final class CtlCommand extends Ctl {
             throws CommandFailure {
         AdminClient client = client();
         if (pool == null) {
-            show(client.get("/pools"), Pools.class, answer -> Tables.endpoints(Member.of(answer.pools())));
+            show(
+                    client.get("/pools"),
+                    Pools.class,
+                    answer -> Tables.endpoints(Member.of(answer.pools()), unservedPools(client)));
         } else {
             show(
                     client.get(pathOf(pool, client)),
                     PoolReport.class,
-                    answer -> Tables.endpoints(Member.of(List.of(answer))));
+                    answer -> Tables.endpoints(Member.of(List.of(answer)), unservedPools(client)));
         }
     }
 
@@ -232,16 +247,25 @@ final class CtlCommand extends Ctl {
         if (target.other() != null) {
             target.other().show(this, answer);
         } else if (target.kind() == Target.Kind.ENDPOINT) {
-            show(answer, EndpointReport.class, endpoint -> Tables.endpoints(List.of(new Member(pool, endpoint))));
+            show(
+                    answer,
+                    EndpointReport.class,
+                    endpoint -> Tables.endpoints(List.of(new Member(pool, endpoint)), Set.of()));
         } else if (!pool.isEmpty()) {
-            show(answer, PoolReport.ZoneReport.class, zone -> Tables.endpoints(Member.of(pool, zone.endpoints())));
+            show(
+                    answer,
+                    PoolReport.ZoneReport.class,
+                    zone -> Tables.endpoints(Member.of(pool, zone.endpoints()), Set.of()));
         } else {
             show(
                     answer,
                     ZoneInPools.class,
-                    zones -> Tables.endpoints(zones.pools().stream()
-                            .flatMap(each -> Member.of(each.pool(), each.zone().endpoints()).stream())
-                            .toList()));
+                    zones -> Tables.endpoints(
+                            zones.pools().stream()
+                                    .flatMap(each ->
+                                            Member.of(each.pool(), each.zone().endpoints()).stream())
+                                    .toList(),
+                            Set.of()));
         }
     }
 
@@ -273,7 +297,7 @@ final class CtlCommand extends Ctl {
         show(
                 client.post(pathOf(pool, client) + "/failback", scope.addTo(because(reason))),
                 PoolReport.class,
-                answer -> Tables.pools(List.of(answer)));
+                answer -> Tables.pools(List.of(answer), Set.of()));
     }
 
     @Command(description = "Reload the configuration file. With a guard, exits 0 only if the change stays.")

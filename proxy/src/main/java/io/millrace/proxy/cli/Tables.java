@@ -13,13 +13,12 @@ import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.ListenerReport;
 import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.PoolReport;
-import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Answers of the admin API as tables. */
@@ -29,6 +28,12 @@ final class Tables {
 
     /** An endpoint with the name of its pool. */
     record Member(String pool, EndpointReport endpoint) {
+
+        Tone tone(Condition condition, Set<String> unservedPools) {
+            return unservedPools.contains(pool)
+                    ? Tone.of(condition.severity())
+                    : Tone.ofSurvivable(condition.severity());
+        }
 
         /** Some of one pool. */
         static List<Member> of(String pool, List<EndpointReport> endpoints) {
@@ -47,10 +52,7 @@ final class Tables {
 
     /** Red is only for unserved clients. */
     static Tone tone(Condition condition, boolean unserved) {
-        if (unserved) {
-            return Tone.BAD;
-        }
-        return condition.severity() == Severity.CRITICAL ? Tone.WARN : Tone.of(condition.severity());
+        return unserved ? Tone.BAD : Tone.ofSurvivable(condition.severity());
     }
 
     static List<Line> withNote(List<Line> lines, String noteOrNull) {
@@ -92,16 +94,12 @@ final class Tables {
         return table.lines();
     }
 
-    static List<Line> pools(List<PoolReport> pools) {
-        return pools(pools, pool -> Condition.ofPool(pool).with(pool.recent()).severity() == Severity.CRITICAL);
-    }
-
-    static List<Line> pools(List<PoolReport> pools, Predicate<PoolReport> unserved) {
+    static List<Line> pools(List<PoolReport> pools, Set<String> unserved) {
         TextTable table = new TextTable("POOL", "AVAILABLE", "TIERS", "P50", "P99", "UNSERVED", "STATE");
         for (PoolReport pool : pools) {
             Condition condition = Condition.ofPool(pool).with(pool.recent());
             table.add(
-                    tone(condition, unserved.test(pool)),
+                    tone(condition, unserved.contains(pool.name())),
                     pool.name(),
                     pool.availability(),
                     tiers(pool),
@@ -114,20 +112,20 @@ final class Tables {
     }
 
     /** The shares of a pool's tiers, the first one first. */
-    static String tiers(PoolReport pool) {
+    private static String tiers(PoolReport pool) {
         List<String> shares = new ArrayList<>();
         pool.tiers().forEach(tier -> shares.add(Percent.coarse(tier.share())));
         return String.join(" | ", shares);
     }
 
-    static List<Line> endpoints(List<Member> members) {
+    static List<Line> endpoints(List<Member> members, Set<String> unserved) {
         TextTable table = new TextTable(
                 "POOL", "ENDPOINT", "ZONE", "WEIGHT", "SHARE", "ACTIVE", "SERVED", "FAILED", "P99", "STATE");
         for (Member member : members) {
             EndpointReport endpoint = member.endpoint();
             Condition condition = Condition.ofEndpoint(endpoint).with(endpoint.recent());
             table.add(
-                    Tone.of(condition.severity()),
+                    member.tone(condition, unserved),
                     member.pool(),
                     endpoint.name(),
                     endpoint.zone(),
@@ -190,7 +188,7 @@ final class Tables {
                     relayed ? "relayed through " + Words.list(peer.via()) : "direct");
         }
         for (String name : cluster.unreachable()) {
-            table.add(Tone.BAD, name, "", "", "", "unreachable");
+            table.add(Tone.WARN, name, "", "", "", "unreachable");
         }
         TextTable digests = new TextTable("SESSIONS OF", "DIGEST");
         for (ClusterReport.DigestReport each : cluster.digests()) {
@@ -198,7 +196,7 @@ final class Tables {
         }
         List<Line> lines = new ArrayList<>();
         lines.add(new Line(
-                ready ? Tone.PLAIN : Tone.BAD,
+                ready ? Tone.PLAIN : Tone.WARN,
                 "cluster " + cluster.name() + ": this node is " + (ready ? "" : "not ") + "ready: "
                         + cluster.reason()));
         lines.add(Line.plain("members: " + Words.list(cluster.members())));

@@ -10,7 +10,6 @@ import io.millrace.proxy.control.report.NodeReport;
 import io.millrace.proxy.control.report.OutcomeReport;
 import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.PoolReport;
-import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.control.report.WarmUpReport;
 import io.millrace.proxy.control.report.Words;
@@ -126,8 +125,7 @@ final class TopPicture {
             EndpointReport endpoint = member.endpoint();
             Condition condition = Condition.ofEndpoint(endpoint).with(endpoint.recent());
             table.add(
-                    Tables.tone(
-                            condition, condition.severity() == Severity.CRITICAL && unserved.contains(member.pool())),
+                    member.tone(condition, unserved),
                     member.pool() + "/" + endpoint.name(),
                     rate(served(member)),
                     rate(failed(member)),

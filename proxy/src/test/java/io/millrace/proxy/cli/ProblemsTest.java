@@ -15,6 +15,7 @@ import io.millrace.proxy.control.report.ProblemReport.ProblemAction;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.StatusReport;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The list of problems, derived from status reports as nodes of several releases send them. */
@@ -56,7 +57,7 @@ class ProblemsTest {
                 'pools': [{'name': 'old', 'unavailable': 3}, {'name': 'new', 'unserved': 7, 'recent':
                     {'served': 5, 'abandoned': 1, 'shed': 4, 'problem': 'overloaded', 'severity': 'critical'}}]
                 """);
-        List<Line> table = Tables.pools(status.pools());
+        List<Line> table = Tables.pools(status.pools(), Set.of("new"));
         assertThat(table.get(1).text()).matches("new .* 7 +overloaded: 10 % abandoned, 40 % shed");
         assertThat(table.get(2).text()).matches("old .* 3 +fine");
     }

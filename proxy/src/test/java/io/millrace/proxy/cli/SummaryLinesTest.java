@@ -8,8 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.Tone;
+import io.millrace.proxy.control.report.ProblemReport;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.StatusReport;
+import io.millrace.proxy.control.report.Summary;
+import io.millrace.proxy.control.report.Topic;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,6 +80,10 @@ class SummaryLinesTest {
             'recent': {'shed': 1, 'abandoned': 1}       | BAD 100 % of clients go unserved
             'recent': {'served': 9}, 'paused': true     | BAD some clients cannot be served
             'recent': {'served': 1, 'covered': 1}       | WARN 50 % of clients get stale responses
+            'recent': {'served': 3, 'refused': 2}       | PLAIN 60 % of clients are served
+            'recent': {'served': 9}, 'protocol': 'udp'  | PLAIN no known fault affects clients
+            'recent': {'refused': 1}}, {'recent': {'served': 999}  | PLAIN nearly all clients are served
+            'recent': {'refused': 10}}, {'recent': {'served': 999} | WARN most clients of dns are refused
             'recent': {'refused': 4}                    | WARN 100 % of clients are refused
             'recent': {'failed': 1}}, {'recent': {'served': 999} | BAD some clients of dns go unserved
             """)
@@ -96,6 +106,56 @@ class SummaryLinesTest {
         assertThat(lines(members).get(0)).startsWith(headline);
         assertThat(causes(members))
                 .containsExactly((headline.startsWith("BAD") ? "BAD" : "WARN") + " pool " + name + ": down for 3 s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none", "panic"})
+    void aDeadPoolThatTheCacheCoversIsNotRed(String mode) throws CommandFailure {
+        assertThat(lines(WEB.replace("served", "covered") + "'pools': [" + pool("p0", mode, "'covered': 9") + "]"))
+                .contains("PLAIN   clients get stale responses")
+                .noneMatch(line -> line.startsWith("BAD"));
+    }
+
+    @Test
+    void aDrainIsNoRemedyForTheOnlyZoneOfAPool() throws CommandFailure {
+        Summary summary = status("'pools': [" + pool("p0", "panic", "") + "]").summary();
+        assertThat(summary.causes().get(0).cause().action()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "tcp, served, WARNING, clients are served",
+        "udp, served, WARNING, clients of db may go unserved",
+        "tcp, failed, CRITICAL, 100 % of clients go unserved"
+    })
+    void aSuspectedCauseIsJudgedByTheOutcomes(String protocol, String outcome, Severity severity, String headline)
+            throws CommandFailure {
+        String recent = "'" + outcome + "': 9";
+        ProblemReport firewall =
+                ProblemReport.of(Severity.WARNING, "firewall").explaining(List.of(Topic.Kind.CLIENTS_LOST.of("p0")));
+        Summary summary = status("""
+                'listeners': [{'name': 'db', 'protocol': '%s', 'recent': {%s}, 'routes': [{'pools': ['p0']}]}],
+                'pools': [%s]
+                """.formatted(protocol, recent, pool("p0", "normal", recent)))
+                .withProblems(List.of(firewall), List.of())
+                .summary();
+        assertThat(summary.clients().text()).isEqualTo(headline);
+        assertThat(summary.causes()).map(row -> row.cause().severity()).containsExactly(severity);
+    }
+
+    @Test
+    void aDeadEndpointIsRedOnlyIfItsPoolLosesClients() throws CommandFailure {
+        assertThat(Tables.endpoints(Tables.Member.of(status(failedOver(2)).pools()), Set.of("p1")))
+                .map(line -> line.tone() + " " + line.text().substring(0, 2))
+                .endsWith("BAD p1", "WARN p0", "PLAIN p0", "PLAIN p1");
+    }
+
+    @Test
+    void aDeadPeerIsNotRed() throws CommandFailure {
+        assertThat(Tables.cluster(status("'cluster': {'unreachable': ['lb-2']}").cluster()))
+                .map(Line::tone)
+                .contains(Tone.WARN)
+                .doesNotContain(Tone.BAD);
     }
 
     @Test

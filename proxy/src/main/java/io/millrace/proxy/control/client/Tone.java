@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** How much a line matters to an operator, the worst first. */
 public enum Tone {
-    /** Clients suffer, or something is down. */
+    /** Clients go unserved, or a command has failed. */
     BAD("31"),
     /** It goes on, with less than there should be. */
     WARN("33"),
@@ -28,6 +28,11 @@ public enum Tone {
             case WARNING, RECOVERING -> WARN;
             case MANUAL -> HAND;
         };
+    }
+
+    /** For a fault that by itself leaves no client unserved. */
+    public static Tone ofSurvivable(@Nullable Severity severity) {
+        return severity == Severity.CRITICAL ? WARN : of(severity);
     }
 
     /** A harmless text in the colour of this tone. */

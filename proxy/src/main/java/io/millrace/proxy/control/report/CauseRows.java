@@ -61,6 +61,13 @@ final class CauseRows {
                 || OutcomeReport.orNone(pool.recent()).manyUnserved();
     }
 
+    /** Whether a problem might leave the clients of a listener unserved. */
+    boolean threatens(ListenerReport listener) {
+        return listener.routes().stream()
+                .flatMap(route -> route.pools().stream())
+                .anyMatch(pool -> explained.containsKey(Kind.CLIENTS_LOST.of(pool)));
+    }
+
     /** Worst first. */
     List<CauseRow> rows() {
         Map<Integer, List<ProblemReport>> byRoot = new LinkedHashMap<>();
@@ -90,11 +97,13 @@ final class CauseRows {
     private CauseRow row(ProblemReport cause, List<ProblemReport> consequences) {
         List<ProblemReport> group =
                 Stream.concat(Stream.of(cause), consequences.stream()).toList();
-        List<PoolReport> affected = named(group, Set.of(Kind.POOL_WEAKENED, Kind.POOL_RECOVERED))
-                .map(pools::get)
-                .filter(Objects::nonNull)
+        List<PoolReport> affected =
+                named(group, Set.of(Kind.POOL_WEAKENED, Kind.POOL_RECOVERED)).toList();
+        List<String> losing = named(group, Set.of(Kind.CLIENTS_LOST))
+                .filter(this::losesClients)
+                .map(PoolReport::name)
                 .toList();
-        String harm = harm(affected, named(group, Set.of(Kind.CLIENTS_LOST)).toList());
+        String harm = harm(affected, losing);
         boolean critical = harm != null || group.stream().anyMatch(each -> each.severity() == Severity.CRITICAL);
         String otherwise = critical || affected.isEmpty() ? gist(consequences) : service(affected);
         List<ProblemAction> offered = consequences.stream()
@@ -112,12 +121,14 @@ final class CauseRows {
                 Math.max(0, consequences.size() - MAX_CONSEQUENCES));
     }
 
-    private static Stream<String> named(List<ProblemReport> group, Set<Kind> kinds) {
+    private Stream<PoolReport> named(List<ProblemReport> group, Set<Kind> kinds) {
         return group.stream()
                 .flatMap(each -> each.relations().explains().stream())
                 .filter(topic -> kinds.contains(topic.kind()))
                 .map(Topic::name)
-                .distinct();
+                .distinct()
+                .map(pools::get)
+                .filter(Objects::nonNull);
     }
 
     /** The worst consequence, without the details that follow its ID. */
@@ -144,12 +155,12 @@ final class CauseRows {
     }
 
     private @Nullable String service(List<PoolReport> affected) {
-        if (affected.stream().anyMatch(pool -> pool.mode() != Mode.NORMAL)) {
-            return null;
-        }
         OutcomeReport recent = affected.stream()
                 .map(pool -> OutcomeReport.orNone(pool.recent()))
                 .reduce(OutcomeReport.NONE, OutcomeReport::plus);
+        if (affected.stream().anyMatch(pool -> pool.mode() != Mode.NORMAL)) {
+            return recent.covered() > 0 ? "clients get stale responses" : null;
+        }
         List<String> zones = affected.stream()
                 .flatMap(pool -> pool.zones().stream())
                 .filter(CoreProblems::hasTraffic)

@@ -140,7 +140,7 @@ final class CoreProblems {
             ProblemReport problem = inPool(pool, "service", severity, condition.words() + count)
                     .following(suspects)
                     .explaining(severity == Severity.CRITICAL ? List.of(Kind.POOL_LOST.of(pool.name())) : List.of());
-            found.add(routedPools.contains(pool.name()) && !servesInPanic(pool) ? problem : problem.survivable());
+            found.add(routedPools.contains(pool.name()) && !stillServes(pool) ? problem : problem.survivable());
         }
         Double failed = pool.failedPercent();
         // A node that reports outcomes lists this problem itself, with its cause.
@@ -150,9 +150,9 @@ final class CoreProblems {
     }
 
     /** The health check may be wrong, or the cache may cover the errors. */
-    private static boolean servesInPanic(PoolReport pool) {
+    private static boolean stillServes(PoolReport pool) {
         OutcomeReport recent = OutcomeReport.orNone(pool.recent());
-        return pool.mode() == Mode.PANIC && recent.served() + recent.covered() > 0 && !recent.manyUnserved();
+        return (recent.covered() > 0 || (pool.mode() == Mode.PANIC && recent.served() > 0)) && !recent.manyUnserved();
     }
 
     static boolean hasTraffic(ZoneReport zone) {

@@ -39,7 +39,7 @@ public record Summary(
         CauseRows causes = new CauseRows(status.pools(), problems);
         List<CauseRow> rows = causes.rows();
         ClientEffect clients = ClientEffect.of(
-                status, rows.stream().anyMatch(row -> row.cause().severity() == Severity.CRITICAL));
+                status, rows.stream().anyMatch(row -> row.cause().severity() == Severity.CRITICAL), causes::threatens);
         List<String> unserved = status.pools().stream()
                 .filter(pool -> clients.severity() == Severity.CRITICAL && causes.losesClients(pool))
                 .map(PoolReport::name)

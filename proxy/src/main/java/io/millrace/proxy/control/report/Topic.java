@@ -20,7 +20,7 @@ public record Topic(Kind kind, String name) {
         ZONE_WEAKENED,
         POOL_WEAKENED,
         POOL_LOST,
-        /** Clients of a pool go unserved, although it has endpoints left. */
+        /** Clients of a pool may go unserved, although it has endpoints left. Their outcomes decide. */
         CLIENTS_LOST,
         POOL_RECOVERED;
 

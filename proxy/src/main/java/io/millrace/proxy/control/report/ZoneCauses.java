@@ -3,6 +3,7 @@ package io.millrace.proxy.control.report;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.Health;
 import io.millrace.proxy.control.report.PoolReport.ZoneReport;
+import io.millrace.proxy.control.report.ProblemReport.ProblemAction;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.Topic.Kind;
 import java.util.ArrayList;
@@ -98,9 +99,9 @@ final class ZoneCauses {
                 .filter(ZoneCauses::isWanted)
                 .findFirst()
                 .orElseThrow();
-        String subject = pool != null && first.pool().zones().size() == 1
-                ? "pool " + pool
-                : "zone " + zone + " of " + (pool == null ? parts.size() + " pools" : pool);
+        boolean wholePool = pool != null && first.pool().zones().size() == 1;
+        String subject =
+                wholePool ? "pool " + pool : "zone " + zone + " of " + (pool == null ? parts.size() + " pools" : pool);
         List<Topic> explained = new ArrayList<>(topics(parts.stream(), Kind.ZONE_LOST));
         parts.stream()
                 .filter(Part::losesClients)
@@ -109,9 +110,10 @@ final class ZoneCauses {
         Condition condition =
                 example.health() == Health.DOWN ? Condition.ofHealth(example) : Condition.ofEndpoint(example);
         String text = subject + ": " + condition.words();
-        return new ProblemReport("zone " + zone + (pool == null ? "" : " " + pool), Severity.CRITICAL, text, pool, null)
+        ProblemAction drain = wholePool ? null : new ProblemAction("drain", pool, zone, null);
+        return new ProblemReport(
+                        "zone " + zone + (pool == null ? "" : " " + pool), Severity.CRITICAL, text, pool, drain)
                 .survivable()
-                .offering("drain", pool, zone, null)
                 .explaining(explained)
                 .following(List.of(isDrilled(example) ? Topic.DRILL : first.topic(Kind.LINK_TO_ZONE_LOST)));
     }

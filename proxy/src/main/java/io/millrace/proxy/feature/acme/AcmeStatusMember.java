@@ -78,7 +78,7 @@ final class AcmeStatusMember extends StatusMember<AcmeStatusMember.AcmeReport> {
         return problems;
     }
 
-    private static ProblemReport problem(CertificateReport report) {
+    static ProblemReport problem(CertificateReport report) {
         boolean expired = report.state().equals(CertificateReport.EXPIRED);
         String text = report.expires() == null
                 ? report.name() + " has no certificate yet"

@@ -54,7 +54,9 @@ final class CertificatesCommand extends Ctl.Subcommand implements Callable<Integ
                 new TextTable("NAME", "SOURCE", "LISTENERS", "STATE", "EXPIRES", "NEXT RENEWAL", "LAST ERROR");
         for (CertificateReport each : list.certificates()) {
             table.add(
-                    each.state().equals(CertificateReport.OK) ? Tone.PLAIN : Tone.BAD,
+                    each.state().equals(CertificateReport.OK)
+                            ? Tone.PLAIN
+                            : Tone.of(AcmeStatusMember.problem(each).severity()),
                     each.name(),
                     each.source(),
                     Words.list(each.listeners()),

@@ -85,7 +85,8 @@ final class DrillLines {
         List<Line> lines = new ArrayList<>();
         if (drills.running() != null) {
             DrillStatus.listProblems(drills.running())
-                    .forEach(problem -> lines.add(new Line(Tone.of(problem.severity()), problem.text())));
+                    .forEach(problem ->
+                            lines.add(new Line(Tone.of(problem.relations().impact()), problem.text())));
             lines.add(progress(drills.running()));
         } else {
             lines.add(Line.plain("no drill is running"));

@@ -38,7 +38,8 @@ final class ForwardingStatusMember extends StatusMember<ForwardingReport> {
         List<ProblemReport> problems = new ArrayList<>(report.hostProblems());
         for (ForwardedAddress each : report.services()) {
             if (each.failure() != null) {
-                problems.add(problem(each, "failure", Severity.CRITICAL, each.failure()));
+                problems.add(problem(each, "failure", Severity.CRITICAL, each.failure())
+                        .survivable());
             }
             if (!each.active() && !each.retired()) {
                 problems.add(problem(
@@ -80,7 +81,7 @@ final class ForwardingStatusMember extends StatusMember<ForwardingReport> {
                 new TextTable("LISTENER", "FORWARDING", "ADDRESS", "STATE", "OPEN", "COPIES", "SESSIONS", "PEERS");
         for (ForwardedAddress each : report.services()) {
             table.add(
-                    each.failure() != null ? Tone.BAD : each.active() ? Tone.PLAIN : Tone.WARN,
+                    each.failure() == null && each.active() ? Tone.PLAIN : Tone.WARN,
                     each.listener(),
                     each.mode(),
                     each.protocol() + " " + each.address(),

@@ -4,6 +4,7 @@ import io.millrace.proxy.config.value.Cidr;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.Topic;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -32,11 +33,15 @@ final class HostProblems {
 
     private final Map<String, ProblemReport> found = new TreeMap<>();
 
-    private HostProblems() {}
+    private final Set<Binding> bindings;
+
+    private HostProblems(Set<Binding> bindings) {
+        this.bindings = bindings;
+    }
 
     static List<ProblemReport> find(Map<Binding, List<InetSocketAddress>> endpoints, Netlink netlink)
             throws IOException {
-        HostProblems problems = new HostProblems();
+        HostProblems problems = new HostProblems(endpoints.keySet());
         List<Service> services =
                 endpoints.keySet().stream().map(Binding::service).toList();
         for (Service service : services) {
@@ -56,11 +61,13 @@ final class HostProblems {
     private void natSettings(Service service) throws IOException {
         String key = service.ipv4() ? "net.ipv4.ip_forward" : "net.ipv6.conf.all.forwarding";
         if (sysctl(key) == 0) {
-            add(problem(
-                    key,
-                    Severity.CRITICAL,
-                    "%1$s is 0, so nat passes no packets; run `sysctl -w %1$s=1`, and set it in /etc/sysctl.d"
-                            .formatted(key)));
+            add(
+                    problem(
+                            key,
+                            Severity.CRITICAL,
+                            "%1$s is 0, so nat passes no packets; run `sysctl -w %1$s=1`, and set it in /etc/sysctl.d"
+                                    .formatted(key)),
+                    each -> each.mode() == Mode.NAT && each.ipv4() == service.ipv4());
         }
         conntrack(trackedFlows(), maxTrackedFlows()).ifPresent(this::add);
     }
@@ -94,11 +101,13 @@ final class HostProblems {
                 ? "%stables -t %s -I %s -m conntrack --ctstate %s -j ACCEPT"
                         .formatted(chain.family(), chain.table(), chain.name(), nat ? "DNAT" : "UNTRACKED")
                 : "nft insert rule " + name + (nat ? " ct status dnat accept" : " ct state untracked accept");
-        add(problem(
-                name,
-                Severity.WARNING,
-                "firewall chain %s has policy drop, which blocks %s; run `%s`, and save that rule"
-                        .formatted(name, chain.mode().word(), remedy)));
+        add(
+                problem(
+                        name,
+                        Severity.WARNING,
+                        "firewall chain %s has policy drop, which blocks %s; run `%s`, and save that rule"
+                                .formatted(name, chain.mode().word(), remedy)),
+                chain::affects);
     }
 
     private void endpoints(Map<Binding, List<InetSocketAddress>> endpoints) throws IOException {
@@ -136,18 +145,20 @@ final class HostProblems {
                 }
             });
             if (!faults.isEmpty()) {
-                add(problem(
-                        service.table(),
-                        Severity.WARNING,
-                        "%s cannot forward to %s of %s endpoints of pool %s: %s (expected: %s%s, or forwarding: relay)"
-                                .formatted(
-                                        service,
-                                        faults.size(),
-                                        addresses.size(),
-                                        binding.pool().name(),
-                                        faults.get(0),
-                                        service.expectedEndpoint(),
-                                        service.mode() == Mode.DIRECT ? ", with no router between" : "")));
+                add(
+                        problem(
+                                service.table(),
+                                Severity.WARNING,
+                                "%s cannot forward to %s of %s endpoints of pool %s: %s (expected: %s%s, or forwarding: relay)"
+                                        .formatted(
+                                                service,
+                                                faults.size(),
+                                                addresses.size(),
+                                                binding.pool().name(),
+                                                faults.get(0),
+                                                service.expectedEndpoint(),
+                                                service.mode() == Mode.DIRECT ? ", with no router between" : "")),
+                        service::equals);
             }
         });
     }
@@ -158,11 +169,12 @@ final class HostProblems {
             socket.connect(endpoint);
             if (socket.getLocalAddress().equals(service.address().getAddress())) {
                 add(problem(
-                        "source/" + service.ip(),
-                        Severity.CRITICAL,
-                        "health checks come from " + service.ip()
-                                + ", which the backends of direct hold too, so they cannot reply;"
-                                + " give the listener another address than the host's own, or use nat"));
+                                "source/" + service.ip(),
+                                Severity.CRITICAL,
+                                "health checks come from " + service.ip()
+                                        + ", which the backends of direct hold too, so they cannot reply;"
+                                        + " give the listener another address than the host's own, or use nat")
+                        .survivable());
             }
         } catch (IOException noRoute) {
             // Reported as an endpoint that is not on a segment of this host.
@@ -207,6 +219,14 @@ final class HostProblems {
     private static long sysctl(String key) throws IOException {
         Path file = Path.of("/proc/sys", key.replace('.', '/'));
         return Files.isReadable(file) ? Long.parseLong(Files.readAllLines(file).get(0)) : -1;
+    }
+
+    /** Adds it as the likely cause if the affected services lose clients. */
+    private void add(ProblemReport problem, Predicate<Service> affects) {
+        add(problem.explaining(bindings.stream()
+                .filter(each -> affects.test(each.service()))
+                .map(each -> Topic.Kind.CLIENTS_LOST.of(each.pool().name()))
+                .toList()));
     }
 
     private void add(ProblemReport problem) {

@@ -117,7 +117,7 @@ final class GtmTables {
             for (AddressReport address : pool.addresses()) {
                 Condition condition = condition(address);
                 table.add(
-                        Tone.of(condition.severity()),
+                        Tone.ofSurvivable(condition.severity()),
                         name,
                         poolState,
                         address.address(),
@@ -195,7 +195,7 @@ final class GtmTables {
                 votes.add(vote.node() + ": " + Words.word(vote.health()));
             }
             table.add(
-                    address.verdict() == Health.DOWN ? Tone.BAD : Tone.PLAIN,
+                    address.verdict() == Health.DOWN ? Tone.WARN : Tone.PLAIN,
                     address.pool(),
                     address.address(),
                     Words.word(address.verdict()),

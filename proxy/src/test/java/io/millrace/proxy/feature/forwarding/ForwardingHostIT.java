@@ -161,6 +161,8 @@ class ForwardingHostIT {
                     .contains("wall out");
             lab.start(0, file);
             Poll.until(() -> "four problems", () -> lab.part(0).hostProblems().size() == 4);
+            assertThat(lab.part(0).hostProblems())
+                    .noneMatch(problem -> problem.relations().explains().isEmpty());
             lab.part(0)
                     .hostProblems()
                     .forEach(problem -> host.run(problem.text().split("`", -1)[1]));

@@ -47,6 +47,14 @@ class ForwardingStatusTest {
     }
 
     @Test
+    void aFailedStepDoesNotMeanThatClientsGoUnserved() {
+        assertThat(member.problems(report(true)))
+                .filteredOn(problem -> problem.relations().impact() == ProblemReport.Severity.CRITICAL)
+                .extracting(ProblemReport::id)
+                .containsExactly("host");
+    }
+
+    @Test
     void eachServiceHasALine() {
         assertThat(member.table(report(false)).get(1).text())
                 .isEqualToNormalizingWhitespace("db nat tcp 192.0.2.1:5432 active 3 4 5 1");
