@@ -46,6 +46,7 @@
     <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <dnsjava.version>3.7.1</dnsjava.version>
+    <httpclient5.version>5.6.4</httpclient5.version>
     <re2j.version>1.8</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <commons-codec.version>1.22.1</commons-codec.version>
@@ -249,6 +250,11 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.client5</groupId>
+        <artifactId>httpclient5</artifactId>
+        <version>${httpclient5.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

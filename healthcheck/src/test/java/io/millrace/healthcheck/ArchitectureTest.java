@@ -78,7 +78,16 @@ class ArchitectureTest {
                     "org.jspecify..",
                     "org.slf4j..",
                     "io.netty..",
+                    "org.apache.hc..",
                     ROOT + "..");
+
+    @ArchTest
+    static final ArchRule onlyOutgoingHttpUsesHttpClient = classes()
+            .that()
+            .resideOutsideOfPackage(ROOT + ".http")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideOutsideOfPackage("org.apache.hc..");
 
     @ArchTest
     static final ArchRule decisionsArePure = classes()

@@ -33,11 +33,18 @@ import org.junit.jupiter.api.Test;
         importOptions = {DoNotIncludeTests.class, OneHttpClientTest.Candidates.class})
 class OneHttpClientTest {
     private static final Pattern SET_UP =
-            Pattern.compile("java.net.http.HttpClient.new.*|java.net.URL.(open|getContent).*|.*OutgoingHttp.<init>.*");
+            Pattern.compile("java.net.http.HttpClient.new.*|java.net.URL.(open|getContent).*|.*OutgoingHttp.<init>.*"
+                    + "|org.apache.hc.*Client(s|Builder)[.](create|custom).*");
 
-    /** Those that have no node to ask for the client. The demo's load is traffic, and LibraryVersions opens only a jar. */
-    private static final Set<String> OWNERS =
-            Set.of("LibraryVersions", "NodeFeatures", "Alarms", "AdminClient", "ReadinessCheck", "DemoTraffic");
+    /** The client itself, and those that have no node to ask for the client. The demo's load is traffic, and LibraryVersions opens only a jar. */
+    private static final Set<String> OWNERS = Set.of(
+            "ServerClient",
+            "LibraryVersions",
+            "NodeFeatures",
+            "Alarms",
+            "AdminClient",
+            "ReadinessCheck",
+            "DemoTraffic");
 
     @ArchTest
     static final ArchRule othersGetTheClientFromTheirContext = noClasses()
@@ -46,7 +53,7 @@ class OneHttpClientTest {
                     describe("sets up an HTTP client", access -> isSetUp(access) && !OWNERS.contains(owner(access))));
 
     @ArchTest
-    static void eachOwnerHasOneSetUpAndOnlyTwoUseTheJdk(JavaClasses classes) {
+    static void eachOwnerHasOneSetUpAndOnlyThreeUseAnotherClient(JavaClasses classes) {
         List<JavaAccess<?>> setUps = classes.stream()
                 .flatMap(type -> type.getAccessesFromSelf().stream())
                 .filter(OneHttpClientTest::isSetUp)
@@ -55,7 +62,7 @@ class OneHttpClientTest {
         assertThat(setUps)
                 .filteredOn(access -> !access.getTargetOwner().isEquivalentTo(OutgoingHttp.class))
                 .map(OneHttpClientTest::owner)
-                .containsOnly("LibraryVersions", "DemoTraffic");
+                .containsOnly("ServerClient", "LibraryVersions", "DemoTraffic");
     }
 
     @Test
@@ -75,7 +82,7 @@ class OneHttpClientTest {
         public boolean includes(Location location) {
             try (InputStream in = location.asURI().toURL().openStream()) {
                 String bytes = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
-                return Stream.of("java/net/URL", "java/net/http/HttpClient", "OutgoingHttp")
+                return Stream.of("java/net/URL", "java/net/http/HttpClient", "org/apache/hc", "OutgoingHttp")
                         .anyMatch(bytes::contains);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

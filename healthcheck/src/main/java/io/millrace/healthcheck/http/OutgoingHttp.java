@@ -1,15 +1,11 @@
 package io.millrace.healthcheck.http;
 
 import io.millrace.healthcheck.thread.OnDemandThread;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpTimeoutException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,14 +16,12 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import javax.net.ssl.SSLContext;
+import org.apache.hc.core5.util.TimeValue;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP client of the control plane. It uses the {@link EnvironmentProxy}, and follows no redirects.
- * Why not the JDK's client: it connects only to the first address of a name.
+ * Why Apache HttpClient: the JDK's client connects only to the first address of a name.
  *
  * <p>Threading: any thread. Ownership: it needs no closing. The threads and connections for a server exist from the
  * first request until {@value #LINGER_SECONDS} s after the last one, so the requests under way bound their number.
@@ -37,14 +31,9 @@ public final class OutgoingHttp {
     /** Long enough that a caller with a request each second keeps its connection. */
     private static final long LINGER_SECONDS = 2;
 
-    /** For a spare connection to a server that is still in use. A firewall may forget it later. */
-    private static final long IDLE_SECONDS = 30;
-
     private static final int LOOKUPS_PER_SERVER = 2;
 
-    private record Idle(ServerConnection connection, Future<?> expiry) {}
-
-    private final Connector connector = new Connector();
+    private final AddressOrder order = new AddressOrder();
     private final Map<Server, Connections> servers = new HashMap<>();
     private boolean lingering = true;
 
@@ -76,20 +65,19 @@ public final class OutgoingHttp {
         return connections;
     }
 
-    /** The connections to one server. The lock of the client guards them. */
+    /** The connections to one server. The lock of the client guards the counts. */
     final class Connections {
         final Server server;
         private final ScheduledExecutorService timer = OnDemandThread.named("millrace-http-timer");
         private final ThreadPoolExecutor lookups =
                 OnDemandThread.pool("millrace-http", LOOKUPS_PER_SERVER, Integer.MAX_VALUE);
-        private final @Nullable SSLContext tls;
-        private final Deque<Idle> idle = new ArrayDeque<>();
+        final ServerClient client;
         private long acquired;
         private long released;
 
         private Connections(Server server) {
             this.server = server;
-            tls = server.trusted().isEmpty() ? server.tls() : TrustedCas.context(server.trusted());
+            client = new ServerClient(server);
         }
 
         /** Fails {@code ended} after this time, unless the result is cancelled. */
@@ -98,62 +86,25 @@ public final class OutgoingHttp {
             return timer.schedule(expire, timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
 
-        /** Opens a new connection. It gives up when {@code ended} fails. */
-        ServerConnection connect(HttpRequest request, CompletableFuture<?> ended)
-                throws IOException, ExecutionException, InterruptedException, GeneralSecurityException {
-            SSLContext context = !server.secure() ? null : tls == null ? SSLContext.getDefault() : tls;
+        /** The addresses to try, in order. It gives up when {@code ended} fails. */
+        List<InetSocketAddress> resolve(CompletableFuture<?> ended) throws ExecutionException, InterruptedException {
             FutureTask<List<InetSocketAddress>> lookup = new FutureTask<>(server::resolve);
             lookups.execute(lookup);
             var unused = ended.whenComplete((none, failure) -> {
                 lookup.cancel(false);
                 lookups.remove(lookup);
             });
-            List<InetSocketAddress> addresses = lookup.get();
-            Future<?> limit = limit(ended, server.connectTimeout());
-            try {
-                return connector.connect(addresses, each -> each.open(server, context, request), ended);
-            } finally {
-                limit.cancel(false);
-            }
-        }
-
-        @Nullable
-        ServerConnection takeIdle() {
-            synchronized (OutgoingHttp.this) {
-                for (Idle each = idle.poll(); each != null; each = idle.poll()) {
-                    each.expiry().cancel(false);
-                    if (each.connection().isQuiet()) {
-                        return each.connection();
-                    }
-                    each.connection().close();
-                }
-                return null;
-            }
-        }
-
-        /** Call it before {@link #release}. */
-        void keep(ServerConnection connection) {
-            synchronized (OutgoingHttp.this) {
-                idle.push(new Idle(
-                        connection,
-                        timer.schedule(() -> closeIdle(connection::equals), IDLE_SECONDS, TimeUnit.SECONDS)));
-            }
+            return order.sort(lookup.get());
         }
 
         /** Sends later requests to another address, if there is one. */
         void avoid(InetSocketAddress address) {
-            connector.demote(address);
-            closeIdle(each -> each.address.equals(address));
-        }
-
-        private void closeIdle(Predicate<ServerConnection> unwanted) {
-            synchronized (OutgoingHttp.this) {
-                idle.stream().map(Idle::connection).filter(unwanted).forEach(ServerConnection::close);
-                idle.removeIf(each -> unwanted.test(each.connection()));
-            }
+            order.demote(address);
+            client.pool.closeIdle(TimeValue.ZERO_MILLISECONDS);
         }
 
         void release() {
+            client.pool.closeExpired();
             synchronized (OutgoingHttp.this) {
                 long requests = ++released;
                 var unused = timer.schedule(
@@ -167,7 +118,7 @@ public final class OutgoingHttp {
                     return;
                 }
             }
-            closeIdle(each -> true);
+            client.pool.close();
             lookups.shutdown();
             timer.shutdown();
         }

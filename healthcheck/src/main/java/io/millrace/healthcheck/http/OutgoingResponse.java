@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.http;
 
 import io.netty.handler.codec.DateFormatter;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -12,16 +13,13 @@ import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
-import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Date;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,9 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSession;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.io.HttpClientConnection;
+import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class OutgoingResponse extends InputStream {
     private static final int MAX_RETRY_AFTER_SECONDS = 600;
+    private static final int MAX_SKIPPED_BYTES = 8 << 10;
 
     private final String route;
     private final long maxBytes;
@@ -53,13 +55,9 @@ public final class OutgoingResponse extends InputStream {
     /** Completes at the end of the body, and fails with whatever ends the exchange before that. */
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** Whoever takes it out closes or keeps it. */
-    private final AtomicReference<@Nullable ServerConnection> connection = new AtomicReference<>();
-
-    private final OutgoingHttp.Connections connections;
-    private final ResponseReader reader;
-    private @Nullable SSLSession session;
-    private final Deque<ByteBuffer> buffers = new ArrayDeque<>();
+    private final ReentrantLock reading = new ReentrantLock();
+    private final HttpClientConnection connection;
+    private InputStream body = InputStream.nullInputStream();
     private String limited = "the response";
     private long countedBytes;
 
@@ -69,33 +67,44 @@ public final class OutgoingResponse extends InputStream {
             throws IOException, InterruptedException {
         this.route = route;
         this.maxBytes = maxBytes;
-        this.connections = connections;
         Future<?> deadline = connections.limit(ended, timeout);
-        Future<?> headDeadline = connections.limit(ended, request.timeout().orElse(timeout));
+        Duration headTimeout =
+                request.timeout().filter(own -> own.compareTo(timeout) < 0).orElse(timeout);
+        Future<?> headDeadline = connections.limit(ended, headTimeout);
         var unused = ended.whenComplete((none, failure) -> {
             deadline.cancel(false);
-            disconnect();
             connections.release();
         });
         try {
-            reader = send(request);
-            var received = reader.awaitHead();
+            Exchange exchange = Exchange.start(connections, request, headTimeout, ended);
+            ClassicHttpResponse received = exchange.response();
+            connection = exchange.attempt().ready.join();
             Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            received.headers()
-                    .forEach(each -> headers.computeIfAbsent(each.getKey(), name -> new ArrayList<>())
-                            .add(each.getValue()));
+            for (Header each : received.getHeaders()) {
+                headers.computeIfAbsent(each.getName(), name -> new ArrayList<>())
+                        .add(each.getValue());
+            }
             head = new ResponseView(
-                    received.status().code(), HttpHeaders.of(headers, (name, value) -> true), request, session, this);
-        } catch (IOException | ExecutionException | GeneralSecurityException | RuntimeException failed) {
+                    received.getCode(),
+                    HttpHeaders.of(headers, (name, value) -> true),
+                    request,
+                    exchange.attempt().getSSLSession(),
+                    this);
+            if (received.getEntity() != null && received.getEntity().isStreaming()) {
+                body = received.getEntity().getContent();
+            } else {
+                ended.complete(null);
+            }
+        } catch (IOException | ExecutionException | RuntimeException failed) {
             IOException failure = fail(failed, "the connection was refused or closed");
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            throw failure.getCause() instanceof ServerConnection.TunnelException refused && refused.status == 407
+            throw failure.getCause() instanceof Attempt.TunnelException refused && refused.status == 407
                     ? needsPassword(request)
                     : failure;
         } catch (InterruptedException stopped) {
-            close();
+            ended.cancel(false);
             throw stopped;
         } finally {
             headDeadline.cancel(false);
@@ -103,59 +112,6 @@ public final class OutgoingResponse extends InputStream {
         if (status() == 407) {
             close();
             throw needsPassword(request);
-        }
-        endIfComplete();
-    }
-
-    /** Only a GET or HEAD is sent a second time, and only if its connection ends without a byte of the response. */
-    private ResponseReader send(HttpRequest request)
-            throws IOException, ExecutionException, InterruptedException, GeneralSecurityException {
-        CompletableFuture<byte[]> bytes = RequestBytes.of(connections.server, request);
-        CompletableFuture.anyOf(ended, bytes).get();
-        for (boolean first = true; ; first = false) {
-            ServerConnection idle = first ? connections.takeIdle() : null;
-            ServerConnection next = idle == null ? connections.connect(request, ended) : idle;
-            connection.set(next);
-            if (ended.isDone()) {
-                disconnect();
-            }
-            session = next.session();
-            ResponseReader response = next.newReader(request.method(), buffers);
-            try {
-                next.write(bytes.join());
-                response.awaitHead();
-                return response;
-            } catch (IOException failed) {
-                disconnect();
-                if (Thread.currentThread().isInterrupted()) {
-                    throw failed;
-                }
-                connections.avoid(next.address);
-                if (!first
-                        || response.begun()
-                        || ended.isDone()
-                        || !request.method().matches("GET|HEAD")) {
-                    throw failed;
-                }
-            }
-        }
-    }
-
-    private synchronized void disconnect() {
-        ServerConnection open = connection.getAndSet(null);
-        if (open != null) {
-            open.close();
-        }
-    }
-
-    /** It shares a lock with {@link #disconnect}, so that a connection is kept before its server is released. */
-    private synchronized void endIfComplete() {
-        ServerConnection spare = reader.reusable() ? connection.getAndSet(null) : null;
-        if (spare != null) {
-            connections.keep(spare);
-        }
-        if (reader.complete()) {
-            ended.complete(null);
         }
     }
 
@@ -223,7 +179,7 @@ public final class OutgoingResponse extends InputStream {
 
     /** Receives the rest of the body, so that later reads neither wait nor fail. */
     void buffer() throws IOException {
-        buffers.add(ByteBuffer.wrap(readAllBytes()));
+        body = new ByteArrayInputStream(readAllBytes());
         countedBytes = 0;
     }
 
@@ -238,13 +194,10 @@ public final class OutgoingResponse extends InputStream {
         if (length == 0) {
             return 0;
         }
-        while (buffers.isEmpty() || !buffers.getFirst().hasRemaining()) {
-            if (buffers.poll() == null && !receive()) {
-                return -1;
-            }
+        int count = receive(into, offset, length);
+        if (count < 0) {
+            return -1;
         }
-        int count = Math.min(length, buffers.getFirst().remaining());
-        buffers.getFirst().get(into, offset, count);
         countedBytes += count;
         if (countedBytes > maxBytes) {
             String limit = maxBytes > 1 << 20 ? (maxBytes >> 20) + " MiB" : (maxBytes >> 10) + " KiB";
@@ -253,22 +206,24 @@ public final class OutgoingResponse extends InputStream {
         return count;
     }
 
-    /** Waits for more of the body. Returns false at its end. */
-    private boolean receive() throws IOException {
-        if (reader.complete()) {
-            return false;
-        }
+    /** At the end of the body, HttpClient takes the connection back. */
+    private int receive(byte[] into, int offset, int length) throws IOException {
+        reading.lock();
         try {
-            if (ended.isDone()) {
+            int count = ended.isCompletedExceptionally() ? -1 : body.read(into, offset, length);
+            if (count < 0) {
+                ended.complete(null);
+            }
+            if (ended.isCompletedExceptionally()) {
                 throw new ClosedChannelException();
             }
-            reader.receive();
-        } catch (IOException broken) {
-            IOException failure = fail(broken, "the connection broke during the response");
+            return count;
+        } catch (IOException | IllegalStateException broken) {
+            IOException failure = fail(Attempt.withoutQuotes(broken), "the connection broke during the response");
             throw Thread.currentThread().isInterrupted() ? new InterruptedIOException("stopped") : failure;
+        } finally {
+            reading.unlock();
         }
-        endIfComplete();
-        return true;
     }
 
     /** Ends the exchange. The first cause counts, so a deadline is not reported as the closed socket that it leaves. */
@@ -290,7 +245,7 @@ public final class OutgoingResponse extends InputStream {
                 return "unknown host";
             } else if (cause instanceof ProtocolException) {
                 return "the response is not valid HTTP";
-            } else if (cause instanceof ServerConnection.TunnelException) {
+            } else if (cause instanceof Attempt.TunnelException) {
                 return message;
             } else if ((cause instanceof SocketException && !(cause instanceof ConnectException))
                     || cause instanceof SSLException
@@ -304,6 +259,19 @@ public final class OutgoingResponse extends InputStream {
     /** Closes the connection, unless the whole body has arrived. */
     @Override
     public void close() {
+        if (reading.tryLock()) {
+            try {
+                if (!ended.isDone()) {
+                    // A parser stops just before the end, and the pool takes a connection back only there.
+                    connection.setSocketTimeout(Timeout.ONE_MILLISECOND);
+                    body.readNBytes(MAX_SKIPPED_BYTES);
+                }
+            } catch (IOException | IllegalStateException incomplete) {
+                // The connection is not reused.
+            } finally {
+                reading.unlock();
+            }
+        }
         ended.cancel(false);
     }
 }

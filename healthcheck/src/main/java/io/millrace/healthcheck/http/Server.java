@@ -45,6 +45,10 @@ record Server(
         return secure ? 443 : 80;
     }
 
+    String scheme() {
+        return secure ? "https" : "http";
+    }
+
     String hostHeader() {
         return port == defaultPort(secure) ? host : host + ":" + port;
     }

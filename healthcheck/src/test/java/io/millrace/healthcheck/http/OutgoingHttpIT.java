@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.BufferedReader;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.SequenceInputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -18,18 +20,15 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.net.http.HttpHeaders;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** The client against a socket that the test serves by hand. */
 @Timeout(60)
@@ -111,19 +111,69 @@ final class OutgoingHttpIT {
                 "HTTP/1.1 103 Hints\r\n\r\nHTTP/1.1 200\r\nContent-Length: 5\r\n\r\nhello",
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2;a=b\r\nhe\r\n3\r\nllo\r\n0\r\nA: b\r\n\r\n"
             })
-    void eachFramingIsReadWhereverItIsSplit(String response) throws IOException {
-        byte[] bytes = response.getBytes(ISO_8859_1);
-        for (int at = 1; at <= bytes.length; at++) {
-            var in = new SequenceInputStream(
-                    new ByteArrayInputStream(bytes, 0, at), new ByteArrayInputStream(bytes, at, bytes.length));
-            Deque<ByteBuffer> body = new ArrayDeque<>();
-            ResponseReader reader = new ResponseReader(in, "GET", body);
-            assertThat(reader.awaitHead().status().code()).isEqualTo(200);
-            while (!reader.complete()) {
-                reader.receive();
-            }
-            assertThat(body.stream().map(ISO_8859_1::decode).collect(Collectors.joining()))
-                    .isEqualTo("hello");
+    void eachFramingIsRead(String response) throws Exception {
+        Future<OutgoingResponse> call = send(LONG);
+        accept(response).close();
+        assertThat(call.get().text()).isEqualTo("hello");
+    }
+
+    @Test
+    void headersEndAtTheLimit() throws IOException {
+        String head = "HTTP/1.1 200 OK\r\n" + ("A: " + "a".repeat(8192) + "\r\n").repeat(48);
+        assertFailsAndHangsUp(send(LONG), head.substring(0, 384 << 10), "the response is not valid HTTP");
+    }
+
+    @Test
+    void truncatedHeadersAreAFailure() throws IOException {
+        Future<?> post = caller.submit(http.request(url, LONG, 1).postJson("")::send);
+        accept("HTTP/1.1 200 OK\r\nA: b\r\n").close();
+        assertThatThrownBy(post::get).cause().hasMessage("the connection was refused or closed");
+    }
+
+    @Test
+    void aRefusalOfALargeBodyIsRead() throws Exception {
+        var post = caller.submit(http.request(url, LONG, 1).postJson(" ".repeat(16 << 20))::send);
+        accept("HTTP/1.1 413 No\r\nContent-Length: 0\r\n\r\n").close();
+        assertThat(post.get().status()).isEqualTo(413);
+    }
+
+    @Test
+    void anUnreadBodyKeepsItsConnectionAndTheNextRequestHasNoAdditions() throws Exception {
+        var first = caller.submit(http.request(url, LONG, 1)::open);
+        try (Socket socket = accept("HTTP/1.1 200 OK\r\nSet-Cookie: a=b\r\nContent-Length: 1\r\n\r\na")) {
+            first.get().close();
+            URI odd = URI.create("http://user@" + url.getAuthority() + "//a/../%2f?b=+");
+            var second = caller.submit(http.request(odd, LONG, 1).header("Proxy-Authorization", "a")::send);
+            var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+            assertThat(in.lines().takeWhile(line -> !line.isEmpty()))
+                    .containsExactlyInAnyOrder(
+                            "GET //a/../%2f?b=+ HTTP/1.1",
+                            "Host: " + url.getAuthority(), "User-Agent: millrace", "Connection: keep-alive");
+            socket.getOutputStream().write("HTTP/1.1 503 No\r\nContent-Encoding: gzip\r\n\r\na".getBytes(ISO_8859_1));
+            socket.shutdownOutput();
+            assertThat(second.get().text()).isEqualTo("a");
+        }
+    }
+
+    @Test
+    void theLibraryLogsNoPathHeaderOrBodyAtAnyLevel() throws Exception {
+        Logger library = (Logger) LoggerFactory.getLogger("org.apache.hc");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        library.addAppender(log);
+        library.setAdditive(false);
+        library.setLevel(Level.TRACE);
+        try {
+            var call = caller.submit(http.request(url, LONG, 6).header("Authorization", "secret")::send);
+            accept("HTTP/1.1 401 secret\r\nWWW-Authenticate: secret\r\n\r\nsecret")
+                    .close();
+            assertThat(call.get().text()).isEqualTo("secret");
+            assertThat(log.list.toString()).contains("GET").doesNotContain("secret");
+        } finally {
+            library.setLevel(null);
+            library.setAdditive(true);
+            library.detachAppender(log);
         }
     }
 

@@ -85,7 +85,7 @@ final class RunIT {
             }
             assertThat(Files.readString(classes))
                     .contains("io.millrace.proxy.feature.otlp.Collectors ")
-                    .doesNotContain("io.opentelemetry", "jdk.internal.net.http", "JsonMappers")
+                    .doesNotContain("io.opentelemetry", "jdk.internal.net.http", "org.apache.hc", "JsonMappers")
                     .doesNotContainPattern("feature\\.importer\\.(?!ImportFeature)");
         }
     }
