@@ -31,7 +31,11 @@ public final class JdbcFilter implements FilterFactory {
         static {
             String property = "driver." + TestDriver.class.getClassLoader().getName();
             try {
-                DriverManager.registerDriver(new TestDriver(), () -> System.clearProperty(property));
+                DriverManager.registerDriver(new TestDriver(), () -> {
+                    System.clearProperty(property);
+                    System.setProperty(
+                            "driver.releasedBy", Thread.currentThread().getName());
+                });
                 System.setProperty(property, "registered");
             } catch (SQLException e) {
                 throw new IllegalStateException(e);

@@ -7,6 +7,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.sql.Driver;
 import java.sql.DriverManager;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class PluginClassLoader extends URLClassLoader {
     private static final Logger LOG = LoggerFactory.getLogger(PluginClassLoader.class);
     private static final int MAX_DRIVERS = 64;
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(3);
 
     static {
         registerAsParallelCapable();
@@ -53,16 +55,28 @@ final class PluginClassLoader extends URLClassLoader {
         }
     }
 
-    /** Call it once, while the jar is still open. */
-    void releaseDrivers() {
+    /** Call it once, while the jar is still open. It runs the drivers' code, which may hang, on one of these threads. */
+    void releaseDrivers(PluginThreads threads) {
         if (findLoadedClass("java.sql.Driver") == null) {
             return;
         }
+        boolean interrupted = Thread.interrupted();
+        try {
+            threads.newQueue(1).call(RELEASE_TIMEOUT, () -> PluginThreads.callWith(host, this::runRelease));
+        } catch (PluginFailure failed) {
+            LOG.warn("cannot release the JDBC drivers of {}: {}", getName(), failed.getMessage());
+        } catch (InterruptedException stopping) {
+            interrupted = true;
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Object runRelease() throws IOException, ReflectiveOperationException {
         try (InputStream in = DriverRelease.class.getResourceAsStream("DriverRelease.class")) {
             byte[] code = in.readAllBytes();
-            defineClass(null, code, 0, code.length).getMethod("run").invoke(null);
-        } catch (IOException | ReflectiveOperationException | LinkageError failed) {
-            LOG.warn("cannot release the JDBC drivers of {}", getName(), failed);
+            return defineClass(null, code, 0, code.length).getMethod("run").invoke(null);
         }
     }
 

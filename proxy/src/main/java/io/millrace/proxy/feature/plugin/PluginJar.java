@@ -94,8 +94,8 @@ final class PluginJar {
                 : path + " has changed, and its old code still runs (expected: millrace upgrade, or a restart)";
     }
 
-    void close() {
-        loader.releaseDrivers();
+    void close(PluginThreads threads) {
+        loader.releaseDrivers(threads);
         try {
             content.close();
         } catch (IOException e) {

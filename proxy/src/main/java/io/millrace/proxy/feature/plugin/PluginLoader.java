@@ -169,13 +169,13 @@ final class PluginLoader {
 
     void discard(Loaded before, Loaded next) {
         open.closeNow(next.missingIn(before));
-        next.jars().values().stream().filter(jar -> !jars.containsValue(jar)).forEach(PluginJar::close);
+        next.jars().values().stream().filter(jar -> !jars.containsValue(jar)).forEach(jar -> jar.close(loading));
     }
 
     void stop() {
         open.stop();
-        loading.stop();
         threads.values().forEach(PluginThreads::stop);
-        jars.values().forEach(PluginJar::close);
+        jars.values().forEach(jar -> jar.close(loading));
+        loading.stop();
     }
 }

@@ -171,6 +171,8 @@ final class PluginLifeCycleIT extends PluginFixture {
         assertThat(System.getProperties())
                 .containsKeys("driver.1.jar", "driver.2.jar")
                 .doesNotContainKey("driver.3.jar");
+        // On the thread of the reload, a driver that hangs would block all later reloads.
+        assertThat(System.clearProperty("driver.releasedBy")).isEqualTo("millrace-plugin-loader");
         millrace.close();
         assertThat(System.getProperties()).doesNotContainKeys("driver.1.jar", "driver.2.jar");
     }
