@@ -272,8 +272,7 @@ public final class Millrace implements AutoCloseable {
 
         private static void checkLibraries() throws ConfigChangeException {
             LibraryVersions libraries = LibraryVersions.read();
-            libraries.require(LibraryVersions.Strict.NETTY);
-            libraries.require(LibraryVersions.Strict.TCNATIVE);
+            libraries.require(LibraryVersions.Family.NETTY, "io.netty.channel.SingleThreadIoEventLoop");
             NettyInternals.link();
             if (!libraries.differences().isEmpty()) {
                 LOG.warn("Millrace was tested with other versions of these libraries: {}", libraries.differences());

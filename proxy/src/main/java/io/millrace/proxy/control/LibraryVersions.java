@@ -5,10 +5,10 @@ import java.io.InputStream;
 import java.net.URL;
 import java.net.URLConnection;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
@@ -32,8 +32,8 @@ public final class LibraryVersions {
     /** They have only annotations, or serve only the command line. */
     private static final Pattern UNUSED = Pattern.compile("jspecify|error_prone_annotations|logback-.*|picocli");
 
-    /** A library whose internals Millrace uses. Its jars must have one version, and none older than the tested one. */
-    public enum Strict {
+    /** A library of several jars, whose version a build sets in one place. */
+    public enum Family {
         NETTY(
                 "Netty",
                 "netty-(?!tcnative).*",
@@ -48,7 +48,7 @@ public final class LibraryVersions {
         private final String artifacts;
         private final String remedy;
 
-        Strict(String title, String artifacts, String remedy) {
+        Family(String title, String artifacts, String remedy) {
             this.title = title;
             this.artifacts = artifacts;
             this.remedy = remedy;
@@ -66,7 +66,11 @@ public final class LibraryVersions {
         }
     }
 
-    private record Library(String name, String found, String tested) {}
+    private record Library(String name, String found, String tested) {
+        boolean differs() {
+            return !found.equals(tested);
+        }
+    }
 
     private final List<Library> libraries = new ArrayList<>();
 
@@ -74,7 +78,7 @@ public final class LibraryVersions {
     LibraryVersions(List<String> tested, List<String> classPath) {
         List<Jar> present = classPath.stream().flatMap(Jar::of).toList();
         for (Jar jar : tested.stream().flatMap(Jar::of).toList()) {
-            String name = Stream.of(Strict.values())
+            String name = Stream.of(Family.values())
                     .filter(each -> jar.artifact().matches(each.artifacts))
                     .map(each -> each.title)
                     .findFirst()
@@ -85,7 +89,7 @@ public final class LibraryVersions {
                     .map(Jar::version)
                     .toList();
             List<String> sameMajor = versions.stream()
-                    .filter(each -> numbers(each)[0] == numbers(jar.version())[0])
+                    .filter(each -> major(each).equals(major(jar.version())))
                     .toList();
             if (!UNUSED.matcher(name).matches()) {
                 (sameMajor.isEmpty() ? versions : sameMajor)
@@ -135,46 +139,52 @@ public final class LibraryVersions {
         }
     }
 
-    private static int[] numbers(String version) {
-        return Pattern.compile("\\d{1,9}")
-                .matcher(version)
-                .results()
-                .mapToInt(number -> Integer.parseInt(number.group()))
-                .toArray();
+    private static String major(String version) {
+        return version.substring(0, version.indexOf('.'));
     }
 
-    /** Refuses an older version, and mixed versions. */
-    public void require(Strict library) throws ConfigChangeException {
+    /** Refuses a version of the library that lacks this class. A version number alone is no reason to refuse. */
+    public void require(Family library, String className) throws ConfigChangeException {
+        try {
+            Class.forName(className, false, LibraryVersions.class.getClassLoader());
+        } catch (ClassNotFoundException missing) {
+            throw new ConfigChangeException(difference(library)
+                    .map(found -> "the class path has " + found)
+                    .orElseGet(() -> explain(new NoClassDefFoundError(className))));
+        }
+    }
+
+    private Optional<String> difference(Family library) {
         List<Library> jars = libraries.stream()
                 .filter(each -> each.name().equals(library.title))
                 .distinct()
                 .toList();
-        if (jars.size() > 1
-                || jars.stream().anyMatch(each -> Arrays.compare(numbers(each.found()), numbers(each.tested())) < 0)) {
-            String found = jars.stream().map(Library::found).sorted().collect(Collectors.joining(" and "));
-            String tested = jars.get(0).tested();
-            throw new ConfigChangeException(
-                    "the class path has %s %s (expected: %s for all of its jars); in your build, %s"
-                            .formatted(library.title, found, tested, library.remedy.formatted(tested)));
-        }
+        String found = jars.stream().map(Library::found).sorted().collect(Collectors.joining(" and "));
+        return jars.stream()
+                .filter(Library::differs)
+                .findFirst()
+                .map(jar -> "%s %s (expected: %s for all of its jars); in your build, %s"
+                        .formatted(library.title, found, jar.tested(), library.remedy.formatted(jar.tested())));
     }
 
-    /** Each library whose version is not the tested one; empty if there is none. */
+    /** Each library whose version is not the tested one, a family with its remedy; empty if there is none. */
     public String differences() {
-        return libraries.stream()
-                .filter(each -> !each.found().equals(each.tested()))
-                .map(each -> each.name() + " " + each.found() + " (expected: " + each.tested() + ")")
+        Stream<String> single = libraries.stream()
+                .filter(Library::differs)
+                .filter(each -> Stream.of(Family.values()).noneMatch(family -> family.title.equals(each.name())))
+                .map(each -> each.name() + " " + each.found() + " (expected: " + each.tested() + ")");
+        return Stream.concat(Stream.of(Family.values()).flatMap(each -> difference(each).stream()), single)
                 .distinct()
-                .collect(Collectors.joining(", "));
+                .collect(Collectors.joining("; "));
     }
 
     /** The message for a class or method that is missing. */
     public String explain(LinkageError failure) {
         String differences = differences();
         return "a library is missing or has the wrong version: "
-                + Objects.requireNonNullElse(failure.getCause(), failure) + "; in your build, "
+                + Objects.requireNonNullElse(failure.getCause(), failure)
                 + (differences.isEmpty()
-                        ? "use the dependencies that the POM of millrace-proxy names"
-                        : "set the versions of " + differences);
+                        ? "; in your build, use the dependencies that the POM of millrace-proxy names"
+                        : "; set the versions of these libraries: " + differences);
     }
 }

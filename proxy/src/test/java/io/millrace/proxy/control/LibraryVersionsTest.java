@@ -3,7 +3,7 @@ package io.millrace.proxy.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.control.LibraryVersions.Strict;
+import io.millrace.proxy.control.LibraryVersions.Family;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,24 +29,24 @@ final class LibraryVersionsTest {
         "NETTY, netty-common-4.1.128.Final, Netty 4.1.128.Final (expected: 4.2.22.Final",
         "NETTY, netty-common-4.2.7.Final, netty.version to 4.2.22.Final",
         "NETTY, netty-common-4.2.22.Final netty-transport-native-io_uring-4.2.23.Final-linux-x86_64, 22.Final and 4.2.23",
+        "NETTY, netty-common-4.2.100.Final, Netty 4.2.100.Final (expected: 4.2.22.Final",
         "TCNATIVE, netty-tcnative-classes-2.0.74.Final, netty-tcnative 2.0.74.Final (expected: 2.0.86.Final",
         "OPENTELEMETRY, opentelemetry-api-1.49.0, opentelemetry.version to 1.66.0"
     })
-    void olderAndMixedVersionsAreRefused(Strict library, String jars, String message) {
-        assertThatThrownBy(() -> with(jars).require(library)).hasMessageContaining(message);
+    void otherVersionsGetTheRemedyAndAreRefusedOnlyForAMissingClass(Family library, String jars, String message)
+            throws ConfigChangeException {
+        with(jars).require(library, "java.lang.String");
+        assertThat(with(jars).differences()).contains(message, "in your build");
+        assertThatThrownBy(() -> with(jars).require(library, "Missing")).hasMessageContaining(message);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "netty-common-4.2.100.Final, Netty 4.2.100.Final (expected: 4.2.22.Final)",
         "jackson-core-2.19.2, jackson-core 2.19.2 (expected: 2.23.1)",
         "zstd-jni-1.6.0-3, zstd-jni 1.6.0-3 (expected: 1.6.0-1)",
         "jackson-core-3.0.2 jackson-core-2.23.1 netty-common netty-reactive-streams-2.0.4, ''"
     })
-    void otherDifferencesAreOnlyListed(String jars, String differences) throws ConfigChangeException {
-        for (Strict library : Strict.values()) {
-            with(jars).require(library);
-        }
+    void otherDifferencesAreOnlyListed(String jars, String differences) {
         assertThat(with(jars).differences()).isEqualTo(differences);
         assertThat(with(jars).explain(new NoSuchMethodError("parse"))).contains("parse", differences);
     }

@@ -37,7 +37,10 @@ final class OtlpPart implements FeaturePart, TraceSource, UpgradePart {
         TracingConfig tracing = telemetry.tracing();
         boolean exports = telemetry.metrics() != null || (tracing != null && tracing.spans() != null);
         if (exports && embedded) {
-            LibraryVersions.read().require(LibraryVersions.Strict.OPENTELEMETRY);
+            LibraryVersions.read()
+                    .require(
+                            LibraryVersions.Family.OPENTELEMETRY,
+                            "io.opentelemetry.sdk.common.export.HttpSenderConfig");
         }
         // Two processes that export the metrics of one node would overwrite each other's series.
         return Prepared.onCommit(() -> inheritance.onceReleased(() -> {

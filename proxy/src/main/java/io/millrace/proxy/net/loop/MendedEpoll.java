@@ -37,6 +37,9 @@ final class MendedEpoll implements IoHandler, PollRounds {
 
     private static final EpollIoOps ERRORS_ONCE = EpollIoOps.EPOLLERR.with(EpollIoOps.EPOLLET);
 
+    /** Netty 4.2.7, which Spring Boot 4.0 selects, lacks this constant. */
+    private static final EpollIoOps NONE = EpollIoOps.EPOLLIN.without(EpollIoOps.EPOLLIN);
+
     private final SingleThreadEventExecutor executor;
     private final IoHandler epoll;
     private final ArrayDeque<RawHandle> waitingForRound = new ArrayDeque<>();
@@ -239,7 +242,7 @@ final class MendedEpoll implements IoHandler, PollRounds {
 
         @Override
         public long submit(IoOps ops) {
-            boolean nothing = ops.equals(EpollIoOps.NONE);
+            boolean nothing = ops.equals(NONE);
             inSet |= !nothing;
             return registration.submit(nothing && inSet ? ERRORS_ONCE : ops);
         }

@@ -57,6 +57,8 @@ final class MendedIoUring implements IoHandler {
 
     /** @param ring Netty's own */
     static IoHandlerFactory newFactory(IoHandlerFactory ring) {
+        // An older Netty has shorter user data. Its LinkageError must come now, not under traffic.
+        var unused = new IoUringIoEvent(0, 0, POLL_ADD, 0L);
         return executor -> new MendedIoUring(ring.newHandler(executor), (EventExecutor) executor);
     }
 

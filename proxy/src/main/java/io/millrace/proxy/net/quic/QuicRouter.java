@@ -5,6 +5,7 @@ import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicConnectionIdGenerator;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,11 @@ public final class QuicRouter {
 
     /** Loads the native library. Returns why it cannot be loaded, or null. */
     public static @Nullable String unavailability() {
+        // The constructor that limits reserved frames is the newest part of Netty that HTTP/3 needs.
+        if (Stream.of(Http3ServerConnectionHandler.class.getConstructors())
+                .noneMatch(each -> each.getParameterCount() == 8)) {
+            return "the Netty on the class path is too old";
+        }
         return Quic.isAvailable() ? null : String.valueOf(Quic.unavailabilityCause());
     }
 

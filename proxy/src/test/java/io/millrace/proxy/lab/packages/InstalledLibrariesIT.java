@@ -7,6 +7,7 @@ import io.millrace.proxy.lab.ChildProcess;
 import io.millrace.proxy.lab.Packages;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.lab.UpgradeOutput;
+import io.millrace.proxy.net.tls.keys.SelfSigned;
 import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -179,10 +180,19 @@ final class InstalledLibrariesIT {
                     plain + "tracing: { sample: 100%, otlp: { url: '" + collector.respond("/spans", 200, "") + "' } }";
             Path file = Files.writeString(project.resolve("millrace.yaml"), plain);
             try (ChildProcess app = boot.start("netty.version", "opentelemetry.version")) {
-                assertThat(app.awaitLine(line -> line.contains("MillraceException:")))
+                boolean works = !netty.contains("4.1.");
+                assertThat(app.awaitLine(
+                                line -> line.contains(works ? "tested with other versions" : "MillraceException:")))
                         .contains(netty, "netty.version to 4.2.");
-                assertThat(app.awaitExit()).isEqualTo(1);
+                if (works) {
+                    app.awaitCount("Started Gateway", 1);
+                    assertThat(curl(port, "/")).isEqualTo("hello");
+                    assertServesTlsAndChecksHealth(app, file, admin, backend);
+                } else {
+                    assertThat(app.awaitExit()).isEqualTo(1);
+                }
             }
+            Files.writeString(file, plain);
             try (ChildProcess app = boot.start("opentelemetry.version")) {
                 app.awaitCount("Started Gateway", 1);
                 Files.writeString(file, traced);
@@ -206,6 +216,33 @@ final class InstalledLibrariesIT {
                 assertThat(app.lines()).noneMatch(line -> line.matches(".*(ERROR|Exception|still run).*"));
             }
         }
+    }
+
+    private static void assertServesTlsAndChecksHealth(ChildProcess app, Path file, int admin, RecordingBackend backend)
+            throws Exception {
+        int port = FreePorts.next();
+        Files.writeString(
+                file.resolveSibling("site.pem"), SelfSigned.of("localhost").pem());
+        Files.writeString(file, """
+                admin: { bind: "127.0.0.1:%d" }
+                listeners:
+                  - name: secure
+                    bind: 127.0.0.1:%d
+                    protocol: https
+                    http3: on
+                    tls: { certificates: [ { certificate: site.pem, key: site.pem } ] }
+                    pool: checked
+                pools: { name: checked, health-check: { type: http, path: /check }, endpoints: [ "%s" ] }
+                """.formatted(admin, port, backend.address()));
+        assertThat(curl(admin, "/reload --json {}")).contains("\"ok\"");
+        app.awaitCount("HTTP/3 is off", 1);
+        Await.until("a health check", () -> backend.receivedBytes() > before);
+        assertThat(Shell.HOST.run("curl -fksS --retry 5 --noproxy '*' -m 20 https://127.0.0.1:" + port))
+                .endsWith("hello");
+        app.signal("TERM");
+        app.awaitExit();
+        assertThat(app.lines())
+                .noneMatch(line -> line.matches(".*(ERROR|NoSuch|Exception|still run|TLS by the JDK).*"));
     }
 
     private static String curl(int port, String pathAndOptions) throws Exception {
