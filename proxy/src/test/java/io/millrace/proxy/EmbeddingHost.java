@@ -40,9 +40,11 @@ final class EmbeddingHost implements EndpointSourceFactory {
         return List::of;
     }
 
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, ClassNotFoundException {
         // The JDK keeps a socket from its first use of one.
         SocketChannel.open().close();
+        // This class, which HttpClient uses, leaves three unconnected ones to the garbage collector when it loads.
+        Class.forName("jdk.net.Sockets");
         Set<String> before = state();
         MeterRegistry registry = prometheusLike();
         Millrace.Builder builder = Millrace.builder()

@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,9 +24,8 @@ import org.jspecify.annotations.NullMarked;
 record Exchange(Attempt attempt, ClassicHttpResponse response) {
     /** Gives up, or later closes the connection, when {@code ended} fails. */
     static Exchange start(
-            OutgoingHttp.Connections connections, HttpRequest request, Duration timeout, CompletableFuture<?> ended)
+            OutgoingHttp.Connections connections, HttpRequest request, Delayed deadline, CompletableFuture<?> ended)
             throws IOException, ExecutionException, InterruptedException {
-        long startNanos = System.nanoTime();
         CompletableFuture<byte[]> body = RequestBody.of(request);
         CompletableFuture.anyOf(ended, body).get();
         Deque<InetSocketAddress> addresses = new ArrayDeque<>(connections.resolve(ended));
@@ -34,7 +35,8 @@ record Exchange(Attempt attempt, ClassicHttpResponse response) {
             InetSocketAddress address = addresses.remove();
             Attempt attempt = new Attempt(connections.server, address, request, body.join());
             attempt.cancelOnFailureOf(ended);
-            Duration share = timeout.minusNanos(System.nanoTime() - startNanos).dividedBy(addresses.isEmpty() ? 1 : 2);
+            Duration share =
+                    Duration.ofNanos(deadline.getDelay(TimeUnit.NANOSECONDS)).dividedBy(addresses.isEmpty() ? 1 : 2);
             Duration longest = connections.server.connectTimeout();
             Future<?> limit = connections.limit(attempt.ready, share.compareTo(longest) < 0 ? share : longest);
             try {

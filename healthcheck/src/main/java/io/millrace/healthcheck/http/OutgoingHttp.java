@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.hc.core5.util.TimeValue;
@@ -81,7 +81,7 @@ public final class OutgoingHttp {
         }
 
         /** Fails {@code ended} after this time, unless the result is cancelled. */
-        Future<?> limit(CompletableFuture<?> ended, Duration timeout) {
+        ScheduledFuture<?> limit(CompletableFuture<?> ended, Duration timeout) {
             Runnable expire = () -> ended.completeExceptionally(new HttpTimeoutException("deadline"));
             return timer.schedule(expire, timeout.toMillis(), TimeUnit.MILLISECONDS);
         }

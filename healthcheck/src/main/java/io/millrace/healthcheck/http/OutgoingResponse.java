@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLException;
@@ -70,13 +71,13 @@ public final class OutgoingResponse extends InputStream {
         Future<?> deadline = connections.limit(ended, timeout);
         Duration headTimeout =
                 request.timeout().filter(own -> own.compareTo(timeout) < 0).orElse(timeout);
-        Future<?> headDeadline = connections.limit(ended, headTimeout);
+        ScheduledFuture<?> headDeadline = connections.limit(ended, headTimeout);
         var unused = ended.whenComplete((none, failure) -> {
             deadline.cancel(false);
             connections.release();
         });
         try {
-            Exchange exchange = Exchange.start(connections, request, headTimeout, ended);
+            Exchange exchange = Exchange.start(connections, request, headDeadline, ended);
             ClassicHttpResponse received = exchange.response();
             connection = exchange.attempt().ready.join();
             Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

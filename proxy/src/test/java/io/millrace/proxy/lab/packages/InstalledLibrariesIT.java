@@ -221,6 +221,7 @@ final class InstalledLibrariesIT {
     private static void assertServesTlsAndChecksHealth(ChildProcess app, Path file, int admin, RecordingBackend backend)
             throws Exception {
         int port = FreePorts.next();
+        long before = backend.receivedBytes();
         Files.writeString(
                 file.resolveSibling("site.pem"), SelfSigned.of("localhost").pem());
         Files.writeString(file, """
