@@ -120,7 +120,7 @@ final class Tables {
 
     static List<Line> endpoints(List<Member> members, Set<String> unserved) {
         TextTable table = new TextTable(
-                "POOL", "ENDPOINT", "ZONE", "WEIGHT", "SHARE", "ACTIVE", "SERVED", "FAILED", "P99", "STATE");
+                "POOL", "ENDPOINT", "ZONE", "WEIGHT", "SHARE", "ACTIVE", "SENT", "FAILED", "P99", "STATE");
         for (Member member : members) {
             EndpointReport endpoint = member.endpoint();
             Condition condition = Condition.ofEndpoint(endpoint).with(endpoint.recent());
