@@ -51,7 +51,7 @@ final class Conntrack {
     private static final int TCP_LAST_ACK = 6;
     private static final int TCP_TIME_WAIT = 7;
     private static final int TCP_CLOSE = 8;
-    private static final int DESTINATION_TRANSLATED = 32;
+    private static final int SOURCE_OR_DESTINATION_NAT = 16 | 32;
     private static final int REPLIED_ASSURED_CONFIRMED = 2 | 4 | 8;
 
     /** IP_CT_TCP_FLAG_BE_LIBERAL, as a byte of flags and a byte of mask. */
@@ -213,7 +213,7 @@ final class Conntrack {
         int closed = Flow.CLOSED << Marks.ENDED_SHIFT;
         change(keys, (out, key) -> {
             timeout(original(out.message(NEW, 0, service), key), millis);
-            out.number(MARK, 4, closed).number(MARK_MASK, 4, closed);
+            out.number(MARK, 4, closed).number(MARK_MASK, 4, closed | Marks.FIN_REPEATED);
             out.nest(PROTOCOL_INFO).nest(TCP).number(TCP_STATE, 1, TCP_TIME_WAIT);
             out.number(TCP_FLAGS_ORIGINAL, 2, CLOSE_INIT).end().end();
         });
@@ -229,10 +229,10 @@ final class Conntrack {
         netlink.call(
                 out -> out.message(GET, NetlinkRequest.DUMP, service)
                         .number(STATUS, 4, 0)
-                        .number(STATUS_MASK, 4, DESTINATION_TRANSLATED),
+                        .number(STATUS_MASK, 4, SOURCE_OR_DESTINATION_NAT),
                 entry -> {
                     // Older kernels ignore that filter.
-                    if ((entry.get(STATUS).number() & DESTINATION_TRANSLATED) == 0) {
+                    if ((entry.get(STATUS).number() & SOURCE_OR_DESTINATION_NAT) == 0) {
                         Stream.of(entry.get(ORIGINAL), entry.get(REPLY))
                                 .filter(this::leadsToService)
                                 .forEach(tuple -> clients.add(client(tuple)));
@@ -317,8 +317,8 @@ final class Conntrack {
         Attributes tcp = entry.get(PROTOCOL_INFO).get(TCP);
         // Two FINs on two processors can overwrite each other's bit in the mark. The state changes under a lock.
         long state = tcp.get(TCP_STATE).number();
-        int ended =
-                state >= TCP_LAST_ACK && state <= TCP_CLOSE ? Flow.CLOSED : (mark >> Marks.ENDED_SHIFT) & Flow.CLOSED;
+        boolean closed = state >= TCP_LAST_ACK && state <= TCP_CLOSE && (mark & Marks.FIN_REPEATED) == 0;
+        int ended = closed ? Flow.CLOSED : (mark >> Marks.ENDED_SHIFT) & Flow.CLOSED;
         Flow flow = new Flow(
                 client(entry.get(ORIGINAL)),
                 Flow.endpoint(endpoint, (int) replyPorts.get(SOURCE_PORT).number()),

@@ -2,6 +2,8 @@ package io.millrace.proxy.feature.forwarding;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** The {@link Ruleset} templates of {@code direct}. Flows are elements of maps, and conntrack never sees them. */
@@ -13,6 +15,7 @@ final class DirectRules {
             map flows { <keyType> : meta mark; <dynamic> timeout <flowTime>; }
             [tcp] map opening { <keyType> : meta mark; <dynamic> timeout 20s; }
             [tcp] map closing { <keyType> : meta mark; <dynamic> timeout <closingTime>; }
+            [tcp] set handshakes { typeof tcp sequence; <dynamic> }
             [tcp] set copy_permit { type mark; flags timeout; }
             """;
 
@@ -23,6 +26,9 @@ final class DirectRules {
      *
      * <p>A quiet half-closed connection looks like a closed one. In a cluster, {@code finish} therefore reports even
      * the FIN of a connection that was never read, up to a rate that keeps short connections cheap.
+     *
+     * <p>If a SYN goes to another endpoint than the flow of its port, the client's next packet decides between them.
+     * Only that of a new connection has the sequence number after the SYN's.
      */
     static final String CHAINS = """
             chain arrive {
@@ -41,7 +47,7 @@ final class DirectRules {
             }
             chain service {
                 [tcp] <first> goto connect
-                meta mark set <key> map @flows goto open
+                meta mark set <key> map @flows goto known
                 [tcp] meta mark set <key> map @opening delete @opening { <key> : meta mark } goto begin
                 [tcp] meta mark set <key> map @closing goto half_closed
                 [tcp] <key> @not_forwarded update @not_forwarded { <key> timeout <localTime> } accept
@@ -57,7 +63,23 @@ final class DirectRules {
                 [active] meta mark @serving goto send
                 [sticky] meta mark @keepers <source> @sessions goto send
                 [active] jump confirm_syn
+                [active] meta mark != @unusable goto await_handshake
                 delete @flows { <key> : meta mark } goto end_in
+            }
+            chain await_handshake {
+                [tcp] <addNextSequence>
+            }
+            chain known {
+                [tcp] tcp flags & (fin | rst) == 0 <key> @reported \
+                    update @flows { <key> timeout <flowTime> : meta mark } goto send
+                [tcp] <key> @opening goto old_or_new
+                goto open
+            }
+            chain old_or_new {
+                [tcp] tcp sequence != @handshakes delete @opening { <key> : meta mark } goto open
+                [tcp] delete @flows { <key> : meta mark } jump end_in
+                [tcp] meta mark set <key> map @opening delete @opening { <key> : meta mark } goto begin
+                drop
             }
             chain picked {
                 <first> meta mark @started
@@ -109,6 +131,15 @@ final class DirectRules {
                         && table.list("closing", 1).isEmpty());
     }
 
+    /** nft cannot add, so each rule flips one possible run of trailing ones, and the zero before it. */
+    private static String addNextSequence() {
+        return IntStream.rangeClosed(0, Integer.SIZE)
+                .mapToObj(
+                        ones -> "tcp sequence & %1$#x == %2$#x update @handshakes { tcp sequence ^ %1$#x timeout 20s }"
+                                .formatted((int) ((2L << ones) - 1), (1L << ones) - 1))
+                .collect(Collectors.joining("\n"));
+    }
+
     /** An ICMP error quotes a reply of the endpoint, after 8 bytes of its own. The endpoint needs it to find the path MTU. */
     static Map<String, Object> values(Service service) {
         int protocol = service.tcp() ? 6 : 17;
@@ -120,6 +151,8 @@ final class DirectRules {
                 "meta mark",
                 "endpoint",
                 "meta mark",
+                "addNextSequence",
+                addNextSequence(),
                 "icmpError",
                 service.ipv4()
                         ? "icmp type destination-unreachable @th,136,8 " + protocol + " @th,224,16 " + port

@@ -15,8 +15,11 @@ final class Marks {
     /** The handshake is complete. */
     static final int ESTABLISHED = 0x40000;
 
-    /** The entry leads to an endpoint that takes no new connections, and its client is reusing the port. */
+    /** The closed entry leads to an endpoint that takes no new connections, and its client is reusing the port. */
     static final int STALE = 0x80000;
+
+    /** The same bit in a half-closed entry: its FIN was retransmitted, which conntrack takes for that of the other side. */
+    static final int FIN_REPEATED = STALE;
 
     /** Counts the clients that {@code access} refuses. */
     static final int DENIED = 1;

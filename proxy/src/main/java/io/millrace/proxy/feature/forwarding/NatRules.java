@@ -137,6 +137,7 @@ final class NatRules {
                 [tcp] ct mark & <established> == 0 accept
                 [tcp] <first> jump access
                 [retiredTcp] <first> goto discard_<side>
+                [tcp] tcp flags ack <key> @syn_seen <endpoint> != @serving drop
                 [tcp] tcp flags ack ct mark & <closed> != 0 goto reuse_<side>
                 [tcp] <first> <endpoint> != @serving goto reconnect_<side>
             }
@@ -154,8 +155,9 @@ final class NatRules {
                 drop
             }
             chain close_<side> {
-                [tcp] tcp flags rst ct mark set ct mark | <closed>
-                [tcp] ct mark set ct mark | <fin>
+                [tcp] tcp flags rst ct mark set ct mark & <notFinRepeated> | <closed> goto end_<side>
+                [tcp] ct mark & <fin> != 0 ct mark set ct mark | <finRepeated> delete @reported { <key> } goto track_<side>
+                [tcp] ct mark set ct mark & <notFinRepeated> | <fin>
                 [tcp] ct mark & <closed> == <closed> goto end_<side>
                 [tcp] delete @reported { <key> } goto track_<side>
             }

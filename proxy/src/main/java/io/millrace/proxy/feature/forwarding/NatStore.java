@@ -40,7 +40,7 @@ final class NatStore implements FlowStore {
                 .filter(entry -> entry.flow().isClosed() && entry.millis() > SourcePorts.HOLD_MILLIS)
                 .map(entry -> new Stored(entry.flow(), SourcePorts.HOLD_MILLIS))
                 .toList());
-        conntrack.delete(keys(entries, entry -> (entry.mark() & Marks.STALE) != 0));
+        conntrack.delete(keys(entries, entry -> entry.flow().isClosed() && (entry.mark() & Marks.STALE) != 0));
         Map<FlowKey, Stored> found = new HashMap<>();
         entries.stream()
                 .filter(NatStore::established)

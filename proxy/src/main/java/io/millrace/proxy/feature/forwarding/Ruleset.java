@@ -49,7 +49,7 @@ final class Ruleset {
             [tcp] set ended { <keyType>; <dynamic> }
             [tcp] set not_forwarded { <keyType>; <dynamic> }
             [tcp] set syn_numbers { typeof tcp sequence; <dynamic> }
-            [tcp] set syn_dropped { <keyType>; <dynamic> }
+            [tcp] set syn_seen { <keyType>; <dynamic> }
             [tcp] set syn_recent { <keyType>; <dynamic> }
             map sessions { type <addressType> : mark; <dynamic> timeout <sessionTime>; }
             set sessions_changed { type <addressType>; <dynamic> }
@@ -96,16 +96,16 @@ final class Ruleset {
             """;
 
     /**
-     * Drops a SYN that would take a connection from its endpoint, unless it is a retransmission. A client that really
-     * connects repeats its sequence number after a pause, and sends nothing else meanwhile.
+     * Returns only for a retransmitted SYN, with no other packet since the first. {@code nat} passes the first to the
+     * endpoint and drops a SYN-ACK. An open connection responds with an ACK (RFC 5961, 4.2), on Linux once in 500 ms.
      */
     private static final String CONFIRM_SYN = """
             chain confirm_syn {
                 [tcp] <endpoint> @unusable return
                 [tcp] <key> @syn_recent drop
-                [tcp] <key> @syn_dropped tcp sequence @syn_numbers return
-                [tcp] update @syn_recent { <key> timeout 200ms } update @syn_numbers { tcp sequence timeout 10s }
-                [tcp] update @syn_dropped { <key> timeout 10s } delete @reported { <key> } drop
+                [tcp] <key> @syn_seen tcp sequence @syn_numbers return
+                [tcp] update @syn_recent { <key> timeout 600ms } update @syn_numbers { tcp sequence timeout 10s }
+                [tcp] update @syn_seen { <key> timeout 10s } delete @reported { <key> } <firstSynVerdict>
             }
             """;
 
@@ -119,8 +119,8 @@ final class Ruleset {
             }
             chain track_<side> {
                 <key> @reported return
+                [tcp] delete @syn_seen { <key> }
                 <key> @fresh update @fresh { <key> timeout <eventTime> } return
-                [tcp] delete @syn_dropped { <key> }
                 add @reported { <key> timeout <reportTime> }
                 update @changed { <key> timeout <eventTime> }
                 [sticky] goto session_<side>
@@ -173,6 +173,7 @@ final class Ruleset {
         values.put("spare", Steering.SPARE_BUCKETS);
         values.put("afterHash", sticky ? "rebind" : "picked");
         values.put("first", service.tcp() ? "tcp flags & (syn | ack) == syn" : "");
+        values.put("firstSynVerdict", nat() ? "accept" : "drop");
         values.put("denied", Marks.DENIED);
         values.put("unavailable", Marks.UNAVAILABLE);
         values.put("access", (policy.formerAccess() == null ? "" : "jump former_access\n") + access(policy.access()));
@@ -189,6 +190,8 @@ final class Ruleset {
         values.put("sources", SourcePorts.range(service));
         values.put("sourceAddress", SourcePorts.address(service));
         values.put("signatureMask", Integer.toUnsignedLong(Marks.SIGNATURE_MASK));
+        values.put("finRepeated", Marks.FIN_REPEATED);
+        values.put("notFinRepeated", Integer.toUnsignedLong(~Marks.FIN_REPEATED));
         values.put("hold", SourcePorts.HOLD_MILLIS / 1000);
         values.putAll(nat() ? NatRules.values(service) : DirectRules.values(service));
     }

@@ -90,7 +90,7 @@ final class Steering {
         return decided;
     }
 
-    /** Whether this process has written a decision, even one without any endpoint. */
+    /** Whether this process has written a decision on any endpoint. After a start, DNS or discovery may have none yet. */
     synchronized boolean placed() {
         return placed;
     }
@@ -130,7 +130,7 @@ final class Steering {
                         .forEach(toClose::add);
             }
             placement = next;
-            placed = true;
+            placed |= !pool.endpoints().isEmpty();
             reachable.retainAll(next.keepers());
             decided = true;
         }

@@ -58,6 +58,24 @@ class StaleFlowsIT {
         }
     }
 
+    @Test
+    void udpFlowsSurviveARestartWhileTheEndpointsAreUnknown() throws Exception {
+        String config = config(UDP, "", "");
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, config);
+            List<Client> clients = lab.connect(UDP, 1, 'a');
+            lab.stop(0);
+
+            lab.start(
+                    0,
+                    "dns: { servers: [ 10.9.0.1 ], search: [], timeout: 10ms }\n"
+                            + config.replaceAll("zones: .*]", "zones: [ { name: a, endpoints: [ a.test:7000 ] } ]"));
+
+            lab.await(0, state -> state.flows().open() == 1);
+            expect(clients, 'a');
+        }
+    }
+
     private static void expectSilence(ForwardingLab lab, List<Client> clients) throws IOException {
         lab.await(0, state -> state.flows().open() == 0);
         for (Client client : clients) {
@@ -78,6 +96,27 @@ class StaleFlowsIT {
             lab.stop(0);
 
             expect(early, 'a');
+        }
+    }
+
+    @Test
+    void aFlowThatTheFirewallTranslatesToTheListenersPortKeepsItsEntry() throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null);
+                DatagramSocket outside = new DatagramSocket(7100);
+                DatagramSocket inside = lab.hosts.get(0).call(DatagramSocket::new)) {
+            lab.hosts.get(0).run("""
+                    nft 'table ip wall {
+                        chain leave { type nat hook postrouting priority 100; udp dport 7100 snat to 10.8.0.1:7000; }; }'
+                    """);
+            inside.setSoTimeout(5_000);
+            inside.send(datagram(new InetSocketAddress("10.9.0.1", 7100)));
+            lab.start(0, config(UDP.subList(0, 1), "", ""));
+
+            outside.send(datagram(UDP.get(0).address()));
+
+            DatagramPacket reply = new DatagramPacket(new byte[1], 1);
+            inside.receive(reply);
+            assertThat(reply.getPort()).isEqualTo(7100);
         }
     }
 
@@ -145,6 +184,37 @@ class StaleFlowsIT {
     }
 
     @Test
+    void aPortLeavesADrainingEndpointIfTheNodeHasMissedTheReset() throws Exception {
+        try (ForwardingLab lab = new ForwardingLab(null);
+                Background threads = new Background()) {
+            lab.addSources();
+            lab.hosts.get(0).run("""
+                    nft 'table inet fault {
+                        chain lose { type filter hook prerouting priority -400; tcp flags rst drop; }; }'
+                    """);
+            lab.start(0, PLAIN);
+            List<Client> old = fromPorts(lab, 24_000);
+            expect(old, 'a');
+            lab.reload(0, preferringB(PLAIN));
+            lab.awaitNewClients(TCP, 'b');
+            reset(lab.backends.get(0).connections);
+            reset(old.stream().map(Client::tcp).toList());
+
+            List<Future<Character>> responses = fromPorts(lab, 24_000).stream()
+                    .map(client -> threads.start(client::ask))
+                    .toList();
+            assertThat(responses).extracting(response -> response.get()).containsOnly('b');
+        }
+    }
+
+    private static void reset(Iterable<Socket> sockets) throws IOException {
+        for (Socket socket : sockets) {
+            socket.setSoLinger(true, 0);
+            socket.close();
+        }
+    }
+
+    @Test
     void aPortThatTheBackendHasResetKeepsItsStickySession() throws Exception {
         String sticky = config(TCP, "", "affinity: { table: { on: source } },");
         reconnectAfterReset(23_000, sticky, preferringB(sticky), 'a');
@@ -159,10 +229,7 @@ class StaleFlowsIT {
             expect(old, 'a');
             lab.reload(0, next);
             lab.awaitNewClients(TCP, 'b');
-            for (Socket socket : lab.backends.get(0).connections) {
-                socket.setSoLinger(true, 0);
-                socket.close();
-            }
+            reset(lab.backends.get(0).connections);
             for (Client client : old) {
                 assertThatIOException().isThrownBy(client.tcp().getInputStream()::read);
                 client.close();
@@ -202,7 +269,8 @@ class StaleFlowsIT {
                 List<Client> first = twin.call(() -> connectAs(open));
                 passSyns(lab, twin);
                 expect(open, 'a');
-                // The same SYNs after the connections were used, and then other ones while they are idle.
+                // The same SYNs after the connections were used, again while they are idle, and then other ones.
+                passSyns(lab, twin);
                 passSyns(lab, twin);
                 first.forEach(Client::close);
                 List<Client> second = twin.call(() -> connectAs(open));

@@ -72,6 +72,42 @@ class UnreportedCloseIT {
         });
     }
 
+    @Test
+    @Tag("forwarding")
+    void aRetransmittedFinIsNotAClose() throws Exception {
+        Service service = ForwardingLab.NAT4;
+        try (ForwardingLab lab = new ForwardingLab(null);
+                Netlink netlink = new Netlink()) {
+            lab.start(0, ForwardingLab.config(List.of(service), "", ""));
+            lab.stop(0);
+            Machine backend = lab.backends.get(0).machine;
+            backend.run("""
+                    nft 'table inet fault {
+                        chain lose { type filter hook input priority 0
+                            tcp dport 7000 tcp flags fin numgen inc mod 100 0 drop; }
+                    }'
+                    """);
+            FlowStore store = store(lab, netlink, service);
+            FlowTracker tracker = tracker(store, netlink, service);
+            Client client = lab.connect(List.of(service), 1, 'a').get(0);
+            client.halfClose();
+            Poll.until(
+                    () -> "the second FIN",
+                    () -> backend.run("ss -tn state close-wait").contains(":7000"));
+
+            tracker.observe(0, 0, record -> {});
+            assertThat(tracker.sweep(0).open()).isOne();
+            lab.download(List.of(client), 1);
+            FlowKey key = store.list(1000).get(0).flow().key();
+
+            lab.backends.get(0).connections.iterator().next().shutdownOutput();
+            assertThat(client.tcp().getInputStream().read()).isEqualTo(-1);
+            tracker.observe(0, 0, record -> {});
+            assertThat(tracker.sweep(0).open()).isZero();
+            assertThat(store.find(List.of(key))).as("the held port").hasSize(1);
+        }
+    }
+
     private interface Close {
         void run(ForwardingLab lab, Client client, Socket accepted) throws Exception;
     }
