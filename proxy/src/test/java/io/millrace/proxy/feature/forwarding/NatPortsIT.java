@@ -350,6 +350,14 @@ class NatPortsIT {
         for (Socket socket : lab.backends.get(0).connections) {
             socket.shutdownOutput();
         }
+        // If a client's FIN overtook its delayed ACK, the response to that ACK would draw a reset and end TIME_WAIT.
+        Await.until(
+                "the ACKs of the FINs",
+                () -> lab.backends
+                        .get(0)
+                        .machine
+                        .run("ss -Htn state fin-wait-1 'sport = 7000'")
+                        .isBlank());
         for (Client client : all) {
             assertThat(client.tcp().getInputStream().read()).isEqualTo(-1);
             client.close();
