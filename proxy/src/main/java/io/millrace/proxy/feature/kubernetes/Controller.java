@@ -54,6 +54,9 @@ final class Controller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final Duration FIRST_LISTS = Duration.ofSeconds(20);
 
+    /** No client waits for a successor, and it may get little CPU time. The upgrade's own timeout also applies. */
+    private static final Duration SUCCESSOR_LISTS = Duration.ofMinutes(3);
+
     /** How long a change waits for objects that were left out. All other changes wait with it. */
     private static final Duration FURTHER_LISTS = Duration.ofSeconds(5);
 
@@ -112,11 +115,15 @@ final class Controller implements AutoCloseable {
         readLocalAddresses();
         var unused = thread.scheduleWithFixedDelay(this::recheck, RECHECK_SECONDS, RECHECK_SECONDS, TimeUnit.SECONDS);
         try {
-            watches.start(FIRST_LISTS);
+            watches.start(firstListsTimeout());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         }
         return watches.listed() ? null : watches.problem();
+    }
+
+    private Duration firstListsTimeout() {
+        return node.inheritance().waiting() ? SUCCESSOR_LISTS : FIRST_LISTS;
     }
 
     /** Whether it has the API server and the Lease of these settings. */
@@ -155,7 +162,7 @@ final class Controller implements AutoCloseable {
 
     /** A translation can need objects that were left out as unused, and those can name further ones. */
     private Translation translateWithAllUsed(Inputs current, Machine machine) {
-        long deadlineNanos = NanoClock.now() + (applied ? FURTHER_LISTS : FIRST_LISTS).toNanos();
+        long deadlineNanos = NanoClock.now() + (applied ? FURTHER_LISTS : firstListsTimeout()).toNanos();
         while (true) {
             long beganNanos = NanoClock.now();
             Translation result;
