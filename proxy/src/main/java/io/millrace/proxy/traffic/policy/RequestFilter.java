@@ -1,6 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.millrace.proxy.config.policy.PreflightRule;
+import io.millrace.proxy.traffic.route.PreflightRule;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.config.policy.PreflightRule;
 import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.route.PreflightRule;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

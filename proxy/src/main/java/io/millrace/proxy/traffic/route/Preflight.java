@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.route;
 
-import io.millrace.proxy.config.policy.PreflightRule;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;

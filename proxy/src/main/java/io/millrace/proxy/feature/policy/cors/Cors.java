@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.policy.cors;
 import static io.millrace.proxy.traffic.route.Preflight.REQUEST_HEADERS;
 import static io.millrace.proxy.traffic.route.Preflight.REQUEST_METHOD;
 
-import io.millrace.proxy.config.policy.PreflightRule;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
@@ -12,6 +11,7 @@ import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RequestFilter;
 import io.millrace.proxy.traffic.policy.Response;
 import io.millrace.proxy.traffic.route.Preflight;
+import io.millrace.proxy.traffic.route.PreflightRule;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.nio.charset.StandardCharsets;

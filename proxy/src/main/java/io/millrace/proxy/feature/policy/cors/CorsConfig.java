@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.policy.cors;
 
 import io.millrace.proxy.config.policy.PolicyConfig;
-import io.millrace.proxy.config.policy.PreflightRule;
+import io.millrace.proxy.traffic.route.PreflightRule;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package io.millrace.proxy.config.policy;
+package io.millrace.proxy.traffic.route;
 
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
