@@ -1,7 +1,9 @@
 package io.millrace.healthcheck.http;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -21,6 +23,11 @@ final class AddressOrder {
         if (failed.size() > MAX_FAILED) {
             failed.remove(0);
         }
+    }
+
+    /** The time for one attempt. None is kept for addresses that have failed, or slow ones would never get enough. */
+    synchronized Duration share(Duration remaining, Collection<InetSocketAddress> following) {
+        return failed.containsAll(following) ? remaining : remaining.dividedBy(2);
     }
 
     synchronized List<InetSocketAddress> sort(List<InetSocketAddress> addresses) {

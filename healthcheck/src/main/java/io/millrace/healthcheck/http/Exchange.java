@@ -35,8 +35,7 @@ record Exchange(Attempt attempt, ClassicHttpResponse response) {
             InetSocketAddress address = addresses.remove();
             Attempt attempt = new Attempt(connections.server, address, request, body.join());
             attempt.cancelOnFailureOf(ended);
-            Duration share =
-                    Duration.ofNanos(deadline.getDelay(TimeUnit.NANOSECONDS)).dividedBy(addresses.isEmpty() ? 1 : 2);
+            Duration share = connections.share(Duration.ofNanos(deadline.getDelay(TimeUnit.NANOSECONDS)), addresses);
             Duration longest = connections.server.connectTimeout();
             Future<?> limit = connections.limit(attempt.ready, share.compareTo(longest) < 0 ? share : longest);
             try {

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,10 @@ public final class OutgoingHttp {
                 lookups.remove(lookup);
             });
             return order.sort(lookup.get());
+        }
+
+        Duration share(Duration remaining, Collection<InetSocketAddress> following) {
+            return order.share(remaining, following);
         }
 
         /** Sends later requests to another address, if there is one. */

@@ -70,7 +70,7 @@ public abstract class DownstreamConnection implements MemoryHolder {
         return 0;
     }
 
-    /** Whether a complete request waits for its response to begin. The request's own timeouts limit that silence. */
+    /** Whether a complete request waits for its response's body. The request's own timeouts limit that silence. */
     public boolean awaitsResponse() {
         return false;
     }

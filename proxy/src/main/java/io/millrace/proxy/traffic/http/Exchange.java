@@ -694,10 +694,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
                 : state == State.FORWARDING && backend.answering();
     }
 
-    /** Whether the request is complete, and its response has not begun. */
+    /** Whether the request is complete, and no body has come. Some long polls send their headers at once. */
     public boolean awaitsResponse() {
         return switch (state) {
-            case FILTERING, FORWARDING, INTERCEPTED, REDIRECTING -> downstream.requestComplete() && !answering();
+            case FILTERING, FORWARDING, INTERCEPTED, REDIRECTING ->
+                downstream.requestComplete() && course().bytesOut() == 0;
             case IDLE, RESPONDING, DRAINING -> false;
         };
     }

@@ -31,6 +31,8 @@ class IdleSweepIT {
                     RawClient second = RawClient.over(backend.accept());
                     RawClient stalled = node.connect()) {
                 stalled.sendSeen("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nx");
+                first.send("HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\n");
+                var earlyHead = http1.reader().responseHead();
                 IdleSweep sweep = new IdleSweep(DrainLimits.of(null, Duration.ofSeconds(30)));
                 AtomicInteger closed = new AtomicInteger();
 
@@ -41,9 +43,9 @@ class IdleSweepIT {
                                 sweep.run(worker, Duration.ofMinutes(5).toNanos())));
 
                 assertThat(closed).hasValue(1);
-                first.send(Answers.ok("report"));
+                first.send("report");
                 second.send(Answers.ok("event"));
-                assertThat(http1.response().text()).isEqualTo("report");
+                assertThat(http1.reader().finish(earlyHead, "POST").text()).isEqualTo("report");
                 assertThat(http2.answer(1).body()).isEqualTo("event");
             }
         }
