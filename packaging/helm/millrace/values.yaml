@@ -1,12 +1,19 @@
-# See docs/kubernetes/KUBERNETES.md.
+# See docs/kubernetes/CHART-VALUES.md.
+
+nameOverride: ""               # names the objects RELEASE-NAME instead of RELEASE
+fullnameOverride: ""           # names the objects exactly so
 
 image:
   repository: ""               # required: an image built from the Containerfile
   tag: ""                      # default: the chart's version
+  digest: ""                   # such as sha256:...; it overrides the tag
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-replicas: 2
+replicas: 2                    # "auto" or null leaves the number to an autoscaler
+
+userId: 10001                  # also the group; "auto" leaves both to the platform, as OpenShift requires
+hostPorts: {}                  # such as { http: 80, https: 443 }
 
 class:
   name: millrace               # of the IngressClass and the GatewayClass; each release needs its own
@@ -22,6 +29,7 @@ service:
   loadBalancerClass: ""
   loadBalancerSourceRanges: []
   nodePorts: {}                # by port name, such as { http: 30080, https: 30443 }
+  targetPorts: {}              # by port name, such as { https: http } if the load balancer terminates TLS
   extraPorts: []               # beside 80 and 443, such as { name: passthrough, port: 8443 }
 
 # A Secret with the keys tokens, cookie-secrets, ca.crt, tls.crt and tls.key. Default: a generated one.
@@ -40,7 +48,7 @@ listeners:
 config: {}
 
 resources:
-  requests: { cpu: "1", memory: 1Gi }
+  requests: { cpu: 250m, memory: 1Gi }
   limits: { memory: 1Gi }
 
 # They follow, and can override, the sizes of the heap and the direct memory that the memory limit sets.

@@ -10,7 +10,7 @@ admin:
   token-file: /var/run/secrets/millrace/tokens
 cluster:
   bind: "{{ ternary "[${POD_IP}]" "${POD_IP}" (eq "IPv6" (first .Values.ipFamilies)) }}:7946"
-  peers: [ "{{ .Release.Name }}-peers:7946" ]
+  peers: [ "{{ include "millrace.name" . }}-peers:7946" ]
   overrides: shared
   tls:
     certificate: /var/run/secrets/millrace/tls.crt
@@ -18,7 +18,7 @@ cluster:
     ca: /var/run/secrets/millrace/ca.crt
 kubernetes:
   class: {{ quote .Values.class.name }}
-  publish-service: {{ .Release.Namespace }}/{{ .Release.Name }}
+  publish-service: {{ .Release.Namespace }}/{{ include "millrace.name" . }}
   ingress: { listeners: [ web, secure ] }
   pool-defaults: { overload: "on" }
 listeners:
@@ -49,7 +49,7 @@ remove: [ X-Forwarded-Port, Proxy ]
 {{- end }}
 {{- $config := mergeOverwrite (include "millrace.defaults" . | fromYaml) (omit $extra "listeners") }}
 {{- range $config.listeners }}
-  {{- $more := get $.Values.listeners .name }}
+  {{- $more := get ($.Values.listeners | default dict) .name | default dict }}
   {{- range $key := keys . }}
     {{- if hasKey $more $key }}
       {{- fail (printf "the %s of listeners.web and listeners.secure cannot be set: add a listener to config.listeners" $key) }}
@@ -68,5 +68,5 @@ remove: [ X-Forwarded-Port, Proxy ]
 {{- end }}
 
 {{- define "millrace.configName" -}}
-{{ .Release.Name }}-{{ include "millrace.config" . | sha256sum | trunc 10 }}
+{{ include "millrace.name" . }}-{{ include "millrace.config" . | sha256sum | trunc 10 }}
 {{- end }}

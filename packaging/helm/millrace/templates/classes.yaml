@@ -4,7 +4,7 @@ metadata:
   name: {{ quote .Values.class.name }}
   labels: {{- include "millrace.labels" . | nindent 4 }}
   annotations:
-    ingressclass.kubernetes.io/is-default-class: {{ quote .Values.class.default }}
+    ingressclass.kubernetes.io/is-default-class: {{ .Values.class.default | default false | quote }}
 spec:
   controller: millrace.io/controller
 {{- if .Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass" }}

@@ -1,7 +1,7 @@
 {{- $files := dict }}
 {{- /* Old pods keep their file, so that they can restart while the new ones fail. */}}
 {{- range (lookup "apps/v1" "ReplicaSet" .Release.Namespace "").items }}
-  {{- if and .spec.replicas (eq $.Release.Name (dig "metadata" "labels" "app.kubernetes.io/instance" "" .)) }}
+  {{- if and .spec.replicas (eq (include "millrace.name" $) (dig "metadata" "labels" "app.kubernetes.io/instance" "" .)) }}
     {{- with $name := dig "spec" "template" "metadata" "annotations" "millrace.io/config" "" . }}
       {{- with (lookup "v1" "ConfigMap" $.Release.Namespace $name).data }}
         {{- $_ := set $files $name (get . "millrace.yaml") }}

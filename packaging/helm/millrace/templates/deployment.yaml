@@ -1,29 +1,41 @@
 {{- $repository := required "image.repository is required (expected: an image built from Millrace's Containerfile)" .Values.image.repository -}}
 {{- $scheme := ternary "HTTP" "HTTPS" (has (dig "admin" "tls" false (.Values.config | default dict)) (list false "off")) -}}
+{{- $image := printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion) -}}
+{{- $hostPorts := .Values.hostPorts | default dict -}}
+{{- $user := .Values.userId | default 10001 -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "millrace.metadata" . | nindent 2 }}
 spec:
+  {{- if not (has .Values.replicas (list nil "auto")) }}
   replicas: {{ .Values.replicas }}
+  {{- end }}
   strategy:
+    {{- if values $hostPorts | compact }}
+    # Without a spare node, a new pod needs the host ports of an old one.
+    rollingUpdate: { maxSurge: 1, maxUnavailable: 1 }
+    {{- else }}
     # A new pod has the routes, sessions and overrides before an old one stops.
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+    {{- end }}
   selector:
     matchLabels: {{- include "millrace.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- merge (include "millrace.labels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
-      annotations: {{- merge (dict "millrace.io/config" (include "millrace.configName" .)) .Values.podAnnotations | toYaml | nindent 8 }}
+      labels: {{- merge (include "millrace.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+      annotations: {{- merge (dict "millrace.io/config" (include "millrace.configName" .)) (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
-      serviceAccountName: {{ quote .Release.Name }}
+      serviceAccountName: {{ include "millrace.name" . | quote }}
       enableServiceLinks: false
       # With time to store a cache.
       terminationGracePeriodSeconds: {{ add .Values.shutdown.delaySeconds .Values.shutdown.graceSeconds 10 }}
       securityContext:
         runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
+        {{- if ne (toString $user) "auto" }}
+        runAsUser: {{ int64 $user }}
+        runAsGroup: {{ int64 $user }}
+        fsGroup: {{ int64 $user }}
+        {{- end }}
         seccompProfile: { type: RuntimeDefault }
         sysctls:
           - { name: net.ipv4.ip_unprivileged_port_start, value: "0" }   # for IPv6 too
@@ -43,8 +55,8 @@ spec:
       {{- end }}
       containers:
         - name: millrace
-          image: {{ printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          image: {{ list $image .Values.image.digest | compact | join "@" | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy | default "IfNotPresent" }}
           args: [ run, /etc/millrace/millrace.yaml ]
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
@@ -57,8 +69,8 @@ spec:
             - {{ toJson . }}
             {{- end }}
           ports:
-            - { name: http, containerPort: 80 }
-            - { name: https, containerPort: 443 }
+            - { name: http, containerPort: 80 {{- with $hostPorts.http }}, hostPort: {{ . }}{{ end }} }
+            - { name: https, containerPort: 443 {{- with $hostPorts.https }}, hostPort: {{ . }}{{ end }} }
             - { name: admin, containerPort: 9900 }
             - { name: cluster, containerPort: 7946 }
           startupProbe:
@@ -73,7 +85,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
           terminationMessagePolicy: FallbackToLogsOnError
-          resources: {{ toJson .Values.resources }}
+          resources: {{ .Values.resources | default dict | toJson }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -87,7 +99,7 @@ spec:
             {{- end }}
       volumes:
         - { name: config, configMap: { name: {{ include "millrace.configName" . | quote }} } }
-        - { name: secrets, secret: { secretName: {{ .Values.existingSecret | default .Release.Name | quote }}, defaultMode: 0440 } }
+        - { name: secrets, secret: { secretName: {{ .Values.existingSecret | default (include "millrace.name" .) | quote }}, defaultMode: 0440 } }
         - { name: state, emptyDir: {} }
         {{- range .Values.volumes }}
         - {{ toJson . }}

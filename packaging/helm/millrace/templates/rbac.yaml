@@ -1,4 +1,4 @@
-{{- $clusterWide := printf "millrace:%s:%s" .Release.Namespace .Release.Name -}}
+{{- $clusterWide := printf "millrace:%s:%s" .Release.Namespace (include "millrace.name" .) -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "millrace.metadata" . | nindent 2 }}
@@ -38,7 +38,7 @@ metadata:
   labels: {{- include "millrace.labels" . | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ quote $clusterWide }} }
 subjects:
-  - { kind: ServiceAccount, name: {{ quote .Release.Name }}, namespace: {{ quote .Release.Namespace }} }
+  - { kind: ServiceAccount, name: {{ include "millrace.name" . | quote }}, namespace: {{ quote .Release.Namespace }} }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -63,6 +63,6 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: {{- include "millrace.metadata" . | nindent 2 }}
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote .Release.Name }} }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ include "millrace.name" . | quote }} }
 subjects:
-  - { kind: ServiceAccount, name: {{ quote .Release.Name }}, namespace: {{ quote .Release.Namespace }} }
+  - { kind: ServiceAccount, name: {{ include "millrace.name" . | quote }}, namespace: {{ quote .Release.Namespace }} }

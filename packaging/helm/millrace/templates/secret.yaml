@@ -1,7 +1,8 @@
-{{- $stored := lookup "v1" "Secret" .Release.Namespace .Release.Name }}
+{{- $name := include "millrace.name" . }}
+{{- $stored := lookup "v1" "Secret" .Release.Namespace $name }}
 {{- /* Helm would delete the generated Secret if existingSecret named it and this template left it out. */}}
 {{- $generated := eq .Release.Name (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $stored) }}
-{{- if or (not .Values.existingSecret) (and $generated (eq .Values.existingSecret .Release.Name)) }}
+{{- if or (not .Values.existingSecret) (and $generated (eq .Values.existingSecret $name)) }}
 apiVersion: v1
 kind: Secret
 metadata: {{- include "millrace.metadata" . | nindent 2 }}

@@ -7,7 +7,7 @@ metadata: {{- include "millrace.metadata" . | nindent 2 }}
   {{- end }}
 spec:
   type: {{ $service.type }}
-  {{- if ne $service.type "ClusterIP" }}
+  {{- if and $service.externalTrafficPolicy (ne $service.type "ClusterIP") }}
   externalTrafficPolicy: {{ $service.externalTrafficPolicy }}
   {{- end }}
   {{- range $key, $value := pick $service "loadBalancerClass" "loadBalancerSourceRanges" }}
@@ -20,13 +20,16 @@ spec:
   selector: {{- include "millrace.selector" . | nindent 4 }}
   ports:
     {{- range concat (list (dict "name" "http" "port" 80) (dict "name" "https" "port" 443)) ($service.extraPorts | default list) }}
-    {{- if has (int .port) (list 9900 7946) }}
-      {{- fail (printf "service.extraPorts: port %v would expose the admin API or the cluster port" .port) }}
+    {{- $target := get ($service.targetPorts | default dict) .name | default .port }}
+    {{- $target = get (dict "http" 80 "https" 443) (toString $target) | default $target }}
+    {{- if has (int $target) (list 9900 7946) }}
+      {{- fail (printf "service: port %v of the pods would expose the admin API or the cluster port" $target) }}
     {{- end }}
     - name: {{ quote .name }}
       port: {{ .port }}
+      targetPort: {{ $target }}
       protocol: {{ .protocol | default "TCP" }}
-      {{- with get $service.nodePorts .name }}
+      {{- with get ($service.nodePorts | default dict) .name }}
       nodePort: {{ . }}
       {{- end }}
     {{- end }}
@@ -35,7 +38,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-peers
+  name: {{ include "millrace.name" . }}-peers
   namespace: {{ quote .Release.Namespace }}
   labels: {{- include "millrace.labels" . | nindent 4 }}
 spec:

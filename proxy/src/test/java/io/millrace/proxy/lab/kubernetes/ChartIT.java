@@ -3,6 +3,8 @@ package io.millrace.proxy.lab.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.proxy.lab.MillraceProgram;
 import io.millrace.proxy.lab.Shell;
@@ -38,7 +40,8 @@ class ChartIT {
 
     @Test
     void theValuesAndTheSecretOfTheManualPassTheCheck() throws Exception {
-        Map<String, JsonNode> objects = render(between(MANUAL, "<<'EOF'\n", "EOF") + "existingSecret: edge-keys");
+        Map<String, JsonNode> objects = render(
+                between(MANUAL.resolveSibling("CHART-VALUES.md"), "<<'EOF'\n", "EOF") + "existingSecret: edge-keys");
 
         assertThat(objects).doesNotContainKeys("Secret/edge", "GatewayClass/millrace");
         assertThat(objects.get("Deployment/edge").findValuesAsText("secretName"))
@@ -94,6 +97,11 @@ class ChartIT {
             class: { name: "a b" }                                  | name
             service: { extraPorts: [ { name: a, port: 70000 } ] }   | port
             service: { extraPorts: [ { name: a, port: 9900 } ] }    | would expose the admin API
+            service: { targetPorts: { https: 7946 } }               | would expose the admin API
+            service: { targetPorts: { http: admin } }               | targetPorts
+            userId: 0                                               | userId
+            image: { digest: latest }                               | digest
+            fullnameOverride: "a b"                                 | fullnameOverride
             config: { kubernetes: { class: other } }                | set class.name
             config: { node: { shutdown-grace: 5m } }                | set shutdown.graceSeconds
             env: [ { name: MILLRACE_JVM_OPTS, value: -Xss1m } ]     | set jvmOptions
@@ -147,8 +155,88 @@ class ChartIT {
                 .containsExactly("decoded", "normalized");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replicas: null                            | Deployment/edge | replicas        | ''
+            replicas: 0                               | Deployment/edge | replicas        | 0
+            userId: 1000660000                        | Deployment/edge | fsGroup         | 1000660000
+            userId: auto                              | Deployment/edge | runAsUser       | ''
+            userId: null                              | Deployment/edge | fsGroup         | 10001
+            hostPorts: { http: null, https: 8443 }    | Deployment/edge | hostPort        | 8443
+            hostPorts: { http: 80 }                   | Deployment/edge | maxUnavailable  | 1
+            service: { targetPorts: { https: http } } | Service/edge    | targetPort      | 80 80
+            """)
+    void aValueSetsItsField(String values, String object, String field, String expected) throws Exception {
+        assertThat(String.join(" ", render(values).get(object).findValuesAsText(field)))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aDigestFollowsTheTag() throws Exception {
+        String digest = "sha256:" + "0a".repeat(32);
+
+        assertThat(render("image: { tag: a, digest: '" + digest + "' }")
+                        .get("Deployment/edge")
+                        .findValuesAsText("image"))
+                .containsExactly(Helm.IMAGE + ":a@" + digest);
+    }
+
+    @Test
+    void nullMeansTheSameAsAnEmptyValue() throws Exception {
+        ObjectNode values = (ObjectNode) Manifests.parse(Files.readString(Helm.CHART.resolve("values.yaml")))
+                .get(0);
+        replaceEmptyWithNull(values);
+        values.put("existingSecret", "keys").withObject("/image").put("repository", Helm.IMAGE);
+        Map<String, JsonNode> expected = render("existingSecret: keys");
+
+        assertThat(render(values.toString())).isEqualTo(expected);
+        assertThat(renderParent("{ b: { enabled: false }, a: " + values + " }")).isEqualTo(expected);
+    }
+
+    private static void replaceEmptyWithNull(JsonNode values) {
+        for (Map.Entry<String, JsonNode> entry : values.properties()) {
+            if (entry.getValue().isEmpty() && entry.getValue().asText().isEmpty()) {
+                entry.setValue(NullNode.instance);
+            }
+            replaceEmptyWithNull(entry.getValue());
+        }
+    }
+
+    @Test
+    void twoAliasesInOneReleaseShareNoNameAndNoPod() throws Exception {
+        Map<String, JsonNode> objects = renderParent("""
+                global: { team: shop }
+                a: { enabled: true, image: { repository: a }, class: { name: a }, nameOverride: public, replicas: auto }
+                b: { enabled: true, image: { repository: b }, class: { name: b }, fullnameOverride: internal }
+                """);
+
+        assertThat(objects.toString()).doesNotContainPattern("\\bedge\\b(?!-public)");
+        assertThat(objects.get("Deployment/edge-public").findValues("replicas")).isEmpty();
+        assertThat(objects.get("Service/edge-public").findValue("selector"))
+                .isNotEqualTo(objects.get("Service/internal").findValue("selector"));
+    }
+
+    /** Renders a chart that depends on this one twice, as {@code a} and {@code b}. */
+    private Map<String, JsonNode> renderParent(String values) throws Exception {
+        Path parent = directory.resolve("parent");
+        Shell.HOST.run("cp -r \"$1\" \"$2\"", Helm.CHART, Files.createDirectories(parent.resolve("charts")));
+        Files.writeString(parent.resolve("Chart.yaml"), """
+                apiVersion: v2
+                name: parent
+                version: 1.0.0
+                dependencies:
+                  - { name: millrace, version: "*", alias: a, condition: a.enabled }
+                  - { name: millrace, version: "*", alias: b, condition: b.enabled }
+                """);
+        return byName(new Helm(directory, parent).run("template", values));
+    }
+
     private Map<String, JsonNode> render(String values) throws Exception {
-        return Manifests.parse(new Helm(directory).run("template", values)).stream()
+        return byName(new Helm(directory).run("template", values));
+    }
+
+    private static Map<String, JsonNode> byName(String manifests) {
+        return Manifests.parse(manifests).stream()
                 .collect(Collectors.toMap(
                         object -> Manifests.kind(object) + "/" + Manifests.name(object), object -> object));
     }
