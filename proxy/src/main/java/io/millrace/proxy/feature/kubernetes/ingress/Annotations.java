@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,17 +16,21 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ingress-nginx annotations of one Ingress.
+ * The ingress-nginx annotations of one Ingress. Only what could be a guard is refused; the rest is ignored with a warning.
  *
- * @param values by name, without the prefix. One with the old prefix keeps its whole name
+ * @param values by name, without the prefix. A guard with the old prefix keeps its whole name
+ * @param warnings about those that are ignored
  */
 @NullMarked
-record Annotations(Map<String, String> values) {
+record Annotations(Map<String, String> values, List<String> warnings) {
+
+    static final Annotations NONE = new Annotations(Map.of(), List.of());
 
     private static final String OLD_PREFIX = "ingress.kubernetes.io/";
     private static final String PREFIX = "nginx." + OLD_PREFIX;
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,12})([kmg]?)");
     private static final long MAX_BYTES = 1L << 40;
+    private static final int MAX_WARNINGS = 8;
 
     /** Those that decide who is admitted. */
     static final List<String> GUARDS =
@@ -36,6 +41,14 @@ record Annotations(Map<String, String> values) {
 
     /** It applies these to every path too, except from a canary. */
     private static final List<String> HOST_GUARDS = words("server-snippet ssl-passthrough ssl-ciphers");
+
+    /** The other guards of ingress-nginx. It is retired, so a name that is not listed here never guarded anything. */
+    private static final List<String> UNSUPPORTED_GUARDS = words("""
+            auth-tls-secret proxy-ssl-secret ssl-ciphers
+            ssl-passthrough
+            enable-modsecurity enable-owasp-core-rules modsecurity-snippet enable-global-auth auth-proxy-set-headers
+            configuration-snippet server-snippet auth-snippet
+            """);
 
     static final List<String> SUPPORTED = words("""
             ssl-redirect force-ssl-redirect use-regex rewrite-target app-root upstream-vhost
@@ -62,35 +75,55 @@ record Annotations(Map<String, String> values) {
             preserve-trailing-slash affinity-mode affinity-canary-behavior session-cookie-change-on-failure
             session-cookie-conditional-samesite-none session-cookie-hash auth-cache-key auth-cache-duration
             auth-keepalive auth-keepalive-requests auth-keepalive-timeout auth-always-set-cookie
+            auth-keepalive-share-vars opentelemetry-operation-name opentelemetry-trust-incoming-span
+            opentracing-trust-incoming-span modsecurity-transaction-id relative-redirects
             """);
 
     /** With these values they ask for nothing. */
     private static final Set<String> INACTIVE = Set.copyOf(words("""
             ssl-passthrough=false enable-modsecurity=false enable-owasp-core-rules=false enable-global-auth=false
             from-to-www-redirect=false proxy-ssl-verify=off satisfy=all
-            custom-http-errors= configuration-snippet= server-snippet=
+            proxy-ssl-server-name=off use-port-in-redirects=false
             """));
 
-    private static List<String> words(String text) {
+    static List<String> words(String text) {
         return List.of(text.strip().split("\\s+"));
     }
 
     static Annotations of(JsonNode annotations) {
         Map<String, String> values = new TreeMap<>();
-        annotations.forEachEntry((name, value) -> {
-            if (name.startsWith(PREFIX)) {
-                values.put(name.substring(PREFIX.length()), value.asText().strip());
-            } else if (name.startsWith(OLD_PREFIX)) {
-                // Many charts write an annotation with both prefixes.
-                boolean repeated = value.equals(annotations.path("nginx." + name));
-                if (!repeated && !HARMLESS.contains(name.substring(OLD_PREFIX.length()))) {
-                    values.put(name, value.asText());
-                }
+        List<String> warnings = new ArrayList<>();
+        annotations.forEachEntry((key, value) -> {
+            boolean isCurrent = key.startsWith(PREFIX);
+            String name = key.substring(key.indexOf('/') + 1);
+            String text = value.asText().strip();
+            // Many charts write an annotation with both prefixes.
+            boolean counts = isCurrent || (key.startsWith(OLD_PREFIX) && !annotations.has(PREFIX + name));
+            if (!counts || asksForNothing(name, text)) {
+                return;
+            }
+            if (isCurrent || isGuard(name)) {
+                values.put(isCurrent ? name : key, text);
+            }
+            if (!isGuard(name) && !(isCurrent && SUPPORTED.contains(name))) {
+                warnings.add("the annotation " + key + " is ignored"
+                        + (isCurrent ? ", because it is not supported" : " (expected: the prefix " + PREFIX + ")"));
             }
         });
-        values.keySet().removeIf(HARMLESS::contains);
-        values.entrySet().removeIf(each -> INACTIVE.contains(each.getKey() + "=" + each.getValue()));
-        return new Annotations(values.isEmpty() ? Map.of() : values);
+        TuningValues.dropInvalid(values, warnings);
+        return values.isEmpty() && warnings.isEmpty()
+                ? NONE
+                : new Annotations(values, warnings.stream().limit(MAX_WARNINGS).toList());
+    }
+
+    private static boolean asksForNothing(String name, String text) {
+        return HARMLESS.contains(name)
+                || INACTIVE.contains(name + "=" + text.toLowerCase(Locale.ROOT))
+                || (text.isEmpty() && !GUARDS.contains(name) && !name.equals("canary"));
+    }
+
+    private static boolean isGuard(String name) {
+        return GUARDS.contains(name) || UNSUPPORTED_GUARDS.contains(name) || name.startsWith(OLD_PREFIX);
     }
 
     void requireSupported() throws InvalidException {
@@ -104,7 +137,7 @@ record Annotations(Map<String, String> values) {
             if (name.startsWith(OLD_PREFIX)) {
                 throw new InvalidException(
                         "the annotation " + name + " is not supported (expected: the prefix " + PREFIX + ")");
-            } else if (!SUPPORTED.contains(name)) {
+            } else if (UNSUPPORTED_GUARDS.contains(name)) {
                 throw new InvalidException("the annotation " + PREFIX + name + " is not supported");
             }
         }
@@ -121,9 +154,9 @@ record Annotations(Map<String, String> values) {
                 .orElse(null);
     }
 
-    /** Whether one of them decides who is admitted, or is unknown and might. */
+    /** Whether one of them decides who is admitted, or might. */
     boolean mayGuard() {
-        return values.keySet().stream().anyMatch(name -> GUARDS.contains(name) || !SUPPORTED.contains(name));
+        return values.keySet().stream().anyMatch(Annotations::isGuard);
     }
 
     boolean has(String name) {
@@ -176,10 +209,7 @@ record Annotations(Map<String, String> values) {
         return has(name) ? Integer.parseInt(text(name)) : fallback;
     }
 
-    int seconds(String name, int fallback) throws InvalidException {
-        if (has(name) && !text(name).matches("[1-9][0-9]{0,8}s?")) {
-            throw invalid(name, "a number of seconds above 0");
-        }
+    int seconds(String name, int fallback) {
         return has(name) ? Integer.parseInt(text(name).replace("s", "")) : fallback;
     }
 

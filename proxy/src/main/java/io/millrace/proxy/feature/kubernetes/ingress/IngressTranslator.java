@@ -150,6 +150,7 @@ public final class IngressTranslator {
                         new Place(Tier.ofIngress(share.host(), Tier.LAST), 0, ""));
             }
         }
+        warnings.addAll(ingress.annotations.warnings());
         return new Contribution(
                 ingress.object,
                 routes,

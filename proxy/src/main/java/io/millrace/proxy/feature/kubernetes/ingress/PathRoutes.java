@@ -29,7 +29,7 @@ final class PathRoutes {
         path = claim.main().path();
         match = IgnoredHosts.matchOf(claim.main(), inputs);
         // cert-manager can add its path to the application's own Ingress, and the CA has no credentials.
-        annotations = path.isSolver() ? new Annotations(Map.of()) : ingress.annotations;
+        annotations = path.isSolver() ? Annotations.NONE : ingress.annotations;
         limits = new LimitAnnotations(annotations, ingress.key());
         policies.putAll(limits.access());
         policies.putAll(new AuthAnnotations(inputs, annotations, ingress.key(), backends).keys(path.host()));

@@ -52,9 +52,6 @@ record UrlAnnotations(Annotations annotations) {
 
     /** The action for the path {@code /}. */
     Map<String, Object> appRoot() throws InvalidException {
-        if (!annotations.text("app-root").matches("/[^/].*")) {
-            throw annotations.invalid("app-root", "a path such as /app");
-        }
         return Map.of("redirect", Map.of("location", template("app-root")));
     }
 

@@ -96,6 +96,7 @@ class IngressTranslatorTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             proxy-body-size=8M | max-body: 8388608
+            proxy-body-size=2m; ingress.kubernetes.io/proxy-body-size=0 | max-body: 2097152
             proxy-read-timeout=3600 | timeouts:
             proxy-connect-timeout=30 | PT30S
             proxy-connect-timeout=31s | PT31S
@@ -128,9 +129,8 @@ class IngressTranslatorTest {
             whitelist-source-range= | blocks
             whitelist-source-range=10.0.0.0/33 | blocks
             whitelist-source-range=office | blocks
-            ssl-redirect=yes | true or false
             ssl-passthrough=true | not supported
-            proxy-read-timeout=0 | above 0
+            enable-modsecurity=true | not supported
             limit-rps=off | whole number
             upstream-vhost=${HOME} | no variable
             auth-type=digest; auth-secret=slow | basic
@@ -154,6 +154,31 @@ class IngressTranslatorTest {
                 .contains(reason)
                 .doesNotContain("HASH");
         assertThat(firstAction()).isEqualTo("respond: 503");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            websocket-services=a | ''
+            client-max-body-size=9m | ''
+            ingress.kubernetes.io/ssl-redirect=false | ''
+            ingress.kubernetes.io/rewrite-target=/x | ''
+            ssl-redirect=yes | ''
+            proxy-body-size=100Mi | ''
+            proxy-read-timeout=10m | ''
+            proxy-read-timeout=0 | ''
+            app-root=/ | ''
+            affinity=cookie; session-cookie-name=a b | affinity=cookie
+            enable-cors=true; cors-allow-origin=https://a.test/, https://b.test | enable-cors=true; cors-allow-origin=https://b.test
+            enable-cors=true; cors-allow-origin=https://a.test/ | enable-cors=true; cors-allow-origin=,
+            """)
+    void whatGuardsNothingIsIgnoredWithAWarning(String annotations, String equivalent) {
+        assertThat(cluster.apply(app(equivalent)).warnings()).isEmpty();
+        List<RouteConfig> expected = routes();
+        assertThat(cluster.apply(app(annotations)).warnings())
+                .singleElement()
+                .asString()
+                .contains("is ignored");
+        assertThat(routes()).isEqualTo(expected);
     }
 
     @ParameterizedTest
