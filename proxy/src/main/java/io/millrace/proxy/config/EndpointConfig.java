@@ -4,6 +4,7 @@ import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.config.value.Localhost;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.function.Predicate;
 
 /**
  * One backend server, or all that a host name stands for.
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
  * @param localhost whether {@code ::1} is tried when the address refuses; see {@link Localhost}
  * @param reportedDown whether the registry that it was discovered in reports it as failing
  * @param cookie its value in the pool's affinity cookie; null for a signed one
+ * @param allowed the addresses that an untrusted host name may have; null for a trusted one
  */
 public record EndpointConfig(
         InetSocketAddress address,
@@ -27,7 +29,11 @@ public record EndpointConfig(
         HealthCheckConfig healthCheck,
         boolean localhost,
         boolean reportedDown,
-        String cookie) {
+        String cookie,
+        Predicate<InetAddress> allowed) {
+
+    /** The most endpoints that an untrusted host name becomes. */
+    public static final int MAX_UNTRUSTED_ADDRESSES = 16;
 
     /** Takes from the address whether it was written as {@code localhost}, which its {@code equals} ignores. */
     public EndpointConfig(
@@ -37,7 +43,7 @@ public record EndpointConfig(
             int weight,
             AdminState state,
             HealthCheckConfig healthCheck) {
-        this(address, hostName, resolve, weight, state, healthCheck, Localhost.isAt(address), false, null);
+        this(address, hostName, resolve, weight, state, healthCheck, Localhost.isAt(address), false, null, null);
     }
 
     /** The host name as TLS needs it, without a final dot; null for an address. */
@@ -60,6 +66,7 @@ public record EndpointConfig(
                 healthCheck,
                 false,
                 reportedDown,
-                cookie);
+                cookie,
+                allowed);
     }
 }

@@ -15,6 +15,8 @@ public record HashConfig(On on, String name, double boundedLoad) {
         HEADER,
         COOKIE,
         QUERY,
-        PATH
+        PATH,
+        /** The path with the query. */
+        TARGET
     }
 }

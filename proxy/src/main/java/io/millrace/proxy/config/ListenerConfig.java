@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param socketFile for the binds that are Unix sockets; never null
  * @param bandwidthGroup null for none
  * @param connectionLimit null for none
+ * @param passthrough https only: routes by SNI name and source, whose connections are relayed without ending TLS. Each has the
+ *     name of one of {@code routes}, and shares its statistics
  */
 public record ListenerConfig(
         String name,
@@ -56,13 +58,19 @@ public record ListenerConfig(
         BandwidthGroupConfig bandwidthGroup,
         boolean http3,
         boolean strictHost,
-        ConnectionLimitConfig connectionLimit) {
+        ConnectionLimitConfig connectionLimit,
+        List<RouteConfig> passthrough) {
     public ListenerConfig {
         binds = List.copyOf(binds);
         routes = List.copyOf(routes);
+        passthrough = List.copyOf(passthrough);
     }
 
     public ListenerConfig with(List<RouteConfig> routes, @Nullable TlsConfig tls) {
+        return with(routes, tls, passthrough);
+    }
+
+    public ListenerConfig with(List<RouteConfig> routes, @Nullable TlsConfig tls, List<RouteConfig> passthrough) {
         return new ListenerConfig(
                 name,
                 binds,
@@ -88,7 +96,8 @@ public record ListenerConfig(
                 bandwidthGroup,
                 http3,
                 strictHost,
-                connectionLimit);
+                connectionLimit,
+                passthrough);
     }
 
     /** The names of all pools that it, its routes and their policies use. */
@@ -99,6 +108,7 @@ public record ListenerConfig(
             pools.addAll(route.action().pools());
             pools.addAll(route.policies().pools());
         }
+        passthrough.forEach(route -> pools.add(route.pool()));
         return pools;
     }
 
@@ -146,6 +156,7 @@ public record ListenerConfig(
                 null,
                 false,
                 false,
-                null);
+                null,
+                List.of());
     }
 }

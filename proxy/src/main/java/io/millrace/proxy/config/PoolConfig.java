@@ -40,14 +40,23 @@ public record PoolConfig(
 
     /** This pool with other zones. */
     public PoolConfig with(List<ZoneConfig> others) {
-        return copy(name, others);
+        return copy(name, affinity, tiers, others);
     }
 
     public PoolConfig named(String otherName) {
-        return copy(otherName, zones);
+        return copy(otherName, affinity, tiers, zones);
     }
 
-    private PoolConfig copy(String otherName, List<ZoneConfig> others) {
+    /** For a pool with a cookie: see {@link AffinityConfig#signedAs}. */
+    public PoolConfig signedAs(List<String> names) {
+        return copy(name, new AffinityConfig(affinity.cookie(), null, affinity.onDown(), names), tiers, zones);
+    }
+
+    public PoolConfig withTiers(TierPolicy policy) {
+        return copy(name, affinity, policy, zones);
+    }
+
+    private PoolConfig copy(String otherName, AffinityConfig affinity, TierPolicy tiers, List<ZoneConfig> others) {
         return new PoolConfig(
                 otherName,
                 balance,

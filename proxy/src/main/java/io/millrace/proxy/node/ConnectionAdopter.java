@@ -124,8 +124,9 @@ final class ConnectionAdopter {
     private @Nullable Listener listenerNamed(String name, boolean http) {
         for (BoundListener each : inForce.get().listeners()) {
             Protocol protocol = each.config().protocol();
-            boolean fits =
-                    http ? protocol == Protocol.HTTP : protocol == Protocol.TCP || protocol == Protocol.TLS_PASSTHROUGH;
+            boolean fits = http
+                    ? protocol == Protocol.HTTP
+                    : protocol == Protocol.TCP || protocol == Protocol.TLS_PASSTHROUGH || protocol == Protocol.HTTPS;
             if (fits && each.config().name().equals(name)) {
                 return each.listener();
             }

@@ -86,12 +86,13 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
 
     /** What TLS carries has no hosts of its own to choose a pool by, if it is not HTTP. */
     private ServerNames namesOrNull(ListenerConfig listener) {
-        boolean byName = listener.protocol() == Protocol.TLS || listener.protocol() == Protocol.TLS_PASSTHROUGH;
-        return byName
+        return RouteCompilers.routesByName(listener)
                 ? new ServerNames(compilers
                         .tls(listener, told)
                         .update(
-                                listener,
+                                listener.passthrough().isEmpty()
+                                        ? listener
+                                        : listener.with(listener.passthrough(), null),
                                 pools,
                                 reload ? Reuse.NONE : Reuse.ALL,
                                 (route, scope) -> target(listener, route, scope)))

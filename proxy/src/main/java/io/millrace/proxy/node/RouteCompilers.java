@@ -22,13 +22,19 @@ final class RouteCompilers {
     private final Map<String, CompiledRoutes<ServerNames.Target>> tls = new HashMap<>();
 
     void retain(Config next) {
-        http.keySet().retainAll(names(next, Protocol::speaksHttp));
-        tls.keySet().retainAll(names(next, each -> each == Protocol.TLS || each == Protocol.TLS_PASSTHROUGH));
+        http.keySet().retainAll(names(next, listener -> listener.protocol().speaksHttp()));
+        tls.keySet().retainAll(names(next, RouteCompilers::routesByName));
     }
 
-    private static Set<String> names(Config config, Predicate<Protocol> wanted) {
+    static boolean routesByName(ListenerConfig listener) {
+        return listener.protocol() == Protocol.TLS
+                || listener.protocol() == Protocol.TLS_PASSTHROUGH
+                || !listener.passthrough().isEmpty();
+    }
+
+    private static Set<String> names(Config config, Predicate<ListenerConfig> wanted) {
         return config.listeners().stream()
-                .filter(listener -> wanted.test(listener.protocol()))
+                .filter(wanted)
                 .map(ListenerConfig::name)
                 .collect(Collectors.toSet());
     }
@@ -45,7 +51,7 @@ final class RouteCompilers {
     Map<String, Map<String, List<PolicyCounter>>> counters() {
         Map<String, Map<String, List<PolicyCounter>>> all = new HashMap<>();
         http.forEach((listener, plans) -> all.put(listener, plans.counters()));
-        tls.forEach((listener, routes) -> all.put(listener, routes.counters));
+        tls.forEach((listener, routes) -> all.putIfAbsent(listener, routes.counters));
         return all;
     }
 }

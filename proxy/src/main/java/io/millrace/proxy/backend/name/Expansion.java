@@ -49,8 +49,25 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
         return Map.copyOf(poolsByName);
     }
 
+    static boolean hasTrustedName(PoolConfig pool) {
+        return pool.zones().stream()
+                .flatMap(zone -> zone.endpoints().stream())
+                .anyMatch(endpoint -> named(endpoint) && endpoint.allowed() == null);
+    }
+
     private static boolean named(EndpointConfig endpoint) {
         return endpoint.address().isUnresolved();
+    }
+
+    private static boolean hasName(PoolConfig pool) {
+        for (ZoneConfig zone : pool.zones()) {
+            for (EndpointConfig endpoint : zone.endpoints()) {
+                if (named(endpoint)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** One expansion under way. */
@@ -66,10 +83,7 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
         Expansion all(List<PoolConfig> pools) {
             List<PoolConfig> expanded = new ArrayList<>();
             for (PoolConfig pool : pools) {
-                boolean plain = pool.zones().stream()
-                        .flatMap(zone -> zone.endpoints().stream())
-                        .noneMatch(Expansion::named);
-                expanded.add(plain ? counted(pool) : pool(pool));
+                expanded.add(hasName(pool) ? pool(pool) : counted(pool));
             }
             return new Expansion(List.copyOf(expanded), List.copyOf(complaints));
         }
@@ -105,7 +119,7 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
                 members.add(endpoint);
                 return;
             }
-            for (InetAddress address : addresses(endpoint)) {
+            for (InetAddress address : addresses(pool, endpoint)) {
                 EndpointConfig member = endpoint.at(address);
                 String before = taken.putIfAbsent(member.address(), endpoint.hostName());
                 if (before != null) {
@@ -127,9 +141,21 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
             }
         }
 
-        private List<InetAddress> addresses(EndpointConfig endpoint) {
+        private List<InetAddress> addresses(String pool, EndpointConfig endpoint) {
             KnownName name = known.get(endpoint.hostName());
             List<InetAddress> addresses = name == null ? List.of() : name.addresses();
+            if (endpoint.allowed() != null) {
+                addresses.stream()
+                        .filter(endpoint.allowed().negate())
+                        .findFirst()
+                        .ifPresent(address ->
+                                complaints.add("pool %s: the address %s of %s is not allowed, so it is left out"
+                                        .formatted(pool, address.getHostAddress(), endpoint.hostName())));
+                addresses = addresses.stream()
+                        .filter(endpoint.allowed())
+                        .limit(EndpointConfig.MAX_UNTRUSTED_ADDRESSES)
+                        .toList();
+            }
             return endpoint.resolve() == Resolve.FIRST && addresses.size() > 1 ? addresses.subList(0, 1) : addresses;
         }
     }

@@ -88,11 +88,18 @@ public final class HostNames implements AutoCloseable {
      * names that nobody has asked for yet, then goes on without them.
      */
     public List<PoolConfig> apply(NamePolicy policy, List<PoolConfig> written) {
+        return apply(policy, written, true);
+    }
+
+    private List<PoolConfig> apply(NamePolicy policy, List<PoolConfig> written, boolean waits) {
         Map<String, Set<String>> wanted = Expansion.poolsByName(written);
         poolsByName = wanted;
         followed = written;
         names.inherit(recentAddresses());
-        await(names.apply(policy, wanted.keySet()));
+        CompletableFuture<?> asked = names.apply(policy, wanted.keySet());
+        if (waits) {
+            await(asked);
+        }
         health.retainHostNames(
                 (pool, name) -> wanted.getOrDefault(name, Set.of()).contains(pool));
         watch(!wanted.isEmpty());
@@ -106,7 +113,10 @@ public final class HostNames implements AutoCloseable {
         if (poolsByName.isEmpty() && Expansion.poolsByName(added).isEmpty()) {
             return written;
         }
-        return Expansion.poolsByName(written).equals(poolsByName) ? expanded(written) : apply(policy, written);
+        // A tenant's silent name server must not delay the changes of the others.
+        return Expansion.poolsByName(written).equals(poolsByName)
+                ? expanded(written)
+                : apply(policy, written, added.stream().anyMatch(Expansion::hasTrustedName));
     }
 
     /** As {@link Names#inherit}. */

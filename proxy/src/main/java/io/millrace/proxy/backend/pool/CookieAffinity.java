@@ -44,7 +44,7 @@ public final class CookieAffinity implements Affinity {
         this.name = ascii(cookie.name());
         this.tokens = new Tokens(
                 secrets,
-                pool.name(),
+                config.signedAs().isEmpty() ? List.of(pool.name()) : config.signedAs(),
                 endpoints.stream()
                         .map(endpoint -> endpoint.identity().hostAndPort())
                         .toList());

@@ -12,7 +12,7 @@ import java.util.List;
  * <p>Everyday picture: the number of a cloakroom ticket. It leads to a coat, but only in that cloakroom, and tells nothing of it.
  *
  * <p>Threading: immutable. Time: a look-up takes no cryptography and allocates nothing.
- * <br>Limits: for each endpoint, 48 bytes for each secret at most, and one token.
+ * <br>Limits: for each endpoint, 48 bytes for each secret and pool name at most, and one token.
  * <br>Why a token for each endpoint, and not for each client: what a client brings is compared with what there is, so a forged
  * one is found out by not being there. Clients of one endpoint have the same one; it says no more than which of them have met there.
  */
@@ -35,19 +35,24 @@ public final class Tokens {
     private final int[] found;
     private final int mask;
 
-    /** @param endpoints their addresses; of those that are the same, the first one is meant */
-    public Tokens(Secrets secrets, String pool, List<String> endpoints) {
-        int size = Integer.highestOneBit(Math.max(1, endpoints.size() * secrets.count())) * 4;
+    /**
+     * @param pools the names whose tokens are accepted. The first makes those that are given out
+     * @param endpoints their addresses; of those that are the same, the first one is meant
+     */
+    public Tokens(Secrets secrets, List<String> pools, List<String> endpoints) {
+        int size = Integer.highestOneBit(Math.max(1, endpoints.size() * secrets.count() * pools.size())) * 4;
         this.tokens = new byte[endpoints.size()][];
         this.codes = new long[2 * size];
         this.found = new int[size];
         this.mask = size - 1;
         for (int endpoint = 0; endpoint < tokens.length; endpoint++) {
             for (int secret = 0; secret < secrets.count(); secret++) {
-                ByteBuffer code = secrets.code(secret, pool, endpoints.get(endpoint));
-                put(code.getLong(0), code.getLong(8), 1 + (endpoint << 1 | (secret == 0 ? 0 : 1)));
-                if (secret == 0) {
-                    tokens[endpoint] = text(code);
+                for (String pool : pools) {
+                    ByteBuffer code = secrets.code(secret, pool, endpoints.get(endpoint));
+                    put(code.getLong(0), code.getLong(8), 1 + (endpoint << 1 | (secret == 0 ? 0 : 1)));
+                    if (tokens[endpoint] == null) {
+                        tokens[endpoint] = text(code);
+                    }
                 }
             }
         }

@@ -21,7 +21,7 @@ final class HashSpec {
 
     private static final Key<KeyOn<On>> ON = new Key<>(
             "on",
-            new KeyOnType<>(On.class, List.of(On.SOURCE, On.PATH)),
+            new KeyOnType<>(On.class, List.of(On.SOURCE, On.PATH, On.TARGET)),
             false,
             new KeyOn<>(On.SOURCE, null),
             "source",

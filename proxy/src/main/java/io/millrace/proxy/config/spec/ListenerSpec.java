@@ -211,6 +211,7 @@ public final class ListenerSpec {
                 BandwidthGroupSpec.build(root, listener),
                 Http3Spec.enabled(listener),
                 listener.of(STRICT_HOST),
-                ConnectionLimitSpec.build(listener));
+                ConnectionLimitSpec.build(listener),
+                List.of());
     }
 }

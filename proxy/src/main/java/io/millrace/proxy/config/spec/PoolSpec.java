@@ -335,7 +335,8 @@ public final class PoolSpec {
                         : null,
                 Localhost.isAt(address),
                 false,
-                endpoint.of(AffinitySpec.VALUE));
+                endpoint.of(AffinitySpec.VALUE),
+                null);
     }
 
     /** The tier of a zone, whether the file says it or not; null when it was refused. */

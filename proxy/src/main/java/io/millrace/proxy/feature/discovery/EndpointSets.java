@@ -148,6 +148,7 @@ final class EndpointSets {
                     null,
                     Localhost.isAt(each.address()),
                     each.state() == Instance.State.FAILING,
+                    null,
                     null));
         }
         return new ZoneConfig(name, tier == 0 ? Role.PRIMARY : Role.BACKUP, tier, endpoints, via);

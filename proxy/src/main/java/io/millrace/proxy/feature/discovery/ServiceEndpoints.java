@@ -3,6 +3,8 @@ package io.millrace.proxy.feature.discovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.name.NamePolicy;
+import io.millrace.healthcheck.tier.LastResort;
+import io.millrace.healthcheck.tier.TierPolicy;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.config.spec.PoolSpec;
@@ -21,7 +23,8 @@ public final class ServiceEndpoints {
     private ServiceEndpoints() {}
 
     /**
-     * Pods that are shutting down get new requests only while no other is ready, as with kube-proxy.
+     * Pods that are shutting down get new requests only while no other is ready, as with kube-proxy. Without either kind, the pool
+     * does not fail open. It keeps the unready pods, with their sessions and overrides.
      *
      * @param portName the name of the Service's port, which is empty if it has only one
      * @throws IOException if the endpoints cannot be used
@@ -52,6 +55,21 @@ public final class ServiceEndpoints {
                 .map(each -> each.withTier(backupZones.contains(each.zone()) ? 1 : 0))
                 .toList();
         var listed = Map.of(PoolSpec.DEFAULT_ZONE, new DiscoveryConfig.ListedZone(false, AdminState.READY));
-        return EndpointSets.addTo(pool, listed, ViaConfig.NONE, set);
+        boolean allUnready = !set.isEmpty() && set.stream().allMatch(each -> each.state() == Instance.State.FAILING);
+        return EndpointSets.addTo(allUnready ? failingClosed(pool) : pool, listed, ViaConfig.NONE, set);
+    }
+
+    private static PoolConfig failingClosed(PoolConfig pool) {
+        TierPolicy tiers = pool.tiers();
+        return pool.withTiers(new TierPolicy(
+                tiers.overprovisioning(),
+                tiers.minAvailable(),
+                tiers.holdDown(),
+                tiers.rampStepPercent(),
+                tiers.rampInterval(),
+                tiers.manualFailback(),
+                tiers.panicPercent(),
+                tiers.preferLocal(),
+                tiers.lastResort() == LastResort.FAIL_OPEN ? LastResort.PASSING : tiers.lastResort()));
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.proxy.feature.kubernetes.ingress.DroppedIngresses;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.FileRoutes;
 import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
@@ -19,10 +20,12 @@ import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -41,6 +44,11 @@ final class ConfigAssembly {
     private final Map<String, List<Contribution.RankedRoute>> routes = new HashMap<>();
     private final ListenerCertificates certificates;
     private final Map<String, PoolConfig> pools = new LinkedHashMap<>();
+
+    /** The pools whose algorithm an Ingress has chosen. The oldest that does so decides. */
+    private final Set<String> balanced = new HashSet<>();
+
+    private final PassthroughHosts passthrough;
     private final Map<ObjectKey, List<String>> serviceWarnings = new LinkedHashMap<>();
     private final List<Contribution> reports = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -50,6 +58,7 @@ final class ConfigAssembly {
         this.budget = budget;
         certificates = new ListenerCertificates(inputs.settings().ingress(), owners);
         this.inputs = inputs;
+        passthrough = new PassthroughHosts(inputs, owners);
         dropped = new DroppedIngresses(inputs);
         inputs.file().pools().forEach(pool -> pools.put(pool.name(), pool));
     }
@@ -58,7 +67,11 @@ final class ConfigAssembly {
         ObjectKey secret = inputs.settings().ingress().defaultCertificate();
         try {
             if (secret != null) {
-                certificates.setDefault(References.certificate(inputs, secret, secret));
+                References.Certificate certificate = References.certificate(inputs, secret, secret);
+                certificates.setDefault(certificate.chain());
+                if (!certificate.warning().isEmpty()) {
+                    warnings.add("default-certificate: " + certificate.warning());
+                }
             }
         } catch (UnresolvedException e) {
             warnings.add("default-certificate: " + e.getMessage());
@@ -96,7 +109,8 @@ final class ConfigAssembly {
 
         List<PoolConfig> added = new ArrayList<>();
         for (ServicePool pool : contribution.pools()) {
-            if (!pools.containsKey(pool.name())) {
+            boolean setsBalance = pool.keys().containsKey("balance") && balanced.add(pool.name());
+            if (setsBalance || !pools.containsKey(pool.name())) {
                 ServicePool.Built built =
                         budget.admitPool(inputs, contribution.object().key(), pool);
                 if (built == null) {
@@ -128,6 +142,7 @@ final class ConfigAssembly {
         reports.replaceAll(dropped::closeGaps);
         reports.forEach(each -> each.routes().forEach(this::addRoute));
         closed.routes().forEach(this::addRoute);
+        passthrough.decide(reports, routes).forEach(this::addRoute);
         serviceWarnings.forEach((service, texts) ->
                 reports.add(Contribution.report(Objects.requireNonNull(inputs.object(service)), null, texts)));
         List<ListenerConfig> listeners = Stream.concat(inputs.file().listeners().stream(), ofGateways.stream())
@@ -139,10 +154,9 @@ final class ConfigAssembly {
     /** The file's routes go first, except for a final one without a match, which serves the rest. */
     private ListenerConfig complete(ListenerConfig listener) {
         List<RouteConfig> all = new ArrayList<>(listener.routes());
-        boolean hasFallback =
-                !all.isEmpty() && all.get(all.size() - 1).match().label().isEmpty();
+
         all.addAll(
-                all.size() - (hasFallback ? 1 : 0),
+                FileRoutes.beforeCluster(listener).size(),
                 routes.getOrDefault(listener.name(), List.of()).stream()
                         .sorted(BY_RANK)
                         .map(Contribution.RankedRoute::route)
@@ -152,6 +166,7 @@ final class ConfigAssembly {
                 all,
                 own.isEmpty() || listener.tls() == null
                         ? listener.tls()
-                        : listener.tls().withHostCertificates(own));
+                        : listener.tls().withHostCertificates(own),
+                passthrough.on(listener));
     }
 }

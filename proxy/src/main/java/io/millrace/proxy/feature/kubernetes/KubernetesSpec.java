@@ -85,13 +85,11 @@ final class KubernetesSpec {
             ListType.of("URLs with pools", new Section(List.of(AUTH_URL, AUTH_POOL)), 0, 64),
             "none",
             "Authentication services that every Ingress may name in the annotation auth-url");
+    private static final ScalarType<String> HOST_PATTERN = Scalars.text(
+            "a name in lower case, *.suffix or *", 253, "\\*|(?:\\*\\.)?[a-z0-9-]+(?:\\.[a-z0-9-]+)*", text -> text);
     private static final Key<String> HOST = Key.required(
             "host",
-            Scalars.text(
-                    "a name in lower case, *.suffix or *",
-                    253,
-                    "\\*|(?:\\*\\.)?[a-z0-9-]+(?:\\.[a-z0-9-]+)*",
-                    text -> text),
+            HOST_PATTERN,
             "The most specific entry applies. A wildcard covers any number of labels, and * also the rules without a host");
     private static final Key<List<Located<String>>> HOST_NAMESPACES = Key.required(
             "namespaces",
@@ -116,6 +114,11 @@ final class KubernetesSpec {
             ListType.of("addresses or blocks", Addresses.block(), 0, 64),
             "none",
             "Local addresses, of which each Gateway gets one. Without them, a port goes to the oldest Gateway that asks for it");
+    private static final Key<List<Located<String>>> EXTERNAL_NAMES = Key.optional(
+            "external-names",
+            ListType.of("names", HOST_PATTERN, 0, 1000),
+            "none",
+            "Names that Services of the type ExternalName may point to. * allows any name, but only its public addresses");
     private static final Key<Values> POOL_DEFAULTS = Key.section(
             "pool-defaults",
             Fragments.poolKeys(
@@ -146,6 +149,7 @@ final class KubernetesSpec {
                     PUBLISH_SERVICE,
                     INGRESS,
                     ADDRESSES,
+                    EXTERNAL_NAMES,
                     POOL_DEFAULTS,
                     LISTENER_DEFAULTS)),
             "none",
@@ -281,6 +285,7 @@ final class KubernetesSpec {
                         .flatMap(block -> hosts(block.value()))
                         .distinct()
                         .toList(),
+                keys.items(EXTERNAL_NAMES).stream().map(Located::value).collect(Collectors.toSet()),
                 Fragments.Defaults.ofPools(keys.of(POOL_DEFAULTS)),
                 Fragments.Defaults.ofListeners(keys.of(LISTENER_DEFAULTS)));
     }

@@ -40,7 +40,7 @@ final class ListenerCertificates {
         settings.listeners().keySet().forEach(listener -> append(listener, "", new Offer(null, chain)));
     }
 
-    /** Returns a warning for each certificate that is left out. */
+    /** Returns a warning for each certificate that is left out or outdated. */
     List<String> add(Contribution contribution) {
         List<String> warnings = new ArrayList<>();
         for (Contribution.ListenerCertificate each : contribution.certificates()) {
@@ -52,7 +52,13 @@ final class ListenerCertificates {
             if (each.host().isEmpty()
                     || !settings.listeners().containsKey(each.listener())
                     || owners.mayCertify(supplier, each.host(), each.listener())) {
-                append(each.listener(), each.host(), new Offer(supplier, each.chain()));
+                append(
+                        each.listener(),
+                        each.host(),
+                        new Offer(supplier, each.certificate().chain()));
+                if (!each.certificate().warning().isEmpty()) {
+                    warnings.add(each.certificate().warning());
+                }
             } else {
                 warnings.add("its certificate for " + each.host()
                         + " is ignored, because another namespace had this host first");

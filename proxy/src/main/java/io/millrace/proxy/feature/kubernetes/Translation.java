@@ -6,6 +6,7 @@ import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.gateway.GatewayTranslation;
 import io.millrace.proxy.feature.kubernetes.gateway.PortOwners;
+import io.millrace.proxy.feature.kubernetes.ingress.HealthzRoutes;
 import io.millrace.proxy.feature.kubernetes.ingress.IngressTranslator;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
@@ -44,6 +45,7 @@ record Translation(Config config, List<Contribution> reports, List<String> warni
         GatewayTranslation gateways = GatewayTranslation.of(inputs, budget, owners, closed);
         ConfigAssembly assembly = new ConfigAssembly(inputs, budget, owners, closed);
         assembly.addDefaultCertificate();
+        inputs.get(new HealthzRoutes()).forEach(assembly::addRoute);
         gateways.contributions().forEach(assembly::add);
         IngressTranslator.translateAll(inputs, budget, closed).forEach(assembly::add);
         return assembly.finish(gateways.listeners(), inputs.get(new PortOwners.AddTo(owners.record())));

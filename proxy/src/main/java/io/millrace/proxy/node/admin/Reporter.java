@@ -70,6 +70,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** Who looks at a node and tells what is there. Threading: any thread but a worker; it may wait for the health thread. */
 public final class Reporter {
@@ -225,7 +226,9 @@ public final class Reporter {
     private static List<RouteReport> routes(ListenerConfig listener) {
         return listener.pool() != null
                 ? List.of(RouteReport.of(new RouteConfig(null, null, listener.pool())))
-                : listener.routes().stream().map(RouteReport::of).toList();
+                : Stream.concat(listener.passthrough().stream(), listener.routes().stream())
+                        .map(RouteReport::of)
+                        .toList();
     }
 
     /** In the order of the configuration. */

@@ -22,6 +22,7 @@ final class RequestKey {
         long found = switch (rule.on()) {
             case SOURCE -> HeadPart.MISSING;
             case PATH -> HeadPart.range(head.pathStart(), head.pathEnd());
+            case TARGET -> HeadPart.range(head.pathStart(), head.targetEnd());
             case HEADER -> HeadPart.header(head, rule.name());
             case COOKIE -> HeadPart.cookie(head, rule.name());
             case QUERY -> HeadPart.query(head, rule.name());
@@ -30,7 +31,7 @@ final class RequestKey {
             return HashKey.of(head.bytes(), HeadPart.start(found), HeadPart.end(found));
         }
         return switch (rule.on()) {
-            case PATH -> HashKey.of(ROOT, 0, ROOT.length);
+            case PATH, TARGET -> HashKey.of(ROOT, 0, ROOT.length);
             case SOURCE, HEADER, COOKIE, QUERY -> client.sourceKey().hash();
         };
     }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.net.tls.hello.Alert;
 import io.millrace.proxy.net.tls.hello.ClientHello;
 import io.millrace.proxy.net.tls.hello.ClientHelloReader;
@@ -65,6 +66,14 @@ final class Greeting {
     /** The message as it came, for whoever reads it after us. */
     ByteBuf taken() {
         return reader.taken();
+    }
+
+    /** Ends the step, and gives the message to the relay. */
+    void passThrough(Entrance entrance, ClientHello hello) {
+        TcpSocket source = entrance.socket();
+        entrance.client(entrance.client().resuming(hello.sessionId()));
+        entrance.stepDone();
+        entrance.passOnTo(source, taken());
     }
 
     private static void refuse(Entrance entrance, HelloRefusal refusal) {

@@ -449,6 +449,11 @@ public final class Listener implements ConnectionOwner {
             TcpSettings settled = routeOrNull == null ? tcp.tcp() : tcp.tcp().with(routeOrNull);
             return new TcpDownstream(this, worker, socket, settled, connectionFailures, outcomes);
         }
+        if (routeOrNull != null) {
+            TcpSettings passthrough = new TcpSettings(
+                    routeOrNull, settings().bufferBytes(), settings().accessLog());
+            return new TcpDownstream(this, worker, socket, passthrough, connectionFailures, outcomes);
+        }
         HttpWorker http = httpWorkers.get(worker.index());
         return Alpn.choseHttp2(socket)
                 ? new Http2Downstream(this, http, socket, httpCounters, httpSettings)

@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.listener;
 
-import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.net.tls.hello.ClientHello;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
@@ -40,10 +39,7 @@ final class PassthroughStep implements Step {
     public void onData(Entrance entrance, ByteBuf in) {
         ClientHello hello = greeting.takeOrNull(entrance, in);
         if (hello != null && names.choose(entrance, hello)) {
-            TcpSocket source = entrance.socket();
-            entrance.client(entrance.client().resuming(hello.sessionId()));
-            entrance.stepDone();
-            entrance.passOnTo(source, greeting.taken());
+            greeting.passThrough(entrance, hello);
         }
     }
 

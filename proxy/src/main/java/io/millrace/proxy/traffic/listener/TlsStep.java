@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
@@ -91,7 +92,21 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
             return;
         }
         challenge = tls.answersChallenge(hello);
-        if (challenge || namesOrNull == null || namesOrNull.choose(entrance, hello)) {
+        // On an https listener, only the names that are passed through have routes.
+        boolean https = entrance.listener().protocol() == Protocol.HTTPS;
+        boolean routed = !challenge
+                && namesOrNull != null
+                && (!https
+                        || namesOrNull.routeOrNull(
+                                        hello.serverNameOrNull(),
+                                        entrance.client().address().getAddress())
+                                != null);
+        if (routed && !namesOrNull.choose(entrance, hello)) {
+            return;
+        }
+        if (routed && https) {
+            greeting.passThrough(entrance, hello);
+        } else {
             queued = true;
             entrance.schedule(() -> shakeHands(hello));
         }

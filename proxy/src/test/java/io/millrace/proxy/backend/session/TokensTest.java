@@ -29,8 +29,8 @@ class TokensTest {
 
     @Test
     void eachEndpointIsFoundByItsTokenOnEveryNodeWithTheSameSecret() {
-        Tokens one = new Tokens(Secrets.of(OLD), "web", ADDRESSES);
-        Tokens other = new Tokens(Secrets.of(OLD + "\n"), "web", ADDRESSES);
+        Tokens one = new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
+        Tokens other = new Tokens(Secrets.of(OLD + "\n"), List.of("web"), ADDRESSES);
         Set<String> tokens = new HashSet<>();
         for (int endpoint = 0; endpoint < ADDRESSES.size(); endpoint++) {
             tokens.add(text(one, endpoint));
@@ -45,26 +45,27 @@ class TokensTest {
     void aTokenIsTheCodeOfPoolAndAddress() {
         // printf 'millrace affinity 1\nweb\n10.0.0.1:1000' | openssl dgst -sha256 -hmac
         // 0123456789abcdef0123456789abcdef
-        assertThat(text(new Tokens(Secrets.of(OLD), "web", ADDRESSES), 0)).isEqualTo("gOjzl2TpgQTr47uATW7fXA");
+        assertThat(text(new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES), 0))
+                .isEqualTo("gOjzl2TpgQTr47uATW7fXA");
     }
 
     @Test
     void theTokensOfAnotherPoolOrSecretStandForNothing() {
-        Tokens tokens = new Tokens(Secrets.of(OLD), "web", ADDRESSES);
-        assertThat(find(tokens, text(new Tokens(Secrets.of(OLD), "app", ADDRESSES), 0)))
+        Tokens tokens = new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
+        assertThat(find(tokens, text(new Tokens(Secrets.of(OLD), List.of("app"), ADDRESSES), 0)))
                 .isNegative();
-        assertThat(find(tokens, text(new Tokens(Secrets.of(NEW), "web", ADDRESSES), 0)))
+        assertThat(find(tokens, text(new Tokens(Secrets.of(NEW), List.of("web"), ADDRESSES), 0)))
                 .isNegative();
-        assertThat(find(tokens, text(new Tokens(Secrets.random(), "web", ADDRESSES), 0)))
+        assertThat(find(tokens, text(new Tokens(Secrets.random(), List.of("web"), ADDRESSES), 0)))
                 .isNegative();
-        assertThat(find(new Tokens(Secrets.of(OLD), "web", List.of()), text(tokens, 0)))
+        assertThat(find(new Tokens(Secrets.of(OLD), List.of("web"), List.of()), text(tokens, 0)))
                 .isNegative();
     }
 
     @Test
     void whatASecondSecretMadeIsFoundAndOutdated() {
-        Tokens before = new Tokens(Secrets.of(OLD), "web", ADDRESSES);
-        Tokens after = new Tokens(Secrets.of(NEW + "\n# the one before\n\n" + OLD), "web", ADDRESSES);
+        Tokens before = new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
+        Tokens after = new Tokens(Secrets.of(NEW + "\n# the one before\n\n" + OLD), List.of("web"), ADDRESSES);
         for (int endpoint = 0; endpoint < ADDRESSES.size(); endpoint++) {
             int found = find(after, text(before, endpoint));
             assertThat(Tokens.endpoint(found)).isEqualTo(endpoint);
@@ -75,14 +76,15 @@ class TokensTest {
 
     @Test
     void ofEndpointsWithOneAddressTheFirstOneIsMeant() {
-        Tokens tokens = new Tokens(Secrets.of(OLD), "web", List.of("10.0.0.1:80", "10.0.0.2:80", "10.0.0.1:80"));
+        Tokens tokens =
+                new Tokens(Secrets.of(OLD), List.of("web"), List.of("10.0.0.1:80", "10.0.0.2:80", "10.0.0.1:80"));
         assertThat(tokens.of(2)).isEqualTo(tokens.of(0));
         assertThat(Tokens.endpoint(find(tokens, text(tokens, 2)))).isZero();
     }
 
     @Test
     void oneChangedCharacterStandsForNothing() {
-        Tokens tokens = new Tokens(Secrets.of(OLD), "web", ADDRESSES);
+        Tokens tokens = new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 20_000; i++) {
             byte[] token = tokens.of(random.nextInt(ADDRESSES.size())).clone();
@@ -107,6 +109,7 @@ class TokensTest {
                 "======================"
             })
     void whatIsNoTokenStandsForNothing(String text) {
-        assertThat(find(new Tokens(Secrets.of(OLD), "web", ADDRESSES), text)).isNegative();
+        assertThat(find(new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES), text))
+                .isNegative();
     }
 }

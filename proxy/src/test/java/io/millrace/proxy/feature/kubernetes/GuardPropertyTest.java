@@ -39,11 +39,7 @@ class GuardPropertyTest {
     private static final String HOST = "a.bank.test";
     private static final String[] HOSTS = {HOST, HOST, "*.bank.test", "*.test", ""};
     private static final String[] HOST_GUARDS = {
-        "auth-tls-secret=ca",
-        "server-snippet=deny all",
-        "ssl-passthrough=true",
-        "proxy-ssl-secret=ca",
-        "ssl-ciphers=HIGH"
+        "auth-tls-secret=ca", "server-snippet=deny all", "proxy-ssl-secret=ca", "ssl-ciphers=HIGH"
     };
     private static final List<String> PATHS = List.of("/admin", "/admin/", "/admin/users", "/adminx", "/", "/api");
 

@@ -175,7 +175,7 @@ class HostOwnersTest {
                 secureIngress("bank/own", "a.test", GUARD + "; server-alias=b.test, ~^x", "/"),
                 secureIngress("bank/wide", "*.test", "", "/"),
                 route("HTTPRoute", "bank/r", "", "/"));
-        assertThat(List.of(get("b.test", "/"), get("c.test", "/"))).containsExactly(Outcomes.CLOSED, "bank.app");
+        assertThat(List.of(get("b.test", "/"), get("c.test", "/"))).containsExactly("bank.app guarded", "bank.app");
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
@@ -170,6 +171,13 @@ public final class TestCluster {
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Without the route for /healthz, which no object adds. */
+    public List<RouteConfig> routes(String listener) {
+        return listener(listener).routes().stream()
+                .filter(route -> !route.label().equals("kubernetes.healthz"))
+                .toList();
     }
 
     public List<String> warnings() {

@@ -54,8 +54,12 @@ public final class ApiObject {
         this.json = RelevantFields.of(key.kind(), whole, before).toString();
         String aliases = metadata.at("/annotations/nginx.ingress.kubernetes.io~1server-alias")
                 .asText();
-        this.derivedBytes = derivedBytes(key.kind(), whole.path("spec"))
-                + REFERENCE_BYTES * aliases.chars().filter(each -> each == ',').count();
+        boolean redirects = metadata.path("annotations").has("nginx.ingress.kubernetes.io/from-to-www-redirect");
+        this.derivedBytes = (redirects ? 2 : 1) * derivedBytes(key.kind(), whole.path("spec"))
+                + REFERENCE_BYTES
+                        * aliases.chars()
+                                .filter(each -> each == ',' || each <= ' ')
+                                .count();
     }
 
     public ObjectKey key() {

@@ -37,6 +37,7 @@ final class RelevantFields {
         ObjectNode kept = copy(
                 whole,
                 "/spec/type",
+                "/spec/externalName",
                 "/spec/ports",
                 "/spec/clusterIPs",
                 "/spec/externalIPs",
@@ -55,6 +56,8 @@ final class RelevantFields {
                 "/metadata/resourceVersion",
                 "/metadata/annotations/kubernetes.io~1ingress.class",
                 "/metadata/annotations/nginx.ingress.kubernetes.io~1canary",
+                "/metadata/annotations/nginx.ingress.kubernetes.io~1server-alias",
+                "/metadata/annotations/nginx.ingress.kubernetes.io~1from-to-www-redirect",
                 "/spec/ingressClassName",
                 "/spec/defaultBackend",
                 "/spec/parentRefs",

@@ -10,7 +10,6 @@ import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
-import io.millrace.proxy.net.tls.KeyedChain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +25,7 @@ final class GatewayListener {
     private final JsonNode spec;
     private final @Nullable Protocol protocol;
     private final List<UnresolvedException> unresolved = new ArrayList<>();
-    private final List<KeyedChain> certificates = new ArrayList<>();
+    private final List<References.Certificate> certificates = new ArrayList<>();
     private final List<ObjectKind> kinds;
     private StatusCondition accepted = StatusCondition.met(StatusCondition.ACCEPTED);
     private boolean conflicted;

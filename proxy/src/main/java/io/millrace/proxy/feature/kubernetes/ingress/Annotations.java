@@ -40,12 +40,11 @@ record Annotations(Map<String, String> values, List<String> warnings) {
     private static final List<String> HOST_CERTIFICATE_GUARDS = words("auth-tls-secret proxy-ssl-secret");
 
     /** It applies these to every path too, except from a canary. */
-    private static final List<String> HOST_GUARDS = words("server-snippet ssl-passthrough ssl-ciphers");
+    private static final List<String> HOST_GUARDS = words("server-snippet ssl-ciphers");
 
     /** The other guards of ingress-nginx. It is retired, so a name that is not listed here never guarded anything. */
     private static final List<String> UNSUPPORTED_GUARDS = words("""
             auth-tls-secret proxy-ssl-secret ssl-ciphers
-            ssl-passthrough
             enable-modsecurity enable-owasp-core-rules modsecurity-snippet enable-global-auth auth-proxy-set-headers
             configuration-snippet server-snippet auth-snippet
             """);
@@ -55,6 +54,7 @@ record Annotations(Map<String, String> values, List<String> warnings) {
             permanent-redirect permanent-redirect-code temporal-redirect temporal-redirect-code
             proxy-body-size proxy-connect-timeout proxy-read-timeout proxy-send-timeout
             proxy-buffering proxy-request-buffering backend-protocol
+            ssl-passthrough server-alias from-to-www-redirect load-balance upstream-hash-by
             affinity session-cookie-name session-cookie-path session-cookie-domain session-cookie-samesite
             session-cookie-secure session-cookie-max-age session-cookie-expires
             canary canary-by-header canary-by-header-value canary-by-header-pattern canary-by-cookie
@@ -70,7 +70,7 @@ record Annotations(Map<String, String> values, List<String> warnings) {
     /** They tune nginx or its telemetry. Ignoring them admits no request that nginx would refuse. */
     private static final List<String> HARMLESS = words("""
             client-body-buffer-size proxy-buffer-size proxy-buffers-number proxy-busy-buffers-size
-            proxy-max-temp-file-size proxy-http-version proxy-next-upstream-timeout load-balance service-upstream
+            proxy-max-temp-file-size proxy-http-version proxy-next-upstream-timeout service-upstream
             enable-access-log enable-rewrite-log enable-opentracing enable-opentelemetry http2-push-preload
             preserve-trailing-slash affinity-mode affinity-canary-behavior session-cookie-change-on-failure
             session-cookie-conditional-samesite-none session-cookie-hash auth-cache-key auth-cache-duration
@@ -128,6 +128,7 @@ record Annotations(Map<String, String> values, List<String> warnings) {
 
     void requireSupported() throws InvalidException {
         flag("use-regex", false);
+        flag("ssl-passthrough", false);
         if (!flag("canary", false)
                 && !has("canary")
                 && values.keySet().stream().anyMatch(name -> name.startsWith("canary-"))) {
@@ -147,9 +148,7 @@ record Annotations(Map<String, String> values, List<String> warnings) {
     @Nullable
     String hostGuard() {
         return Stream.concat(HOST_CERTIFICATE_GUARDS.stream(), isTrue("canary") ? Stream.empty() : HOST_GUARDS.stream())
-                .filter(name -> name.equals("ssl-passthrough")
-                        ? mayBeOn(name)
-                        : !text(name, text(OLD_PREFIX + name)).isEmpty())
+                .filter(name -> !text(name, text(OLD_PREFIX + name)).isEmpty())
                 .findFirst()
                 .orElse(null);
     }

@@ -26,6 +26,27 @@ final class Backends {
         this.ingress = ingress;
     }
 
+    /** For a pool that this object has resolved. */
+    boolean hasPods(String name) {
+        return inputs.get(new ServicePool.HasPods(pools.stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow()));
+    }
+
+    /** The name of the pool for connections that are passed through. */
+    String layer4Pool(IngressPath path) throws InvalidException, UnresolvedException {
+        ServicePool pool = ServicePool.resolve(
+                inputs,
+                ingress,
+                new ObjectKey(ObjectKind.SERVICE, ingress.namespace(), path.service()),
+                path.port(),
+                Map.of(),
+                true);
+        pools.add(pool);
+        return pool.name();
+    }
+
     /** The name of the pool for a path in the namespace of the Ingress. */
     String pool(IngressPath path, Map<String, Object> keys) throws InvalidException, UnresolvedException {
         if (path.service().isEmpty()) {

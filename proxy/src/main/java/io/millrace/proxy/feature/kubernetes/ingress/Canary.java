@@ -27,11 +27,13 @@ final class Canary {
 
     private final List<Rule> rules = new ArrayList<>();
     private final String pool;
+    private final boolean hasPods;
     private final int weight;
     private final int total;
 
     /** Checks all that the canary adds, so that it cannot make a route of the main Ingress invalid. */
-    Canary(HostShare.Claim claim, Backends backends) throws InvalidException, UnresolvedException {
+    Canary(HostShare.Claim claim, Backends backends, Map<String, Object> poolKeys)
+            throws InvalidException, UnresolvedException {
         HostShare.Entry canary = Objects.requireNonNull(claim.canary());
         Annotations own = canary.ingress().annotations;
         Annotations main = claim.main().ingress().annotations;
@@ -61,9 +63,8 @@ final class Canary {
             }
         }
         IngressPath path = canary.path();
-        pool = backends.pool(
-                path,
-                PathRoutes.merged(new ProxyAnnotations(main).poolKeys(path), new ProxyAnnotations(own).affinity(path)));
+        pool = backends.pool(path, PathRoutes.merged(poolKeys, new ProxyAnnotations(own).affinity(path)));
+        hasPods = rules.isEmpty() || backends.hasPods(pool);
     }
 
     private void addHeaderRules(Annotations own) throws InvalidException {
@@ -91,7 +92,8 @@ final class Canary {
 
     List<Choice> choices(String main) {
         List<Choice> choices = new ArrayList<>();
-        rules.forEach(rule -> choices.add(new Choice(rule.condition(), Map.of("pool", rule.toCanary() ? pool : main))));
+        rules.forEach(rule ->
+                choices.add(new Choice(rule.condition(), Map.of("pool", rule.toCanary() && hasPods ? pool : main))));
         choices.addAll(Choice.always(
                 weight == 0 || pool.equals(main)
                         ? Map.of("pool", main)

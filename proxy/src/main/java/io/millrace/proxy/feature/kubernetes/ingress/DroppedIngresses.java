@@ -97,6 +97,7 @@ public final class DroppedIngresses {
                 served.certificates(),
                 served.pools(),
                 served.status(),
-                List.of("its paths respond 503 where they could get the requests of an Ingress that exceeds a limit"));
+                List.of("its paths respond 503 where they could get the requests of an Ingress that exceeds a limit"),
+                served.passthroughs());
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.feature.kubernetes.ingress.HostShare.Claim;
 import io.millrace.proxy.feature.kubernetes.ingress.HostShare.Entry;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
@@ -26,7 +27,7 @@ final class HostConflicts {
         public Map<Ingress, HostShare> compute(Inputs inputs) {
             ServedIngresses.Rivals rivals = inputs.get(new ServedIngresses.OnHost(host));
             HostConflicts conflicts =
-                    new HostConflicts(host, inputs.settings().ingress().namespacesOf(host) != null);
+                    new HostConflicts(inputs, host, inputs.settings().ingress().namespacesOf(host) != null);
             rivals.tenants().forEach(conflicts::tenant);
             return conflicts.resolve(rivals.ingresses());
         }
@@ -47,6 +48,7 @@ final class HostConflicts {
         }
     }
 
+    private final Inputs inputs;
     private final String host;
     private final boolean isShared;
     private final Map<String, Tenant> tenants = new HashMap<>();
@@ -56,7 +58,8 @@ final class HostConflicts {
     private @Nullable Ingress withCertificate;
     private boolean ownerHasTls;
 
-    private HostConflicts(String host, boolean isShared) {
+    private HostConflicts(Inputs inputs, String host, boolean isShared) {
+        this.inputs = inputs;
         this.isShared = isShared;
         this.host = host;
     }
@@ -66,6 +69,9 @@ final class HostConflicts {
         for (Ingress ingress : mains) {
             tenant(ingress).usesRegex |= ingress.usesRegex;
             addCertificate(ingress);
+            if (!HostAliases.hasOrigin(inputs, ingress, host)) {
+                tenant(ingress).problem = "it is an alias of a host that another namespace had first";
+            }
         }
         all.stream().filter(each -> each.hostProblem != null).forEach(each -> tenant(each).problem = each.hostProblem);
         mains.forEach(ingress -> entries(ingress).forEach(this::addPath));
@@ -89,8 +95,8 @@ final class HostConflicts {
                                 List.copyOf(claims.getOrDefault(ingress, List.of())),
                                 !mains.isEmpty() && mains.get(0).equals(ingress),
                                 tenant(ingress).position == 0,
-                                ownerHasTls || ingress.secret(host) != null,
-                                ingress.equals(withCertificate) ? Objects.requireNonNull(ingress.secret(host)) : "",
+                                ownerHasTls || secret(ingress) != null || ingress.annotations.isTrue("ssl-passthrough"),
+                                ingress.equals(withCertificate) ? Objects.requireNonNull(secret(ingress)) : "",
                                 tenant(ingress).problem,
                                 warnings.getOrDefault(ingress, List.of()))));
     }
@@ -108,8 +114,12 @@ final class HostConflicts {
                 .map(path -> new Entry(ingress, tenant(ingress).usesRegex ? path.asRegex() : path));
     }
 
+    private @Nullable String secret(Ingress ingress) {
+        return ingress.secrets.of(inputs, ingress, host);
+    }
+
     private void addCertificate(Ingress ingress) {
-        String secret = ingress.secret(host);
+        String secret = secret(ingress);
         boolean isOwner = tenant(ingress).position == 0;
         ownerHasTls |= isOwner && secret != null;
         if (secret == null || secret.isEmpty()) {
@@ -119,7 +129,7 @@ final class HostConflicts {
             warn(ingress, "its certificate for " + host + " is ignored, because another namespace had this host first");
         } else if (withCertificate == null) {
             withCertificate = ingress;
-        } else if (!secret.equals(withCertificate.secret(host))) {
+        } else if (!secret.equals(secret(withCertificate))) {
             warn(ingress, "its certificate for " + host + " is ignored, because " + withCertificate.key() + " has one");
         }
     }
@@ -201,6 +211,13 @@ final class HostConflicts {
         boolean guardCounts = path.type() != IngressPath.Type.REGEX
                 && entry.ingress().annotations.mayGuard();
         return 4L * path.precedence() + (guardCounts ? 2 : 0) + (path.type() == IngressPath.Type.PREFIX ? 0 : 1);
+    }
+
+    /** Lower than that of any plain path with this text, and higher than those of the shorter ones that cover it. */
+    static long rankBelow(String text) {
+        return 4L
+                * IngressPath.of("", IngressPath.Type.TEXT, text, MissingNode.getInstance())
+                        .precedence();
     }
 
     private void warn(Ingress ingress, String text) {

@@ -7,13 +7,10 @@ import io.millrace.proxy.feature.kubernetes.model.HostClaim;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -23,18 +20,15 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Ingress {
 
-    record Read(ApiObject object) implements Inputs.Query<Ingress> {
+    record Read(ApiObject object, HostAliases.Added aliases) implements Inputs.Query<Ingress> {
         @Override
         public Ingress compute(Inputs inputs) {
-            return new Ingress(object, inputs.settings().ingress());
+            return new Ingress(object, aliases, inputs.settings().ingress());
         }
     }
 
     /** Also the limit for its hosts. */
     static final int MAX_PATHS = 1000;
-
-    private static final Pattern HOST =
-            Pattern.compile("(?=.{1,253}$)(?:\\*\\.)?[a-z0-9-]{1,63}(?:\\.[a-z0-9-]{1,63})*");
 
     final ApiObject object;
     final Annotations annotations;
@@ -60,19 +54,20 @@ final class Ingress {
     /** Its other hosts, also those beyond the limit. A canary claims none. */
     final List<String> claimedHosts;
 
-    /** The forbidden hosts and its aliases, on which its guards are missing. */
+    /** The forbidden hosts and the aliases that it has not got, on which its guards are missing. */
     final List<String> ignoredHosts;
 
     /** Why no Ingress of its tier may serve its hosts; null if they may. */
     final @Nullable String hostProblem;
 
-    /** The names of Secrets, by the hosts in {@code tls}. Either is empty where the entry has none. */
-    private final Map<String, String> secrets = new HashMap<>();
+    final TlsSecrets secrets;
+    final HostAliases.Added aliases;
 
-    private Ingress(ApiObject object, KubernetesConfig.IngressConfig settings) {
+    private Ingress(ApiObject object, HostAliases.Added aliases, KubernetesConfig.IngressConfig settings) {
         JsonNode json = object.json();
         JsonNode spec = json.path("spec");
         this.object = object;
+        this.aliases = aliases;
         annotations = Annotations.of(json.at("/metadata/annotations"));
         String legacy =
                 json.at("/metadata/annotations/kubernetes.io~1ingress.class").asText();
@@ -94,14 +89,17 @@ final class Ingress {
                         ? null
                         : object + " has the annotation " + guard
                                 + ", which guards the whole host and is not supported";
-        claimedHosts = isCanary ? List.of() : List.copyOf(pathsByHost.keySet());
+        claimedHosts = isCanary
+                ? List.of()
+                : Stream.concat(pathsByHost.keySet().stream(), aliases.origins().keySet().stream())
+                        .distinct()
+                        .toList();
         ignoredHosts = isCanary
                 ? List.of()
                 : Stream.concat(
                                 forbiddenHosts.stream(),
-                                annotations.list("server-alias", "").stream()
-                                        .map(alias -> alias.toLowerCase(Locale.ROOT))
-                                        .filter(HOST.asMatchPredicate()))
+                                HostAliases.names(annotations).stream()
+                                        .filter(alias -> !aliases.origins().containsKey(alias)))
                         .toList();
         List<String> excess = pathsByHost.keySet().stream().skip(MAX_PATHS).toList();
         excess.forEach(pathsByHost::remove);
@@ -111,13 +109,15 @@ final class Ingress {
                         .flatMap(host -> DroppedIngresses.overlapping(host).stream())
                         .collect(Collectors.toSet());
         pathsByHost.replaceAll((host, paths) -> isTooLarge ? List.of(IngressPath.rest(host)) : List.copyOf(paths));
-        for (JsonNode entry : spec.path("tls")) {
-            String secret = entry.path("secretName").asText();
-            entry.path("hosts").forEach(host -> secrets.putIfAbsent(host.asText(), secret));
-            if (entry.path("hosts").isEmpty()) {
-                secrets.putIfAbsent("", secret);
-            }
-        }
+        aliases.origins().forEach(this::addAlias);
+        secrets = new TlsSecrets(spec.path("tls"));
+    }
+
+    private void addAlias(String alias, HostAliases.Origin origin) {
+        Stream<IngressPath> added = origin.redirects()
+                ? Stream.of(IngressPath.rest(alias))
+                : paths(origin.host()).stream().map(path -> path.withHost(alias));
+        pathsByHost.put(alias, Stream.concat(paths(alias).stream(), added).toList());
     }
 
     private void readPaths(JsonNode spec) {
@@ -146,8 +146,11 @@ final class Ingress {
 
     HostClaim.Use use(String host) {
         List<IngressPath> paths = paths(host);
-        // Only a change of the spec raises the generation, so the class must be there too.
-        boolean isOriginal = object.generation() == 1 && !hasLegacyClass && !className.isEmpty();
+        // Only a change of the spec raises the generation, so the class and the host must be there too.
+        boolean isOriginal = object.generation() == 1
+                && !hasLegacyClass
+                && !className.isEmpty()
+                && !aliases.origins().containsKey(host);
         return new HostClaim.Use(
                 claim(host),
                 object,
@@ -177,10 +180,10 @@ final class Ingress {
         return path.type() != IngressPath.Type.DEFAULT && !path.text().equals(annotations.text("rewrite-target"));
     }
 
-    /** The name of the Secret for the host of a rule: empty for the default certificate, and null without TLS. */
+    /** Null unless it has this host only for from-to-www-redirect. */
     @Nullable
-    String secret(String host) {
-        String wildcard = "*" + host.substring(Math.max(0, host.indexOf('.')));
-        return host.isEmpty() ? null : secrets.getOrDefault(host, secrets.getOrDefault(wildcard, secrets.get("")));
+    String redirectTarget(String host) {
+        HostAliases.Origin origin = aliases.origins().get(host);
+        return origin != null && origin.redirects() ? origin.host() : null;
     }
 }

@@ -68,6 +68,10 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
         return of(host, Type.DEFAULT, "/", MissingNode.getInstance());
     }
 
+    IngressPath withHost(String other) {
+        return new IngressPath(other, type, text, service, port);
+    }
+
     /** As it is read on a host with regular expressions. */
     IngressPath asRegex() {
         boolean stays = type == Type.DEFAULT
@@ -192,7 +196,7 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
         return match;
     }
 
-    private static String encoded(String path) {
+    static String encoded(String path) {
         String bytes = new String(path.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         return NEEDS_ESCAPE
                 .matcher(bytes)

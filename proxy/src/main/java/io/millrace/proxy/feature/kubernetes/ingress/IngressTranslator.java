@@ -22,7 +22,6 @@ import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.RouteMemory;
 import io.millrace.proxy.feature.kubernetes.model.Tier;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
-import io.millrace.proxy.net.tls.KeyedChain;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -130,11 +129,14 @@ public final class IngressTranslator {
             warnings.add("its rules " + (host.isEmpty() ? "without a host" : "for " + host)
                     + " are ignored, because kubernetes.ingress.hosts does not list its namespace for them");
         }
+        warnings.addAll(ingress.aliases.warnings());
+        List<Contribution.Passthrough> passthroughs = List.of();
         try {
             ingress.annotations.requireSupported();
             for (HostShare share : shares) {
                 serve(share);
             }
+            passthroughs = new SslPassthrough(inputs, ingress, backends, memory, warnings).of(shares);
         } catch (InvalidException | UnresolvedException e) {
             refuse(String.valueOf(e.getMessage()));
         } catch (RuntimeException bug) {
@@ -150,6 +152,12 @@ public final class IngressTranslator {
                         new Place(Tier.ofIngress(share.host(), Tier.LAST), 0, ""));
             }
         }
+        if (!backends.pools.isEmpty() && !ingress.isCanary) {
+            shares.stream()
+                    .filter(share -> share.problem() == null)
+                    .flatMap(share -> share.claims().stream())
+                    .forEach(this::addSlashRedirect);
+        }
         warnings.addAll(ingress.annotations.warnings());
         return new Contribution(
                 ingress.object,
@@ -157,7 +165,8 @@ public final class IngressTranslator {
                 certificates,
                 ingress.isCanary ? List.of() : backends.pools,
                 inputs.settings().publishService() == null ? null : new Status(inputs.get(new PublishedAddresses())),
-                warnings.stream().distinct().limit(MAX_WARNINGS).toList());
+                warnings.stream().distinct().limit(MAX_WARNINGS).toList(),
+                passthroughs);
     }
 
     private void serve(HostShare share) throws InvalidException, UnresolvedException {
@@ -167,7 +176,7 @@ public final class IngressTranslator {
         if (ingress.isCanary) {
             for (HostShare.Claim claim : share.claims()) {
                 // Only to report its problems: the main Ingress has the routes.
-                var unused = new Canary(claim, backends);
+                var unused = new Canary(claim, backends, Map.of());
             }
             return;
         }
@@ -180,6 +189,14 @@ public final class IngressTranslator {
                 close(claim);
                 continue;
             }
+            String target = ingress.redirectTarget(share.host());
+            if (target != null && !claim.main().path().isSolver()) {
+                addEverywhere(
+                        claim.main().path().match(),
+                        Map.of("redirect", Map.of("host", target, "status", 308)),
+                        Place.of(claim));
+                continue;
+            }
             var path = new PathRoutes(inputs, backends, claim, warnings);
             for (ListenerConfig listener : inputs.ingressListeners()) {
                 for (Map<String, Object> keys : path.on(listener, share.hasTls())) {
@@ -189,6 +206,18 @@ public final class IngressTranslator {
             if (routes.size() > MAX_ROUTES) {
                 throw new InvalidException("it needs too many routes (expected: at most " + MAX_ROUTES + ")");
             }
+        }
+    }
+
+    /** nginx redirects /docs to the location /docs/, unless another path is exactly /docs. */
+    private void addSlashRedirect(HostShare.Claim claim) {
+        IngressPath path = claim.main().path();
+        if (path.type() == IngressPath.Type.TEXT && path.text().endsWith("/")) {
+            var bare = IngressPath.of(path.host(), IngressPath.Type.EXACT, path.place(), MissingNode.getInstance());
+            addEverywhere(
+                    bare.match(),
+                    Map.of("redirect", Map.of("path", IngressPath.encoded(path.text()), "status", 301)),
+                    new Place(claim.tier(), HostConflicts.rankBelow(path.place()), ""));
         }
     }
 
@@ -267,10 +296,10 @@ public final class IngressTranslator {
         }
     }
 
-    private void addCertificate(String host, KeyedChain chain) {
+    private void addCertificate(String host, References.Certificate certificate) {
         inputs.ingressListeners().stream()
                 .filter(listener -> listener.tls() != null)
                 .forEach(listener ->
-                        certificates.add(new Contribution.ListenerCertificate(listener.name(), host, chain)));
+                        certificates.add(new Contribution.ListenerCertificate(listener.name(), host, certificate)));
     }
 }

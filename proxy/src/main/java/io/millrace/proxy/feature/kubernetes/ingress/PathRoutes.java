@@ -21,6 +21,7 @@ final class PathRoutes {
     private final LimitAnnotations limits;
     private final Map<String, Object> policies = new HashMap<>();
     private final List<Canary.Choice> choices;
+    private final List<Canary.Choice> secureChoices;
 
     PathRoutes(Inputs inputs, Backends backends, HostShare.Claim claim, List<String> warnings)
             throws InvalidException, UnresolvedException {
@@ -41,8 +42,12 @@ final class PathRoutes {
             policies.putAll(urls.rewrite(path));
             policies.putAll(proxy.routeKeys());
             choices = forward(backends, claim, proxy.poolKeys(path), warnings);
+            secureChoices = proxy.securePoolKeys().isEmpty()
+                    ? choices
+                    : forward(backends, claim, merged(proxy.poolKeys(path), proxy.securePoolKeys()), warnings);
         } else {
             choices = Canary.Choice.always(redirect);
+            secureChoices = choices;
         }
     }
 
@@ -58,7 +63,7 @@ final class PathRoutes {
         }
         if (claim.canary() != null) {
             try {
-                return new Canary(claim, backends).choices(pool);
+                return new Canary(claim, backends, poolKeys).choices(pool);
             } catch (InvalidException | UnresolvedException e) {
                 // The canary reports this itself, and the main Ingress goes on without it.
             }
@@ -80,7 +85,7 @@ final class PathRoutes {
         Map<String, Object> common = merged(
                 policies, limits.body(inputs.settings().ingress().maxBodies().get(listener.name())));
         List<String> exempt = limits.exemptSources();
-        for (Canary.Choice choice : choices) {
+        for (Canary.Choice choice : listener.tls() == null ? choices : secureChoices) {
             Map<String, Object> when = merged(match, choice.condition());
             Map<String, Object> keys = merged(common, choice.action());
             if (!exempt.isEmpty()) {

@@ -41,11 +41,18 @@ record ProxyAnnotations(Annotations annotations) {
     }
 
     private String protocol() throws InvalidException {
-        return annotations.oneOf("backend-protocol", "http", "https", "grpc", "grpcs");
+        String protocol = annotations.oneOf("backend-protocol", "http", "https", "grpc", "grpcs", "auto_http");
+        return !annotations.isTrue("ssl-passthrough") ? protocol : protocol.startsWith("grpc") ? "grpcs" : "https";
+    }
+
+    /** Further keys of the pool, for the requests of an https listener. */
+    Map<String, Object> securePoolKeys() throws InvalidException {
+        return protocol().equals("auto_http") ? PathRoutes.merged(TLS, Map.of("upstream-protocol", "h1")) : Map.of();
     }
 
     Map<String, Object> poolKeys(IngressPath path) throws InvalidException {
         Map<String, Object> keys = new HashMap<>(affinity(path));
+        keys.putAll(Balancing.poolKeys(annotations));
         keys.putAll(protocol().endsWith("s") ? TLS : Map.of());
         keys.putAll(protocol().startsWith("grpc") ? ServicePool.HTTP2 : Map.of());
         if (protocol().equals("https")) {

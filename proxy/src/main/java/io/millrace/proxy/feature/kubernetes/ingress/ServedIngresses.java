@@ -48,7 +48,7 @@ record ServedIngresses(List<Ingress> all, Map<String, List<Ingress>> byHost, Hos
             List<Ingress> all = new ArrayList<>();
             List<Ingress> others = new ArrayList<>();
             for (ApiObject each : inputs.all(ObjectKind.INGRESS)) {
-                Ingress ingress = inputs.get(new Ingress.Read(each));
+                Ingress ingress = inputs.get(new Ingress.Read(each, HostAliases.Added.NONE));
                 boolean named = ingress.className.isEmpty() ? isDefault : ingress.className.equals(name);
                 if (named && (isOurs || (object == null && ingress.hasLegacyClass))) {
                     all.add(ingress);
@@ -56,7 +56,7 @@ record ServedIngresses(List<Ingress> all, Map<String, List<Ingress>> byHost, Hos
                     others.add(ingress);
                 }
             }
-            return new ByClass(all, others);
+            return new ByClass(HostAliases.addTo(all, inputs), HostAliases.addTo(others, inputs));
         }
     }
 

@@ -24,7 +24,7 @@ final class TuningValues {
 
     private static final List<Form> FORMS = List.of(
             new Form(
-                    "ssl-redirect force-ssl-redirect enable-cors session-cookie-secure",
+                    "ssl-redirect force-ssl-redirect enable-cors session-cookie-secure from-to-www-redirect",
                     "[01tTfF]|[tT]rue|TRUE|[fF]alse|FALSE",
                     "true or false"),
             new Form("proxy-body-size", "(?i)[0-9]{1,12}[kmg]?", "a size such as 512k, 8m or 1g"),
@@ -39,6 +39,11 @@ final class TuningValues {
             new Form("proxy-buffering proxy-request-buffering", "(?i)on|off", "on or off"),
             new Form("permanent-redirect-code temporal-redirect-code", "0*30[12378]", "301, 302, 303, 307 or 308"),
             new Form("backend-protocol", "(?i)https?|grpcs?|auto_http|fcgi", "HTTP, HTTPS, AUTO_HTTP, GRPC or GRPCS"),
+            new Form("load-balance", "round_robin|ewma", "round_robin or ewma"),
+            new Form(
+                    "upstream-hash-by",
+                    Balancing.HASH_BY,
+                    "text with $request_uri, $uri, $remote_addr, $host, $http_NAME, $cookie_NAME or $arg_NAME"),
             new Form("app-root", "/[^/].*", "a path such as /app"),
             new Form("affinity", "(?i)cookie", "cookie"),
             new Form("session-cookie-name", "[\\w!#$%&'*+.^`|~-]+", "the name of a cookie"),

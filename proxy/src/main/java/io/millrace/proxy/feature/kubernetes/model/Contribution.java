@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.kubernetes.model;
 
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
-import io.millrace.proxy.net.tls.KeyedChain;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,7 +22,21 @@ public record Contribution(
         List<ListenerCertificate> certificates,
         List<ServicePool> pools,
         @Nullable DesiredStatus status,
-        List<String> warnings) {
+        List<String> warnings,
+        List<Passthrough> passthroughs) {
+
+    /**
+     * A host whose TLS connections an Ingress wants to pass to its pods.
+     *
+     * @param relay the route for those connections
+     * @param misdirected the route of the same name for requests that come on other TLS connections
+     */
+    public record Passthrough(RouteConfig relay, RankedRoute misdirected) {
+        public static String refusal(String host, String reason) {
+            return "ssl-passthrough is ignored" + (host.isEmpty() ? "" : " for " + host) + ", because " + reason
+                    + ". Millrace ends TLS, which needs a certificate, and uses TLS to the pods";
+        }
+    }
 
     /**
      * A route for a listener. A higher rank goes first; of equal ones, the last {@code tieBreak}, then that of the older object,
@@ -37,13 +50,24 @@ public record Contribution(
     }
 
     /** A certificate for a listener; with an empty host, for every other name. */
-    public record ListenerCertificate(String listener, String host, KeyedChain chain) {}
+    public record ListenerCertificate(String listener, String host, References.Certificate certificate) {}
 
     public Contribution {
         routes = List.copyOf(routes);
+        passthroughs = List.copyOf(passthroughs);
         certificates = List.copyOf(certificates);
         pools = List.copyOf(new LinkedHashSet<>(pools));
         warnings = List.copyOf(new LinkedHashSet<>(warnings));
+    }
+
+    public Contribution(
+            ApiObject object,
+            List<RankedRoute> routes,
+            List<ListenerCertificate> certificates,
+            List<ServicePool> pools,
+            @Nullable DesiredStatus status,
+            List<String> warnings) {
+        this(object, routes, certificates, pools, status, warnings, List.of());
     }
 
     public Contribution withWarnings(List<String> more) {
@@ -55,7 +79,8 @@ public record Contribution(
                         certificates,
                         pools,
                         status,
-                        Stream.concat(warnings.stream(), more.stream()).toList());
+                        Stream.concat(warnings.stream(), more.stream()).toList(),
+                        passthroughs);
     }
 
     /** Of an object that adds nothing. */

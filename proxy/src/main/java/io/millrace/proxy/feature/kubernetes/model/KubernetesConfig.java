@@ -27,6 +27,7 @@ public record KubernetesConfig(
         @Nullable ObjectKey publishService,
         IngressConfig ingress,
         List<InetAddress> addresses,
+        Set<String> externalNames,
         Fragments.Defaults poolDefaults,
         Fragments.Defaults listenerDefaults)
         implements WarmUpMode.Standby {

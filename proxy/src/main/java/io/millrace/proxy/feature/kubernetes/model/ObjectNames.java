@@ -17,8 +17,12 @@ public final class ObjectNames {
 
     /** Such as {@code httproute.shop.web_0}. */
     public static String of(ObjectKey owner, int number) {
+        return of(owner, String.valueOf(number));
+    }
+
+    public static String of(ObjectKey owner, String suffix) {
         return shortened(owner.kind().title().toLowerCase(Locale.ROOT) + "." + owner.namespace() + "." + owner.name()
-                + "_" + number);
+                + "_" + suffix);
     }
 
     static String shortened(String name) {

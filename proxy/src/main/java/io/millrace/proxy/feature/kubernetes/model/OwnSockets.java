@@ -31,6 +31,10 @@ public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
             addresses.addAll(settings.addresses());
             List<String> published = new ArrayList<>(inputs.get(new PublishedAddresses()));
             if (settings.publishService() != null) {
+                Stream.ofNullable(inputs.object(settings.publishService()))
+                        .flatMap(
+                                service -> service.json().at("/spec/clusterIPs").valueStream())
+                        .forEach(address -> published.add(address.asText()));
                 ServicePool.slices(inputs, settings.publishService()).stream()
                         .flatMap(slice -> slice.findValues("addresses").stream())
                         .flatMap(JsonNode::valueStream)

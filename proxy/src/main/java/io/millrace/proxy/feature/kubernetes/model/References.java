@@ -7,6 +7,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.net.tls.KeyedChain;
 import io.millrace.proxy.net.tls.keys.MaterialException;
 import java.util.Base64;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +34,34 @@ public final class References {
         }
     }
 
+    /** The pair of a Secret. The warning is empty, unless this is the last usable one of a Secret that is now unusable. */
+    public record Certificate(KeyedChain chain, String warning) {}
+
+    /** The one step with a memory. It lasts while any object uses this Secret, and a new Secret of its name has another UID. */
+    private record LastUsable(ObjectKey secret, String uid)
+            implements Inputs.Query<AtomicReference<@Nullable KeyedChain>> {
+        @Override
+        public AtomicReference<@Nullable KeyedChain> compute(Inputs inputs) {
+            return new AtomicReference<>();
+        }
+    }
+
     private record Parsed(@Nullable KeyedChain chain, String problem) {}
 
     private record CertificateOf(ApiObject secret) implements Inputs.Query<Parsed> {
         @Override
         public Parsed compute(Inputs inputs) {
+            AtomicReference<@Nullable KeyedChain> last = inputs.get(new LastUsable(secret.key(), secret.uid()));
+            byte[] chain = data(secret, "tls.crt");
+            byte[] key = data(secret, "tls.key");
             try {
-                return new Parsed(KeyedChain.parse(data(secret, "tls.crt"), data(secret, "tls.key")), "");
+                last.set(KeyedChain.parse(chain, key));
+                return new Parsed(last.get(), "");
             } catch (MaterialException e) {
-                return new Parsed(null, secret + " has no usable tls.crt and tls.key: " + e.getMessage());
+                if (chain.length == 0 && key.length == 0) {
+                    last.set(null);
+                }
+                return new Parsed(last.get(), secret + " has no usable tls.crt and tls.key: " + e.getMessage());
             }
         }
     }
@@ -65,12 +85,16 @@ public final class References {
         return target;
     }
 
-    public static KeyedChain certificate(Inputs inputs, ObjectKey from, ObjectKey secret) throws UnresolvedException {
+    public static Certificate certificate(Inputs inputs, ObjectKey from, ObjectKey secret) throws UnresolvedException {
         Parsed parsed = inputs.get(new CertificateOf(follow(inputs, from, secret)));
         if (parsed.chain() == null) {
             throw new UnresolvedException("InvalidCertificateRef", parsed.problem());
         }
-        return parsed.chain();
+        return new Certificate(
+                parsed.chain(),
+                parsed.problem().isEmpty()
+                        ? ""
+                        : "the last usable certificate still serves, because " + parsed.problem());
     }
 
     /** One value of a Secret; empty if it is missing. */

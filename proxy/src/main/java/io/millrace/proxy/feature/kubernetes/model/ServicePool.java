@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.feature.discovery.ServiceEndpoints;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
@@ -16,8 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -27,14 +28,21 @@ import org.jspecify.annotations.Nullable;
  * The pool for one port of a Service. A route holds only this, so a change of the endpoints does not touch the route.
  *
  * @param keys those of a pool in the file, which replace {@code pool-defaults}
+ * @param external null for a Service with pods
  */
 @NullMarked
-public record ServicePool(String name, ObjectKey service, String portName, Map<String, Object> keys, boolean layer4)
+public record ServicePool(
+        String name,
+        ObjectKey service,
+        String portName,
+        Map<String, Object> keys,
+        boolean layer4,
+        List<String> signedAs,
+        @Nullable ExternalName external)
         implements Inputs.Query<ServicePool.Built> {
 
     public static final Map<String, Object> HTTP2 = Map.of("upstream-protocol", "h2");
 
-    private static final int VARIANT_LENGTH = 8;
     private static final long POOL_BYTES = 8 << 10;
     private static final long ENDPOINT_BYTES = 4 << 10;
 
@@ -43,6 +51,16 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
         @Override
         public long bytes() {
             return POOL_BYTES + ENDPOINT_BYTES * endpoints;
+        }
+    }
+
+    /** Whether a pool has an endpoint that takes requests. Other changes of its endpoints stop at this step. */
+    public record HasPods(ServicePool pool) implements Inputs.Query<Boolean> {
+        @Override
+        public Boolean compute(Inputs inputs) {
+            return pool.compute(inputs).pool().zones().stream()
+                    .flatMap(zone -> zone.endpoints().stream())
+                    .anyMatch(endpoint -> !endpoint.reportedDown());
         }
     }
 
@@ -93,18 +111,24 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
     public static ServicePool resolve(
             Inputs inputs, ObjectKey from, ObjectKey service, JsonNode port, Map<String, Object> keys)
             throws UnresolvedException, Fragments.InvalidException {
+        return resolve(inputs, from, service, port, keys, from.kind() == ObjectKind.TLS_ROUTE);
+    }
+
+    /** The same for a pool that gets connections if {@code layer4} is set, and otherwise requests. */
+    public static ServicePool resolve(
+            Inputs inputs, ObjectKey from, ObjectKey service, JsonNode port, Map<String, Object> keys, boolean layer4)
+            throws UnresolvedException, Fragments.InvalidException {
         JsonNode spec = References.follow(inputs, from, service).json().path("spec");
-        if (spec.path("type").asText().equals("ExternalName")) {
-            throw new UnresolvedException(
-                    "InvalidKind", service + " has the type ExternalName, which is not supported");
-        }
-        JsonNode found = spec.path("ports")
-                .valueStream()
-                .filter(each -> each.path("protocol").asText("TCP").equals("TCP")
-                        && each.path(port.isTextual() ? "name" : "port").equals(port))
-                .findFirst()
+        boolean isExternal = spec.path("type").asText().equals("ExternalName");
+        JsonNode found = findPort(spec, port.isTextual() ? "name" : "port", port)
+                .or(() -> findPort(spec, "targetPort", port).filter(each -> from.kind() == ObjectKind.INGRESS))
+                .or(() -> isExternal && port.isInt()
+                        ? Optional.of(JsonMappers.SHARED.createObjectNode().put("port", port.asInt()))
+                        : Optional.empty())
                 .orElseThrow(() -> new UnresolvedException("BackendNotFound", service + " has no TCP port " + port));
-        boolean layer4 = from.kind() == ObjectKind.TLS_ROUTE;
+        ExternalName external =
+                isExternal ? ExternalName.of(inputs.settings().externalNames(), service, spec, found) : null;
+
         String appProtocol = layer4 ? "" : found.path("appProtocol").asText();
         if (appProtocol.equals("kubernetes.io/wss") && !keys.containsKey("tls")) {
             throw new UnresolvedException(
@@ -113,29 +137,22 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
         Map<String, Object> all = new HashMap<>(appProtocol.equals("kubernetes.io/h2c") ? HTTP2 : Map.of());
         all.putAll(keys);
         inputs.get(new Settings(all, layer4)).orThrow();
-        String name = ObjectNames.shortened(service.namespace() + "." + service.name() + "."
-                + found.path("port").asInt() + (layer4 ? ".tls" : variant(all)));
+        var names = new PoolNames(service, found.path("port").asInt());
+        String name = names.of(all, layer4);
         if (inputs.get(new FilePools()).contains(name)) {
             throw new UnresolvedException("BackendNotFound", "the configuration file already has a pool named " + name);
         }
-        return new ServicePool(name, service, found.path("name").asText(), Map.copyOf(all), layer4);
+        return new ServicePool(
+                name, service, found.path("name").asText(), Map.copyOf(all), layer4, names.forCookies(all), external);
     }
 
-    private static String variant(Map<String, Object> keys) {
-        return keys.isEmpty()
-                ? ""
-                : keys.equals(HTTP2)
-                        ? ".h2"
-                        : "." + ObjectNames.hash(sorted(keys).toString()).substring(0, VARIANT_LENGTH);
-    }
-
-    private static Object sorted(Object value) {
-        if (!(value instanceof Map<?, ?> map)) {
-            return value;
-        }
-        Map<Object, Object> copy = new TreeMap<>();
-        map.forEach((key, member) -> copy.put(key, sorted(member)));
-        return copy;
+    private static Optional<JsonNode> findPort(JsonNode spec, String field, JsonNode value) {
+        return spec.path("ports")
+                .valueStream()
+                .filter(each -> each.path("protocol").asText("TCP").equals("TCP")
+                        && each.has(field)
+                        && each.path(field).equals(value))
+                .findFirst();
     }
 
     static List<JsonNode> slices(Inputs inputs, ObjectKey service) {
@@ -150,8 +167,12 @@ public record ServicePool(String name, ObjectKey service, String portName, Map<S
         var annotations = new ServiceAnnotations(json.at("/metadata/annotations"));
         List<String> warnings = new ArrayList<>(annotations.unknown());
         PoolConfig pool = settings(inputs, annotations, warnings).named(name);
+        pool = signedAs.isEmpty() ? pool : pool.signedAs(signedAs);
         OwnSockets own = inputs.get(new OwnSockets.Find());
         int checkPort = pool.healthCheck() == null ? 0 : pool.healthCheck().port();
+        if (external != null) {
+            return external.addTo(pool, checkPort, own, warnings);
+        }
         Predicate<InetSocketAddress> allowed = address -> {
             boolean isOwn = own.contains(address.getAddress(), address.getPort())
                     || (checkPort != 0 && own.contains(address.getAddress(), checkPort));

@@ -22,6 +22,8 @@ public record Tier(String host, int number, Holder holder) {
     private static final int EXACT_HOST = 255;
     private static final int MATCH_BITS = 34;
 
+    public static final long BEST_MATCH = (1L << MATCH_BITS) - 1;
+
     public static Tier ofIngress(String host, int number) {
         return new Tier(host, number, Holder.INGRESS);
     }

@@ -41,7 +41,7 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
                 .toArray(Share[]::new);
         this.clientKey = Arrays.stream(shares)
                 .map(share -> share.pool().keyRuleOrNull())
-                .filter(rule -> rule != null && rule.on() != HashConfig.On.PATH)
+                .filter(rule -> rule != null && rule.on() != HashConfig.On.PATH && rule.on() != HashConfig.On.TARGET)
                 .findFirst()
                 .orElse(null);
         this.sticky = Arrays.stream(shares).anyMatch(share -> share.pool().affinityOrNull() != null);

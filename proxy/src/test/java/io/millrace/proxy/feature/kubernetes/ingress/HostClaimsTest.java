@@ -28,7 +28,7 @@ class HostClaimsTest {
     }
 
     private static Stream<String> hosts(TestCluster cluster) {
-        return cluster.listener("web").routes().stream().map(RouteConfig::host);
+        return cluster.routes("web").stream().map(RouteConfig::host);
     }
 
     @Test

@@ -31,7 +31,7 @@ class IngressTranslatorTest {
     }
 
     private List<RouteConfig> routes() {
-        return cluster.listener("secure").routes();
+        return cluster.routes("secure");
     }
 
     private String firstAction() {
@@ -129,7 +129,7 @@ class IngressTranslatorTest {
             whitelist-source-range= | blocks
             whitelist-source-range=10.0.0.0/33 | blocks
             whitelist-source-range=office | blocks
-            ssl-passthrough=true | not supported
+            ssl-passthrough=yes | true or false
             enable-modsecurity=true | not supported
             limit-rps=off | whole number
             upstream-vhost=${HOME} | no variable

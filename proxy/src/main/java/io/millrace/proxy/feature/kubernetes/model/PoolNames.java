@@ -1,0 +1,60 @@
+package io.millrace.proxy.feature.kubernetes.model;
+
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The names of the pools of one Service port. Cookies are signed with them, so they must be the same in every release. */
+@NullMarked
+record PoolNames(ObjectKey service, int port) {
+
+    private static final int VARIANT_LENGTH = 8;
+
+    String of(Map<String, Object> keys, boolean layer4) {
+        Map<String, Object> named = new HashMap<>(keys);
+        // As in ingress-nginx, the users of a Service port share its load-balance.
+        named.remove("balance");
+        return ObjectNames.shortened(
+                service.namespace() + "." + service.name() + "." + port + (layer4 ? ".tls" : variant(named)));
+    }
+
+    /**
+     * The names whose cookies a pool accepts; empty if it has no cookie. The first signs new ones, and depends on no setting but
+     * the cookie's name. Release 0.4.0 signs with the pool's own name, which may have gained timeouts since.
+     */
+    List<String> forCookies(Map<String, Object> keys) {
+        if (!(keys.get("affinity") instanceof Map<?, ?> affinity
+                && affinity.get("cookie") instanceof Map<?, ?> cookie)) {
+            return List.of();
+        }
+        var plain =
+                Map.of("name", String.valueOf(cookie.get("name")), "path", "/", "same-site", "lax", "secure", "auto");
+        Map<String, Object> withoutTimeouts = new HashMap<>(keys);
+        withoutTimeouts.remove("timeouts");
+        return Stream.of(Map.<String, Object>of("affinity", Map.of("cookie", plain)), keys, withoutTimeouts)
+                .map(each -> of(each, false))
+                .distinct()
+                .toList();
+    }
+
+    private static String variant(Map<String, Object> keys) {
+        return keys.isEmpty()
+                ? ""
+                : keys.equals(ServicePool.HTTP2)
+                        ? ".h2"
+                        : "." + ObjectNames.hash(sorted(keys).toString()).substring(0, VARIANT_LENGTH);
+    }
+
+    private static Object sorted(Object value) {
+        if (!(value instanceof Map<?, ?> map)) {
+            return value;
+        }
+        Map<Object, Object> copy = new TreeMap<>();
+        map.forEach((key, member) -> copy.put(key, sorted(member)));
+        return copy;
+    }
+}
