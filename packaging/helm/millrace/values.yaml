@@ -32,6 +32,11 @@ service:
   targetPorts: {}              # by port name, such as { https: http } if the load balancer terminates TLS
   extraPorts: []               # beside 80 and 443, such as { name: passthrough, port: 8443 }
 
+# A Gateway that cannot share the Service above gets a copy of it. Each load balancer can cost money.
+gatewayServices:
+  max: 16                      # 0 creates none
+  skipAnnotations: []          # further service.annotations that belong to one load balancer
+
 # A Secret with the keys tokens, cookie-secrets, ca.crt, tls.crt and tls.key. Default: a generated one.
 existingSecret: ""
 

@@ -19,6 +19,7 @@ cluster:
 kubernetes:
   class: {{ quote .Values.class.name }}
   publish-service: {{ .Release.Namespace }}/{{ include "millrace.name" . }}
+  gateway-services: {{ include "millrace.gatewayServices" . }}
   ingress: { listeners: [ web, secure ] }
   pool-defaults: { overload: "on" }
 listeners:
@@ -40,6 +41,7 @@ remove: [ X-Forwarded-Port, Proxy ]
       "node.shutdown-delay" "set shutdown.delaySeconds"
       "node.shutdown-grace" "set shutdown.graceSeconds"
       "kubernetes.class" "set class.name"
+      "kubernetes.gateway-services" "set gatewayServices"
       "kubernetes.namespace" "the Lease is in the namespace of the release"
       "admin.bind" "the probes use port 9900" }}
   {{- $path := splitList "." $key }}

@@ -59,6 +59,10 @@ rules:
     resources: [ configmaps ]
     resourceNames: [ millrace-{{ .Values.class.name }}-hosts ]
     verbs: [ list, watch, update ]
+  # For the Services of Gateways. Those that exist are kept current, whatever the limit.
+  - apiGroups: [ "" ]
+    resources: [ services ]
+    verbs: [ {{ if (include "millrace.gatewayServices" . | fromJson).max }}create, {{ end }}update, delete ]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

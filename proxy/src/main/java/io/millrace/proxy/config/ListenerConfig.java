@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param connectionLimit null for none
  * @param passthrough https only: routes by SNI name and source, whose connections are relayed without ending TLS. Each has the
  *     name of one of {@code routes}, and shares its statistics
+ * @param silentRefusals tls-passthrough only: whether a refused client is disconnected without an alert
  */
 public record ListenerConfig(
         String name,
@@ -59,7 +60,8 @@ public record ListenerConfig(
         boolean http3,
         boolean strictHost,
         ConnectionLimitConfig connectionLimit,
-        List<RouteConfig> passthrough) {
+        List<RouteConfig> passthrough,
+        boolean silentRefusals) {
     public ListenerConfig {
         binds = List.copyOf(binds);
         routes = List.copyOf(routes);
@@ -97,7 +99,8 @@ public record ListenerConfig(
                 http3,
                 strictHost,
                 connectionLimit,
-                passthrough);
+                passthrough,
+                silentRefusals);
     }
 
     /** The names of all pools that it, its routes and their policies use. */
@@ -157,6 +160,7 @@ public record ListenerConfig(
                 false,
                 false,
                 null,
-                List.of());
+                List.of(),
+                false);
     }
 }

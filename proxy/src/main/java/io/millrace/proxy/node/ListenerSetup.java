@@ -87,15 +87,17 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
     /** What TLS carries has no hosts of its own to choose a pool by, if it is not HTTP. */
     private ServerNames namesOrNull(ListenerConfig listener) {
         return RouteCompilers.routesByName(listener)
-                ? new ServerNames(compilers
-                        .tls(listener, told)
-                        .update(
-                                listener.passthrough().isEmpty()
-                                        ? listener
-                                        : listener.with(listener.passthrough(), null),
-                                pools,
-                                reload ? Reuse.NONE : Reuse.ALL,
-                                (route, scope) -> target(listener, route, scope)))
+                ? new ServerNames(
+                        compilers
+                                .tls(listener, told)
+                                .update(
+                                        listener.passthrough().isEmpty()
+                                                ? listener
+                                                : listener.with(listener.passthrough(), null),
+                                        pools,
+                                        reload ? Reuse.NONE : Reuse.ALL,
+                                        (route, scope) -> target(listener, route, scope)),
+                        listener.silentRefusals())
                 : null;
     }
 

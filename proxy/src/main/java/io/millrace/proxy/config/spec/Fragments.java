@@ -124,7 +124,7 @@ public final class Fragments {
         return PoolSpec.build(own.over(defaults), !layer4, layer4, null);
     }
 
-    /** A listener in file order, without routes or certificates. */
+    /** A listener in file order, without routes or certificates. One that passes TLS through sends no alerts. */
     public static ListenerConfig listener(
             String name, List<InetSocketAddress> binds, Protocol protocol, Values defaults) {
         Values listener = defaults.with(ListenerSpec.NAME, new Located<>(name, SPOT))
@@ -136,7 +136,10 @@ public final class Fragments {
                                         .map(bind -> new Located<>(bind, SPOT))
                                         .toList(),
                                 SPOT));
-        return ListenerSpec.build(Values.NONE, RoutedListeners.complete(listener, SPOT, Reading.untrusted()));
+        return ListenerSpec.build(
+                Values.NONE,
+                RoutedListeners.complete(listener, SPOT, Reading.untrusted()),
+                protocol == Protocol.TLS_PASSTHROUGH);
     }
 
     private static void requireClean(Reading reading) throws InvalidException {

@@ -15,6 +15,7 @@ import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.References;
+import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import io.millrace.proxy.feature.kubernetes.model.ServicePool;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Adds the contributions of objects to the file's configuration, within its limits. */
 @NullMarked
@@ -135,7 +137,7 @@ final class ConfigAssembly {
         routes.computeIfAbsent(route.listener(), unused -> new ArrayList<>()).add(route);
     }
 
-    Translation finish(List<ListenerConfig> ofGateways, HostRecord hosts) {
+    Translation finish(List<ListenerConfig> ofGateways, HostRecord hosts, @Nullable ServicePlan services) {
         if (hosts.isFull()) {
             warnings.add("the ConfigMap of hosts has no room for some, so reserve them in kubernetes.ingress.hosts");
         }
@@ -148,7 +150,8 @@ final class ConfigAssembly {
         List<ListenerConfig> listeners = Stream.concat(inputs.file().listeners().stream(), ofGateways.stream())
                 .map(this::complete)
                 .toList();
-        return new Translation(inputs.file().with(listeners, List.copyOf(pools.values())), reports, warnings, hosts);
+        return new Translation(
+                inputs.file().with(listeners, List.copyOf(pools.values())), reports, warnings, hosts, services);
     }
 
     /** The file's routes go first, except for a final one without a match, which serves the rest. */

@@ -14,6 +14,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.api.Watches;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
+import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
@@ -89,6 +90,7 @@ final class Controller implements AutoCloseable {
     private volatile Set<InetAddress> localAddresses = Set.of();
     private volatile @Nullable StatusWriter writer;
     private volatile List<String> warnings = List.of();
+    private volatile Map<GatewayService.Owner, String> serviceRefusals = Map.of();
     private volatile boolean applied;
     private volatile boolean complete;
 
@@ -141,13 +143,13 @@ final class Controller implements AutoCloseable {
         boolean listed = watches.listed();
         Map<List<InetSocketAddress>, String> problems = new HashMap<>();
         List<ListenerConfig> failing = probe(unbound, problems);
-        Machine machine = new Machine(localAddresses, Map.copyOf(problems));
+        Machine machine = new Machine(localAddresses, Map.copyOf(problems), serviceRefusals);
         Translation first =
                 listed ? translateWithAllUsed(current, machine) : current.run(machine, Translation::waiting);
         List<ListenerConfig> listeners = first.config().listeners();
         Translation result =
                 failing.addAll(probe(listeners.subList(file.listeners().size(), listeners.size()), problems))
-                        ? Translation.of(current, new Machine(localAddresses, problems), budget)
+                        ? Translation.of(current, new Machine(localAddresses, problems, serviceRefusals), budget)
                         : first;
         unbound = failing;
 
@@ -211,13 +213,19 @@ final class Controller implements AutoCloseable {
         StatusWriter running = writer;
         if (running == null) {
             running = new StatusWriter(
-                    api, store, settings, result.config().node().name(), () -> problem() == null && !node.stopping());
+                    api,
+                    store,
+                    settings,
+                    result.config().node().name(),
+                    () -> problem() == null && !node.stopping(),
+                    this::onServiceRefusals);
             writer = running;
         }
         if (complete) {
             // The listeners commit after this part. The thread is free once they have, so status never precedes its
             // change.
-            thread.execute(() -> Objects.requireNonNull(writer).report(result.reports(), result.hosts()));
+            thread.execute(
+                    () -> Objects.requireNonNull(writer).report(result.reports(), result.hosts(), result.services()));
         }
     }
 
@@ -225,6 +233,13 @@ final class Controller implements AutoCloseable {
         if (watches.listed() && scheduled.compareAndSet(false, true)) {
             long sinceNanos = NanoClock.now();
             var unused = thread.schedule(() -> apply(sinceNanos), COLLECT_NANOS, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void onServiceRefusals(Map<GatewayService.Owner, String> refusals) {
+        if (!refusals.equals(serviceRefusals)) {
+            serviceRefusals = refusals;
+            onChange();
         }
     }
 

@@ -113,7 +113,7 @@ final class KubernetesSpec {
             "addresses",
             ListType.of("addresses or blocks", Addresses.block(), 0, 64),
             "none",
-            "Local addresses, of which each Gateway gets one. Without them, a port goes to the oldest Gateway that asks for it");
+            "Local addresses, of which each Gateway gets one. Without them, Gateways use publish-service or gateway-services");
     private static final Key<List<Located<String>>> EXTERNAL_NAMES = Key.optional(
             "external-names",
             ListType.of("names", HOST_PATTERN, 0, 1000),
@@ -150,6 +150,7 @@ final class KubernetesSpec {
                     INGRESS,
                     ADDRESSES,
                     EXTERNAL_NAMES,
+                    GatewayServicesSpec.KEY,
                     POOL_DEFAULTS,
                     LISTENER_DEFAULTS)),
             "none",
@@ -195,6 +196,12 @@ final class KubernetesSpec {
         }
         List<Located<Values>> section = List.of(root.located(KEY));
         RegistrySpec.checkApiServer(root.located(KEY), reading);
+        if (keys.says(GatewayServicesSpec.KEY) && !keys.says(PUBLISH_SERVICE)) {
+            reading.refuse(
+                    root.located(KEY).spot(),
+                    new Refused("no Service to copy for", "the key publish-service"),
+                    "gateway-services");
+        }
         Set<String> known = httpListeners(root).keySet();
         for (Located<String> name : ingressListeners(root)) {
             if (!known.contains(name.value())) {
@@ -286,6 +293,13 @@ final class KubernetesSpec {
                         .distinct()
                         .toList(),
                 keys.items(EXTERNAL_NAMES).stream().map(Located::value).collect(Collectors.toSet()),
+                GatewayServicesSpec.build(
+                        keys.of(GatewayServicesSpec.KEY),
+                        keys.of(LISTENER_DEFAULTS),
+                        ingressListeners(root).stream()
+                                .map(Located::value)
+                                .map(httpListeners(root)::get)
+                                .toList()),
                 Fragments.Defaults.ofPools(keys.of(POOL_DEFAULTS)),
                 Fragments.Defaults.ofListeners(keys.of(LISTENER_DEFAULTS)));
     }

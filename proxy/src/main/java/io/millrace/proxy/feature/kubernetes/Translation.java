@@ -15,11 +15,13 @@ import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.Machine;
+import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import io.millrace.proxy.feature.kubernetes.model.Tier;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration that a file and the objects of a cluster make together. It depends on earlier ones only at a limit.
@@ -28,7 +30,12 @@ import org.jspecify.annotations.NullMarked;
  * @param warnings those that concern no object
  */
 @NullMarked
-record Translation(Config config, List<Contribution> reports, List<String> warnings, HostRecord hosts) {
+record Translation(
+        Config config,
+        List<Contribution> reports,
+        List<String> warnings,
+        HostRecord hosts,
+        @Nullable ServicePlan services) {
 
     static Translation of(Inputs inputs, Machine machine, Budget budget) {
         Translation result = inputs.run(machine, each -> round(each, budget));
@@ -48,7 +55,8 @@ record Translation(Config config, List<Contribution> reports, List<String> warni
         inputs.get(new HealthzRoutes()).forEach(assembly::addRoute);
         gateways.contributions().forEach(assembly::add);
         IngressTranslator.translateAll(inputs, budget, closed).forEach(assembly::add);
-        return assembly.finish(gateways.listeners(), inputs.get(new PortOwners.AddTo(owners.record())));
+        return assembly.finish(
+                gateways.listeners(), inputs.get(new PortOwners.AddTo(owners.record())), gateways.services());
     }
 
     /** Before the first lists, nobody knows whether a route exists, so the response is 503 and not 404. */
@@ -67,7 +75,7 @@ record Translation(Config config, List<Contribution> reports, List<String> warni
                 throw new IllegalStateException(bug);
             }
         });
-        return assembly.finish(List.of(), HostRecord.UNCHANGED);
+        return assembly.finish(List.of(), HostRecord.UNCHANGED, null);
     }
 
     /** One printable line for each warning. */

@@ -69,6 +69,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     private boolean heard;
     private boolean draining;
     private boolean over;
+    private boolean silent;
 
     /** Who goes on with a connection when all steps are done. */
     @FunctionalInterface
@@ -237,13 +238,18 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
         refusalOrNull = reason;
         listener.logRefused(worker, client, reason);
         end(failure);
-        if (lastWords.length > 0) {
+        if (lastWords.length > 0 && !silent) {
             ByteBuf words = worker.allocator().directBuffer(lastWords.length).writeBytes(lastWords);
             bottom.write(words, words.readableBytes());
             words.release();
             bottom.flush();
         }
         new LingeringClose(worker, bottom, false, this::lingered).begin();
+    }
+
+    /** Sets whether a refusal sends no byte. */
+    void setSilent(boolean silent) {
+        this.silent = silent;
     }
 
     private void lingered() {

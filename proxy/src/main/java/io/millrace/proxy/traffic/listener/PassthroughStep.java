@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
  * The choice of a pool by the name that a client asks for, where TLS ends behind this node: the message is read, and passed on as it
  * came.
  *
- * <p>Limits: see {@link Greeting}. Errors: a client whose name no route has is told so by the alert unrecognized_name.
+ * <p>Limits: see {@link Greeting}. Errors: a client whose name no route has is told so by the alert unrecognized_name,
+ * unless refusals are silent.
  */
 final class PassthroughStep implements Step {
 
@@ -33,7 +34,9 @@ final class PassthroughStep implements Step {
     }
 
     @Override
-    public void begin(Entrance entrance) {}
+    public void begin(Entrance entrance) {
+        entrance.setSilent(names.silentRefusals());
+    }
 
     @Override
     public void onData(Entrance entrance, ByteBuf in) {

@@ -18,8 +18,9 @@ import java.nio.charset.StandardCharsets;
  * for the routes without host.
  *
  * @param routes by host and source alone
+ * @param silentRefusals whether a refused client is disconnected without an alert
  */
-public record ServerNames(RouteTable<Target> routes) {
+public record ServerNames(RouteTable<Target> routes, boolean silentRefusals) {
 
     /** Where a route leads. */
     public record Target(String label, Tally tally, ConnectionAction.Chooser pools) {}

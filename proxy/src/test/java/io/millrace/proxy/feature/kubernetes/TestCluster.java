@@ -10,9 +10,11 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
+import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.Machine;
+import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import io.millrace.proxy.feature.kubernetes.status.ApiCalls;
 import io.millrace.proxy.testing.TestNode;
 import java.time.Instant;
@@ -28,7 +30,7 @@ import java.util.Set;
 /** Translates objects without a node or a server. */
 public final class TestCluster {
 
-    private static final Machine MACHINE = new Machine(Set.of(IpLiteral.parseOrNull("10.9.9.9")), Map.of());
+    private Machine machine = new Machine(Set.of(IpLiteral.parseOrNull("10.9.9.9")), Map.of(), Map.of());
 
     private static final long AMPLE_BYTES = 1 << 30;
 
@@ -75,7 +77,7 @@ public final class TestCluster {
         return next;
     }
 
-    void reload(String file) {
+    public void reload(String file) {
         inputs = inputs.withFile(TestNode.config(1, file));
     }
 
@@ -121,7 +123,7 @@ public final class TestCluster {
     }
 
     Translation translateWithin(Budget budget) {
-        Translation result = Translation.of(inputs, MACHINE, budget);
+        Translation result = Translation.of(inputs, machine, budget);
         while (!store.isComplete()) {
             for (ObjectKind kind : ObjectKind.values()) {
                 if (store.wantsList(kind)) {
@@ -132,7 +134,7 @@ public final class TestCluster {
                     store.endList(kind);
                 }
             }
-            result = Translation.of(inputs, MACHINE, budget);
+            result = Translation.of(inputs, machine, budget);
         }
         return result;
     }
@@ -142,7 +144,15 @@ public final class TestCluster {
     }
 
     Translation translateAfresh() {
-        return Translation.of(new Inputs(store, inputs.file()), MACHINE, budget(AMPLE_BYTES));
+        return Translation.of(new Inputs(store, inputs.file()), machine, budget(AMPLE_BYTES));
+    }
+
+    public ServicePlan servicePlan() {
+        return translate().services();
+    }
+
+    public void setServiceRefusals(Map<GatewayService.Owner, String> refusals) {
+        machine = new Machine(machine.addresses(), Map.of(), refusals);
     }
 
     public HostRecord hostRecord() {

@@ -1,12 +1,14 @@
 package io.millrace.proxy.lab.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.WireResponse;
 import io.millrace.proxy.testing.tls.TlsClients;
 import io.netty.pkitesting.X509Bundle;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -61,6 +63,16 @@ record Client(String address, int port, boolean secure) {
      * without spaces, and a missing header is empty. {@code |} separates alternatives.
      */
     void expect(String table) throws IOException {
+        expectHere(table);
+        Client twin = new Client(LoadBalancers.twin(address), port, secure);
+        if (!twin.equals(this)) {
+            assertThatCode(() -> Eventually.eventually(() -> twin.expectHere(table)))
+                    .as("the other replica")
+                    .doesNotThrowAnyException();
+        }
+    }
+
+    private void expectHere(String table) throws IOException {
         for (String line : table.lines().toList()) {
             String[] sides = line.split(" -> +", 2);
             List<String> expected = List.of(sides[1].split(" +", -1));
@@ -81,6 +93,12 @@ record Client(String address, int port, boolean secure) {
         try (SSLSocket socket = TlsClients.connect(new InetSocketAddress(address, port), serverName)) {
             assertThat(socket.getSession().getPeerCertificates()[0]).isEqualTo(expected.getCertificate());
         }
+    }
+
+    /** Checks that the listener ends a TLS handshake without an alert. */
+    void expectSilentClose(String serverName) {
+        assertThatThrownBy(() -> connect(serverName).close(), "a connection for %s to %s", serverName, this)
+                .hasRootCauseInstanceOf(EOFException.class);
     }
 
     /** Checks that the connection or its TLS handshake fails, and does not merely hang. */

@@ -15,8 +15,11 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The Gateway API's test manifests, with expectations derived from the specification. This is not the official
- * conformance suite. All cases share one cluster, in which each Gateway has an address.
+ * conformance suite. All cases share one cluster, which has the chart's default values.
  *
  * <p>{@code -Dmillrace.test.cases=REGEX} selects cases by name.
  */
@@ -35,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
         named = GatewayApiFiles.VARIABLE,
         matches = ".+",
         disabledReason = GatewayApiFiles.MISSING)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GatewayApiIT {
     private static final Map<String, Case> CASES = new TreeMap<>();
     /** A failed start fails every case, and is not repeated. */
@@ -52,6 +56,8 @@ class GatewayApiIT {
 
     @TempDir
     static Path directory;
+
+    private static LoadBalancers balancers;
 
     @BeforeEach
     void skipWithoutPrograms() {
@@ -83,7 +89,7 @@ class GatewayApiIT {
             objects.addAll(GatewayApiFiles.read("conformance/" + file.asText()));
         }
         CLUSTER.run();
-        Scenario scenario = new Scenario(CLUSTER.get(), objects);
+        Scenario scenario = new Scenario(CLUSTER.get(), balancers, objects);
         try {
             scenario.apply();
             CASES.get(name).check(scenario);
@@ -95,19 +101,80 @@ class GatewayApiIT {
         OwnNetwork.report(name + " passed");
     }
 
+    @Test
+    void withoutTheRightToCreateServicesTheStatusAndAnEventSayWhatToDo() throws Exception {
+        CLUSTER.run();
+        ApiServer api = CLUSTER.get().api();
+        String role =
+                "/apis/rbac.authorization.k8s.io/v1/namespaces/%s/roles/%s".formatted(Helm.NAMESPACE, Helm.RELEASE);
+        String rules = "rules: " + api.get(role).get("rules");
+        Scenario s = new Scenario(
+                CLUSTER.get(),
+                balancers,
+                GatewayApiFiles.read("conformance/tests/gateway-optional-address-value.yaml"));
+        api.patch(role, rules.replace("services", "nothing"));
+        try {
+            s.apply();
+            s.gateway(s.only("Gateway"), "Accepted", "Programmed=False/NoResources");
+            Eventually.eventually(() ->
+                    assertThat(api.get("/api/v1/events").toString()).contains("status 403", "service.extraPorts"));
+        } finally {
+            api.patch(role, rules);
+        }
+        s.allValid();
+        s.client(s.only("Gateway"), 8080, false).expect("/ -> 404");
+        s.remove();
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void withAListOfAddressesAGatewayGetsTheOneThatItAsksFor() throws Exception {
+        CLUSTER.run();
+        CLUSTER.get()
+                .install("{ replicas: 1, config: { kubernetes: { addresses: [ %s ] } } }"
+                        .formatted(Kubelet.GATEWAY_ADDRESSES));
+        Scenario s = new Scenario(
+                CLUSTER.get(),
+                balancers,
+                Manifests.parse(GatewayApiFiles.read("conformance/tests/gateway-static-addresses.yaml")
+                        .get(0)
+                        .toString()
+                        .replace("PLACEHOLDER_UNUSABLE_ADDRS", "10.3.1.1")
+                        .replace("PLACEHOLDER_USABLE_ADDRS", "10.3.0.20")));
+        s.apply();
+        String gateway = s.only("Gateway");
+        for (String condition : List.of("Accepted=False/UnsupportedAddress", "Programmed=False/AddressNotUsable")) {
+            s.gateway(gateway, condition);
+            s.patch("Gateway", gateway, "[ { op: remove, path: /spec/addresses/0 } ]");
+        }
+        s.allValid();
+        Client client = s.client(gateway, 8080, false);
+        assertThat(client.address()).isEqualTo("10.3.0.20");
+        client.expect("/ -> 404");
+    }
+
     private static LabCluster startCluster() throws Exception {
         LabCluster cluster = LabCluster.start(directory);
         ApiServer api = cluster.api();
         GatewayApiFiles.installCrds(api);
-        Scenario base = new Scenario(cluster, GatewayApiFiles.read("conformance/base/manifests.yaml"));
-        base.apply();
+        balancers = new LoadBalancers(api);
+        List<JsonNode> objects = GatewayApiFiles.read("conformance/base/manifests.yaml");
+        // The Gateways that most cases use come first, so that they share the Ingress listeners.
+        Scenario first = new Scenario(
+                cluster,
+                balancers,
+                objects.stream()
+                        .filter(each -> !Manifests.name(each).endsWith("-namespaces"))
+                        .toList());
+        first.apply();
         api.apply(Scenario.INFRA, Manifests.tlsSecret("tls-validity-checks-certificate", Scenario.CERTIFICATE));
         api.apply(Scenario.INFRA, Manifests.tlsSecret("tls-terminate-checks-certificate", Scenario.CERTIFICATE));
         api.apply("gateway-conformance-web-backend", Manifests.tlsSecret("certificate", Scenario.FOREIGN_CERTIFICATE));
         cluster.awaitRollouts();
-        // The pod that writes status also serves, so a request needs no retry once status is there.
-        cluster.install(
-                "{ replicas: 1, config: { kubernetes: { addresses: [ %s ] } } }".formatted(Kubelet.GATEWAY_ADDRESSES));
+        cluster.install("{}");
+        first.allValid();
+        Scenario base = new Scenario(cluster, balancers, objects);
+        base.apply();
         base.allValid();
         return cluster;
     }

@@ -4,6 +4,7 @@ import static io.millrace.proxy.lab.kubernetes.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import java.util.ArrayList;
@@ -35,9 +36,11 @@ final class Scenario {
     }
 
     private final LabCluster cluster;
+    private final LoadBalancers balancers;
     private final List<JsonNode> objects;
 
-    Scenario(LabCluster cluster, List<JsonNode> objects) {
+    Scenario(LabCluster cluster, LoadBalancers balancers, List<JsonNode> objects) {
+        this.balancers = balancers;
         this.cluster = cluster;
         this.objects = objects;
     }
@@ -61,13 +64,16 @@ final class Scenario {
                 .forEach(object -> cluster.api().apply(INFRA, object));
     }
 
-    /** Deletes the objects, and waits until no Gateway has a route. */
+    /** Deletes the objects, and waits until no Gateway has a route, and only those of the base have Services. */
     void remove() throws Exception {
         objects.forEach(object -> cluster.api().delete(Manifests.path(object, INFRA)));
         eventually(() -> assertThat(cluster.api()
                         .get("/apis/gateway.networking.k8s.io/v1/gateways")
                         .findValuesAsText("attachedRoutes"))
                 .containsOnly("0"));
+        eventually(() -> assertThat(cluster.api().get(LoadBalancers.SERVICES).findValuesAsText(GatewayService.OWNER))
+                .map(owner -> owner.split("/", -1)[1])
+                .containsExactlyInAnyOrder("all-namespaces", "backend-namespaces"));
     }
 
     void patch(String kind, String name, String patch) {
@@ -108,7 +114,11 @@ final class Scenario {
     }
 
     private void await(String kind, String name, Consumer<JsonNode> check) throws Exception {
-        eventually(() -> check.accept(cluster.api().get(path(kind, name))));
+        eventually(() -> {
+            JsonNode object = cluster.api().get(path(kind, name));
+            balancers.sync();
+            check.accept(object);
+        });
     }
 
     /** Waits until the case's Gateways, their listeners and its other routes report no problem. */

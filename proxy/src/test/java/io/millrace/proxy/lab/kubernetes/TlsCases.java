@@ -28,19 +28,19 @@ final class TlsCases {
             Client client = s.tls("gateway-tlsroute");
             client.expect("abc.example.com/ -> tcp-backend");
             client.expectCertificate("abc.example.com", EchoPod.CERTIFICATE);
-            client.expectRefusal("other.example.com");
+            client.expectSilentClose("other.example.com");
         });
         cases.put("TLSRouteHostnameIntersection", s -> {
             s.allValid();
             for (String gateway : s.names("Gateway")) {
                 s.tls(gateway).expect("abc.example.com/ -> tls-backend");
-                s.tls(gateway).expectRefusal("abc.example.org");
+                s.tls(gateway).expectSilentClose("abc.example.org");
             }
-            s.tls("gw-tlsroute-exact-hostname-x-1").expectRefusal("other.example.com");
+            s.tls("gw-tlsroute-exact-hostname-x-1").expectSilentClose("other.example.com");
             for (String gateway :
                     List.of("gw-tlsroute-more-specific-wc-hostname-x-2", "gw-tlsroute-less-specific-wc-hostname-x-3")) {
                 s.tls(gateway).expect("other.example.com/ -> tls-backend-2\na.b.example.com/ -> tls-backend-2");
-                s.tls(gateway).expectRefusal("example.com");
+                s.tls(gateway).expectSilentClose("example.com");
             }
             s.tls("gw-tlsroute-empty-hostname-x-4")
                     .expect("example.com/ -> tls-backend-2\nother.example.com/ -> tls-backend-2");
@@ -63,7 +63,7 @@ final class TlsCases {
             for (String gateway : s.names("Gateway")) {
                 s.listener(gateway, "tls", 0, "Programmed");
                 List.of("www.example.com", "www.nomatch.com", "www.different.com")
-                        .forEach(s.tls(gateway)::expectRefusal);
+                        .forEach(s.tls(gateway)::expectSilentClose);
             }
         });
         cases.put("TLSRouteInvalidNoMatchingListener", s -> {
@@ -74,7 +74,7 @@ final class TlsCases {
             s.tls("gateway-tlsroute-https-only").expect("tls.example.com/ -> 404");
             s.route("tlsroute-no-matching-section-name", "Accepted=False/NoMatchingParent");
             s.listener("gateway-tlsroute-tls-passthrough-only", "tls-passthrough", 0, "Programmed");
-            s.tls("gateway-tlsroute-tls-passthrough-only").expectRefusal("tls.example.com");
+            s.tls("gateway-tlsroute-tls-passthrough-only").expectSilentClose("tls.example.com");
         });
     }
 
@@ -82,7 +82,7 @@ final class TlsCases {
         return s -> {
             s.route(s.only("Route"), "Accepted", "ResolvedRefs=False/" + reason);
             s.gateway(s.only("Gateway"), "Accepted", "Programmed");
-            s.tls(s.only("Gateway")).expectRefusal(serverName);
+            s.tls(s.only("Gateway")).expectSilentClose(serverName);
         };
     }
 }

@@ -28,6 +28,7 @@ final class GatewayListener {
     private final List<References.Certificate> certificates = new ArrayList<>();
     private final List<ObjectKind> kinds;
     private StatusCondition accepted = StatusCondition.met(StatusCondition.ACCEPTED);
+    private StatusCondition reachable = StatusCondition.met(StatusCondition.PROGRAMMED);
     private boolean conflicted;
     private @Nullable String served;
     private @Nullable String shared;
@@ -117,6 +118,17 @@ final class GatewayListener {
         return served != null;
     }
 
+    /** Sets whether a Service brings clients to its port. */
+    void setReachable(StatusCondition condition) {
+        reachable = condition;
+    }
+
+    StatusCondition programmed() {
+        return isServed() || (isUsable() && !reachable.holds())
+                ? reachable
+                : StatusCondition.failed(StatusCondition.PROGRAMMED, "Invalid", "");
+    }
+
     void refuse(String reason, String message) {
         accepted = StatusCondition.failed(StatusCondition.ACCEPTED, reason, message);
     }
@@ -169,9 +181,7 @@ final class GatewayListener {
         return List.of(
                 accepted,
                 StatusCondition.ofReferences(unresolved),
-                isServed()
-                        ? StatusCondition.met(StatusCondition.PROGRAMMED)
-                        : StatusCondition.failed(StatusCondition.PROGRAMMED, "Invalid", ""),
+                programmed(),
                 new StatusCondition(
                         StatusCondition.CONFLICTED, conflicted, conflicted ? accepted.reason() : "NoConflicts", ""));
     }

@@ -18,7 +18,6 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,7 @@ final class GatewaySockets {
     private final PortOwners ports;
     private final Map<ObjectKey, InetAddress> addresses = new HashMap<>();
     private final Set<InetAddress> free;
-    private final Set<Integer> takenPorts = new HashSet<>();
+
     private final NamespaceQuota quota = new NamespaceQuota(MAX_LISTENERS);
     private final List<ListenerConfig> opened = new ArrayList<>();
 
@@ -67,11 +66,11 @@ final class GatewaySockets {
         }
     }
 
-    private static List<String> requested(ApiObject gateway) {
+    static List<String> requested(ApiObject gateway) {
         return values(gateway.json().at("/spec/addresses"));
     }
 
-    private static List<String> values(JsonNode list) {
+    static List<String> values(JsonNode list) {
         return list.findValuesAsText("value").stream()
                 .filter(value -> !value.isEmpty())
                 .toList();
@@ -95,7 +94,7 @@ final class GatewaySockets {
     StatusCondition checkAddress(ApiObject gateway) {
         List<String> requested = requested(gateway);
         if (inputs.settings().addresses().isEmpty()
-                ? addressesOf(gateway.key()).containsAll(requested)
+                ? sharedAddresses().containsAll(requested)
                 : addresses.containsKey(gateway.key())) {
             return StatusCondition.met(StatusCondition.PROGRAMMED);
         }
@@ -108,39 +107,77 @@ final class GatewaySockets {
                         "cannot use spec.addresses (expected: one free address of kubernetes.addresses, or without that key those of publish-service)");
     }
 
-    /** Serves or refuses the accepted listeners that a Gateway has on one port. */
+    /** Those of {@code publish-service}, or its cluster IPs while it has no others. */
+    List<String> sharedAddresses() {
+        List<String> published = inputs.get(new PublishedAddresses());
+        return published.isEmpty()
+                ? PublishedAddresses.clusterIps(inputs, inputs.settings().publishService())
+                : published;
+    }
+
+    /** Serves or refuses the accepted listeners that a Gateway has on one port. They have one protocol. */
     void bind(ObjectKey gateway, int port, List<GatewayListener> listeners) {
-        if (listeners.stream().map(GatewayListener::protocol).distinct().count() > 1) {
-            listeners.forEach(GatewayListener::refuseProtocolConflict);
-            return;
-        }
-        String problem = tryBind(gateway, port, listeners);
+        refuse(listeners, tryBind(gateway, port, listeners));
+    }
+
+    /** The same behind the Gateway's own Service. */
+    void bindPrivate(ObjectKey gateway, int privatePort, List<GatewayListener> listeners, Fragments.Defaults defaults) {
+        refuse(listeners, open(gateway, privatePort, listeners, defaults));
+    }
+
+    static void refuse(List<GatewayListener> listeners, @Nullable String problem) {
         if (problem != null) {
-            listeners.forEach(
-                    listener -> listener.refuse("PortUnavailable", "cannot use port " + port + ": " + problem));
+            listeners.forEach(listener ->
+                    listener.refuse("PortUnavailable", "cannot use port " + listener.port() + ": " + problem));
         }
     }
 
-    /** Returns why the port cannot be had; null on success. */
-    private @Nullable String tryBind(ObjectKey gateway, int port, List<GatewayListener> listeners) {
-        Protocol protocol = listeners.get(0).protocol();
+    /** The Ingress listener that has this port of a Gateway. */
+    @Nullable
+    ListenerConfig ingressListener(ObjectKey gateway, int port) {
         InetAddress own = addresses.get(gateway);
-        ListenerConfig shared = inputs.ingressListeners().stream()
+        return inputs.ingressListeners().stream()
                 .filter(each -> each.binds().stream()
                         .anyMatch(bind -> bind.getPort() == port && (own == null || own.equals(bind.getAddress()))))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Returns who else has the port; null if the Gateway can have it. */
+    @Nullable
+    String conflict(ObjectKey gateway, int port, Protocol protocol) {
+        InetAddress own = addresses.get(gateway);
+        ListenerConfig shared = ingressListener(gateway, port);
         if (shared == null ? isReserved(own, port) : shared.protocol() != protocol) {
             return "the configuration file uses it";
         }
-        if (own == null && !(ports.claim(port, gateway.namespace()) && takenPorts.add(port))) {
+        if (own == null && !ports.isFreeFor(port, gateway)) {
             return "another Gateway has it (expected: another port, or kubernetes.addresses)";
         }
+        return null;
+    }
+
+    /** Returns why the port cannot be had; null on success. */
+    private @Nullable String tryBind(ObjectKey gateway, int port, List<GatewayListener> listeners) {
+        String conflict = conflict(gateway, port, listeners.get(0).protocol());
+        if (conflict != null) {
+            return conflict;
+        }
+        if (!addresses.containsKey(gateway)) {
+            ports.claim(port, gateway);
+        }
+        ListenerConfig shared = ingressListener(gateway, port);
         if (shared != null) {
             listeners.forEach(
                     listener -> listener.share(shared.name(), inputs.settings().ingress()));
             return null;
         }
+        return open(gateway, port, listeners, inputs.settings().listenerDefaults());
+    }
+
+    private @Nullable String open(
+            ObjectKey gateway, int port, List<GatewayListener> listeners, Fragments.Defaults defaults) {
+        InetAddress own = addresses.get(gateway);
         List<InetSocketAddress> binds = (own == null ? nodeAddresses() : List.of(own))
                 .stream().map(address -> new InetSocketAddress(address, port)).toList();
         String problem = inputs.machine().bindProblems().get(binds);
@@ -150,9 +187,8 @@ final class GatewaySockets {
         if (!quota.take(gateway.namespace(), 1)) {
             return "Gateways have opened too many ports";
         }
-        String name = ObjectNames.of(gateway, port);
-        opened.add(Fragments.listener(
-                name, binds, protocol, inputs.settings().listenerDefaults().values()));
+        String name = ObjectNames.of(gateway, listeners.get(0).port());
+        opened.add(Fragments.listener(name, binds, listeners.get(0).protocol(), defaults.values()));
         listeners.forEach(listener -> listener.serveOn(name));
         return null;
     }

@@ -16,12 +16,14 @@ record GatewayStatus(
         implements DesiredStatus {
 
     /** The status of a GatewayClass. */
-    record OfClass(long generation, StatusCondition accepted) implements DesiredStatus {
+    record OfClass(long generation, StatusCondition accepted, List<String> features) implements DesiredStatus {
         @Override
         public Map<String, Object> over(JsonNode current, String now) {
             return Map.of(
                     "conditions",
-                    StatusCondition.merge(List.of(accepted), current.path("conditions"), generation, now));
+                    StatusCondition.merge(List.of(accepted), current.path("conditions"), generation, now),
+                    "supportedFeatures",
+                    features.stream().map(name -> Map.of("name", name)).toList());
         }
     }
 

@@ -8,6 +8,7 @@ import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the objects of the Gateway API add to a node.
@@ -23,7 +25,10 @@ import org.jspecify.annotations.NullMarked;
  * @param contributions of the classes, our Gateways, and then the routes, oldest first
  */
 @NullMarked
-public record GatewayTranslation(List<ListenerConfig> listeners, List<Contribution> contributions) {
+public record GatewayTranslation(
+        List<ListenerConfig> listeners,
+        List<Contribution> contributions,
+        @Nullable ServicePlan services) {
 
     public static GatewayTranslation of(Inputs inputs, Budget budget, HostOwners owners, ClosedHosts closed) {
         List<ApiObject> routes = new ArrayList<>(inputs.all(ObjectKind.HTTP_ROUTE));
@@ -52,6 +57,6 @@ public record GatewayTranslation(List<ListenerConfig> listeners, List<Contributi
                 .values()
                 .forEach(gateway -> all.add(gateway.contribution(point -> attached.getOrDefault(point, 0))));
         all.addAll(ofRoutes);
-        return new GatewayTranslation(gateways.listeners(), all);
+        return new GatewayTranslation(gateways.listeners(), all, gateways.services());
     }
 }

@@ -8,7 +8,9 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
+import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +34,8 @@ record Gateways(
         @Nullable Contribution ofClass,
         Map<ObjectKey, Placed> byKey,
         List<ListenerConfig> listeners,
-        List<String> portLines) {
+        List<String> portLines,
+        @Nullable ServicePlan services) {
 
     /** One Gateway, with the conditions of each of its listeners. */
     record Placed(
@@ -81,17 +85,26 @@ record Gateways(
                     .filter(each ->
                             each.json().at("/spec/gatewayClassName").asText().equals(name))
                     .toList();
-            PortOwners ports = new PortOwners(inputs, ours);
+            OwnServices services = new OwnServices(inputs, ours);
+            PortOwners ports = new PortOwners(
+                    inputs,
+                    ours.stream().filter(each -> services.of(each) == null).toList());
             ApiObject gatewayClass = inputs.object(new ObjectKey(ObjectKind.GATEWAY_CLASS, "", name));
             if (gatewayClass == null
                     || !gatewayClass.json().at("/spec/controllerName").asText().equals(KubernetesConfig.CONTROLLER)) {
-                return new Gateways(null, Map.of(), List.of(), ports.lines());
+                return new Gateways(null, Map.of(), List.of(), ports.lines(), services.plan());
             }
             StatusCondition accepted = checkParameters(gatewayClass.json().path("spec"));
             GatewaySockets sockets = new GatewaySockets(inputs, ours, ports);
             Map<ObjectKey, Placed> byKey = new LinkedHashMap<>();
-            ours.forEach(gateway -> byKey.put(gateway.key(), place(inputs, gateway, accepted, sockets)));
-            var status = new GatewayStatus.OfClass(gatewayClass.generation(), accepted);
+            GatewayExposure exposure = new GatewayExposure(inputs, services, sockets, ports);
+            Map<Boolean, List<ApiObject>> bySharing =
+                    ours.stream().collect(Collectors.partitioningBy(exposure::isSharing));
+            Stream.of(true, false)
+                    .flatMap(isSharing -> bySharing.getOrDefault(isSharing, List.of()).stream())
+                    .forEach(gateway -> byKey.put(gateway.key(), place(inputs, gateway, accepted, exposure)));
+            var status = new GatewayStatus.OfClass(
+                    gatewayClass.generation(), accepted, SupportedFeatures.of(inputs.settings()));
             return new Gateways(
                     Contribution.report(
                             gatewayClass,
@@ -99,7 +112,8 @@ record Gateways(
                             StatusCondition.warnings(List.of(accepted)).toList()),
                     byKey,
                     sockets.opened(),
-                    ports.lines());
+                    ports.lines(),
+                    services.plan());
         }
     }
 
@@ -122,20 +136,45 @@ record Gateways(
                         "unsupported type of address (expected: IPAddress or Hostname)");
     }
 
-    private static Placed place(Inputs inputs, ApiObject gateway, StatusCondition ofClass, GatewaySockets sockets) {
+    /** The accepted listeners. Those that disagree on the protocol of their port are refused. */
+    private static Map<Integer, List<GatewayListener>> byPort(List<GatewayListener> listeners) {
+        Map<Integer, List<GatewayListener>> byPort = listeners.stream()
+                .filter(GatewayListener::isAccepted)
+                .collect(Collectors.groupingBy(GatewayListener::port, TreeMap::new, Collectors.toList()));
+        for (List<GatewayListener> onPort : List.copyOf(byPort.values())) {
+            if (onPort.stream().map(GatewayListener::protocol).distinct().count() > 1) {
+                onPort.forEach(GatewayListener::refuseProtocolConflict);
+                byPort.remove(onPort.get(0).port());
+            }
+        }
+        return byPort;
+    }
+
+    /** A Gateway is programmed if clients can connect to one of its listeners. */
+    private static StatusCondition programmed(List<GatewayListener> listeners, @Nullable String noService) {
+        StatusCondition best = listeners.stream()
+                .filter(GatewayListener::isUsable)
+                .map(GatewayListener::programmed)
+                .max(Comparator.comparing(StatusCondition::holds))
+                .orElse(StatusCondition.failed(StatusCondition.PROGRAMMED, "Invalid", ""));
+        return noService == null
+                ? best
+                : new StatusCondition(
+                        StatusCondition.PROGRAMMED,
+                        best.holds(),
+                        best.holds() ? best.reason() : "NoResources",
+                        noService);
+    }
+
+    private static Placed place(Inputs inputs, ApiObject gateway, StatusCondition ofClass, GatewayExposure exposure) {
         JsonNode spec = gateway.json().path("spec");
         List<GatewayListener> listeners = spec.path("listeners")
                 .valueStream()
                 .map(each -> new GatewayListener(inputs, gateway.key(), spec, each))
                 .toList();
         StatusCondition accepted = ofClass.holds() ? checkSpec(spec) : ofClass;
-        StatusCondition programmed = sockets.checkAddress(gateway);
-        if (accepted.holds() && programmed.holds()) {
-            listeners.stream()
-                    .filter(GatewayListener::isAccepted)
-                    .collect(Collectors.groupingBy(GatewayListener::port, TreeMap::new, Collectors.toList()))
-                    .forEach((port, onPort) -> sockets.bind(gateway.key(), port, onPort));
-        }
+        StatusCondition programmed = exposure.checkAddress(gateway);
+        String noService = accepted.holds() && programmed.holds() ? exposure.expose(gateway, byPort(listeners)) : null;
         if (accepted.holds() && !listeners.stream().allMatch(GatewayListener::isAccepted)) {
             accepted = new StatusCondition(
                     StatusCondition.ACCEPTED,
@@ -144,17 +183,16 @@ record Gateways(
                     "");
         }
         boolean served = listeners.stream().anyMatch(GatewayListener::isServed);
-        if (programmed.holds() && !served) {
-            programmed = StatusCondition.failed(StatusCondition.PROGRAMMED, "Invalid", "");
+        if (programmed.holds()) {
+            programmed = programmed(listeners, noService);
         }
         Map<AttachmentPoint, List<StatusCondition>> points = new LinkedHashMap<>();
         listeners.forEach(listener -> points.put(listener.attachmentPoint(listeners), listener.conditions()));
-        // An address of its own stays reserved. The shared one would lead to another Gateway.
-        boolean hasAddress = served || !inputs.settings().addresses().isEmpty();
+
         return new Placed(
                 gateway,
                 List.of(accepted, programmed),
-                hasAddress ? sockets.addressesOf(gateway.key()) : List.of(),
+                exposure.addressesOf(gateway, served),
                 points,
                 listeners.stream().flatMap(GatewayListener::certificates).toList());
     }

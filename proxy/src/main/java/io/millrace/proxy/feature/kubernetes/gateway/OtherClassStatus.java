@@ -35,6 +35,6 @@ record OtherClassStatus(long generation) implements DesiredStatus {
                 .valueStream()
                 .anyMatch(each -> each.path("type").asText().equals(StatusCondition.ACCEPTED)
                         && each.path("observedGeneration").asLong() >= generation);
-        return judged ? Map.of() : new GatewayStatus.OfClass(generation, UNSERVED).over(current, now);
+        return judged ? Map.of() : new GatewayStatus.OfClass(generation, UNSERVED, List.of()).over(current, now);
     }
 }

@@ -1,13 +1,17 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -15,6 +19,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * The namespace that has each port. It keeps a port while one of its Gateways names it, because an older Gateway could
  * otherwise be edited to take all its requests. The {@link HostRecord} has a line {@code port NUMBER NAMESPACE} for each.
+ * With {@code gateway-services}, a line {@code port NUMBER NAMESPACE GATEWAY} follows, which older readers skip.
  */
 @NullMarked
 public final class PortOwners {
@@ -55,7 +60,20 @@ public final class PortOwners {
 
     private final Map<Integer, Claim> byPort = new LinkedHashMap<>();
 
+    private final Map<Integer, ObjectKey> holders = new HashMap<>();
+    private final boolean recordsHolders;
+
     PortOwners(Inputs inputs, List<ApiObject> gateways) {
+        recordsHolders = inputs.settings().gatewayServices() != null;
+        Set<String> stored = recordsHolders ? Set.copyOf(inputs.get(new StoredLines())) : Set.of();
+        for (ApiObject gateway : gateways) {
+            for (JsonNode listener : gateway.json().at("/spec/listeners")) {
+                int port = listener.path("port").asInt();
+                if (stored.contains(holderLine(port, gateway.key()))) {
+                    holders.putIfAbsent(port, gateway.key());
+                }
+            }
+        }
         Map<String, Claim> named = gateways.stream()
                 .flatMap(gateway -> gateway.json()
                         .at("/spec/listeners")
@@ -70,18 +88,34 @@ public final class PortOwners {
                 .forEach(claim -> byPort.putIfAbsent(claim.port(), claim));
     }
 
-    /** Returns false if another namespace has the port. */
-    boolean claim(int port, String namespace) {
-        Claim claim = new Claim(port, namespace);
-        return byPort.computeIfAbsent(port, unused -> claim).equals(claim);
+    private static String holderLine(int port, ObjectKey gateway) {
+        return new Claim(port, gateway.namespace()).line() + " " + gateway.name();
+    }
+
+    boolean hasPort(ObjectKey gateway) {
+        return holders.containsValue(gateway);
+    }
+
+    boolean isFreeFor(int port, ObjectKey gateway) {
+        Claim claim = new Claim(port, gateway.namespace());
+        return byPort.getOrDefault(port, claim).equals(claim)
+                && holders.getOrDefault(port, gateway).equals(gateway);
+    }
+
+    void claim(int port, ObjectKey gateway) {
+        byPort.put(port, new Claim(port, gateway.namespace()));
+        holders.put(port, gateway);
     }
 
     /** Earliest first, so that a new port displaces none from the record. */
     List<String> lines() {
         NamespaceQuota room = new NamespaceQuota(MAX_CHARACTERS);
         return byPort.values().stream()
-                .filter(claim -> room.take(claim.namespace(), claim.line().length() + 1L))
-                .map(Claim::line)
+                .flatMap(claim -> Stream.concat(
+                                Stream.of(claim.line()),
+                                Stream.ofNullable(recordsHolders ? holders.get(claim.port()) : null)
+                                        .map(holder -> holderLine(claim.port(), holder)))
+                        .filter(line -> room.take(claim.namespace(), line.length() + 1L)))
                 .toList();
     }
 }

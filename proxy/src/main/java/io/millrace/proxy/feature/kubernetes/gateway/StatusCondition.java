@@ -19,6 +19,7 @@ record StatusCondition(String type, boolean holds, String reason, String message
     static final String CONFLICTED = "Conflicted";
     static final String PARTIALLY_INVALID = "PartiallyInvalid";
 
+    private static final String PENDING = "Pending";
     private static final Set<String> OWN_TYPES =
             Set.of(ACCEPTED, PROGRAMMED, RESOLVED_REFS, CONFLICTED, PARTIALLY_INVALID);
 
@@ -30,6 +31,11 @@ record StatusCondition(String type, boolean holds, String reason, String message
         return new StatusCondition(type, false, reason, message);
     }
 
+    /** Not programmed yet, which is normal for a while and so gives no warning. */
+    static StatusCondition waitingFor(String what) {
+        return failed(PROGRAMMED, PENDING, "waiting for " + what);
+    }
+
     /** ResolvedRefs, which names the first failure. */
     static StatusCondition ofReferences(List<UnresolvedException> failures) {
         return failures.isEmpty()
@@ -38,9 +44,12 @@ record StatusCondition(String type, boolean holds, String reason, String message
                         RESOLVED_REFS, failures.get(0).reason(), failures.get(0).getMessage());
     }
 
-    /** Only a condition that reports something wrong has a message. */
+    /** Apart from a pending one, only a condition that reports something wrong has a message. */
     static Stream<String> warnings(List<StatusCondition> conditions) {
-        return conditions.stream().map(StatusCondition::message).filter(message -> !message.isEmpty());
+        return conditions.stream()
+                .filter(each -> !each.reason.equals(PENDING))
+                .map(StatusCondition::message)
+                .filter(message -> !message.isEmpty());
     }
 
     /** Keeps the conditions of other controllers, and the time of each condition whose status stays. */

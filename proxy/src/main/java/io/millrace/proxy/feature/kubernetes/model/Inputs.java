@@ -144,7 +144,7 @@ public final class Inputs {
     /** Results that have lost a reader in this round. */
     private final Deque<Result> unread = new ArrayDeque<>();
 
-    private Machine machine = new Machine(Set.of(), Map.of());
+    private Machine machine = new Machine(Set.of(), Map.of(), Map.of());
 
     /** What the running query has read; null outside a query. */
     private @Nullable List<Result> reads;

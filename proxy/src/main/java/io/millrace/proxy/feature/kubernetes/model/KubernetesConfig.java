@@ -28,11 +28,21 @@ public record KubernetesConfig(
         IngressConfig ingress,
         List<InetAddress> addresses,
         Set<String> externalNames,
+        @Nullable GatewayServices gatewayServices,
         Fragments.Defaults poolDefaults,
         Fragments.Defaults listenerDefaults)
         implements WarmUpMode.Standby {
 
     public static final String CONTROLLER = "millrace.io/controller";
+
+    /**
+     * The section {@code kubernetes.gateway-services}.
+     *
+     * @param plainDefaults the settings of HTTP listeners behind such a Service
+     * @param tlsDefaults those of its other listeners
+     */
+    public record GatewayServices(
+            int max, List<String> skipAnnotations, Fragments.Defaults plainDefaults, Fragments.Defaults tlsDefaults) {}
 
     /**
      * The section {@code kubernetes.ingress}.

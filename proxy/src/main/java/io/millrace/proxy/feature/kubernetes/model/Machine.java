@@ -11,6 +11,10 @@ import org.jspecify.annotations.NullMarked;
  * What a translation knows of this machine.
  *
  * @param bindProblems why a listener of a Gateway cannot be opened, by its binds
+ * @param serviceRefusals why this node, as the holder of the Lease, cannot write the Service of a Gateway
  */
 @NullMarked
-public record Machine(Set<InetAddress> addresses, Map<List<InetSocketAddress>, String> bindProblems) {}
+public record Machine(
+        Set<InetAddress> addresses,
+        Map<List<InetSocketAddress>, String> bindProblems,
+        Map<GatewayService.Owner, String> serviceRefusals) {}

@@ -30,6 +30,15 @@ public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
             Set<InetAddress> addresses = new HashSet<>(inputs.machine().addresses());
             addresses.addAll(settings.addresses());
             List<String> published = new ArrayList<>(inputs.get(new PublishedAddresses()));
+            if (published.isEmpty()) {
+                published.addAll(PublishedAddresses.clusterIps(inputs, settings.publishService()));
+            }
+            Set<Integer> ports = new HashSet<>();
+            for (GatewayService service : inputs.get(new GatewayService.FindAll())) {
+                published.addAll(service.addresses());
+                published.addAll(PublishedAddresses.clusterIps(inputs, service.key()));
+                ports.addAll(service.privatePorts().values());
+            }
             if (settings.publishService() != null) {
                 Stream.ofNullable(inputs.object(settings.publishService()))
                         .flatMap(
@@ -44,7 +53,7 @@ public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
                     .map(IpLiteral::parseOrNull)
                     .filter(Objects::nonNull)
                     .forEach(addresses::add);
-            Set<Integer> ports = new HashSet<>();
+
             for (InetSocketAddress bind : ofFile(inputs.file(), Set.of())) {
                 addresses.add(bind.getAddress());
                 ports.add(bind.getPort());

@@ -1,11 +1,13 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The IP addresses and host names at which clients reach {@code publish-service}; none while it has none. */
 @NullMarked
@@ -18,15 +20,17 @@ public record PublishedAddresses() implements Inputs.Query<List<String>> {
     public List<String> compute(Inputs inputs) {
         ObjectKey key = inputs.settings().publishService();
         ApiObject object = key == null ? null : inputs.object(key);
-        if (object == null) {
-            return List.of();
-        }
-        JsonNode service = object.json();
+        return object == null ? List.of() : of(object.json());
+    }
+
+    /** A load balancer that is still pending has none: its cluster IP must not get into public DNS. */
+    static List<String> of(JsonNode service) {
+        boolean isLoadBalancer = service.at("/spec/type").asText().equals("LoadBalancer");
         JsonNode addresses = Stream.of("/status/loadBalancer/ingress", "/spec/externalIPs")
                 .map(service::at)
                 .filter(list -> !list.isEmpty())
                 .findFirst()
-                .orElse(service.at("/spec/clusterIPs"));
+                .orElse(isLoadBalancer ? MissingNode.getInstance() : service.at("/spec/clusterIPs"));
         return addresses
                 .valueStream()
                 .map(each -> each.isObject()
@@ -34,6 +38,14 @@ public record PublishedAddresses() implements Inputs.Query<List<String>> {
                         : each.asText())
                 .filter(address -> !address.isEmpty() && !address.equals("None"))
                 .limit(MAX_ADDRESSES)
+                .toList();
+    }
+
+    /** The addresses of a Service within the cluster. */
+    public static List<String> clusterIps(Inputs inputs, @Nullable ObjectKey service) {
+        return Stream.ofNullable(service == null ? null : inputs.object(service))
+                .flatMap(object -> object.json().at("/spec/clusterIPs").valueStream())
+                .map(JsonNode::asText)
                 .toList();
     }
 }

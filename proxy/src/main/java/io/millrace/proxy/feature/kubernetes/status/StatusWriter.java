@@ -5,8 +5,10 @@ import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
+import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import java.io.IOException;
@@ -14,11 +16,14 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +43,7 @@ public final class StatusWriter implements AutoCloseable {
     private final Lease lease;
     private final ObjectReports reports;
     private final HostRecordWriter hostWriter;
+    private final ServiceWriter services;
     private final ObjectStore.Cursor changes;
 
     // Owned by the status thread.
@@ -52,7 +58,12 @@ public final class StatusWriter implements AutoCloseable {
 
     /** @param eligible whether this node's view is current, so that it may hold the Lease */
     public StatusWriter(
-            ApiCalls api, ObjectStore store, KubernetesConfig settings, String node, BooleanSupplier eligible) {
+            ApiCalls api,
+            ObjectStore store,
+            KubernetesConfig settings,
+            String node,
+            BooleanSupplier eligible,
+            Consumer<Map<GatewayService.Owner, String>> onServiceRefusals) {
         this.lease = new Lease(
                 api,
                 settings.namespace(),
@@ -60,6 +71,7 @@ public final class StatusWriter implements AutoCloseable {
                 node + "_" + Long.toHexString(Seeds.next()),
                 NanoClock::now);
         this.hostWriter = new HostRecordWriter(api, store, HostRecord.key(settings));
+        this.services = new ServiceWriter(api, store, settings.className(), lease::isHeld, onServiceRefusals);
         this.changes = store.newCursor();
         this.reports = new ObjectReports(api, store);
         var unused = leaseThread.scheduleWithFixedDelay(
@@ -75,12 +87,14 @@ public final class StatusWriter implements AutoCloseable {
         }
         // At the pace of the renewals, because each write stores the whole record again.
         hostProblem = lease.isHeld() ? hostWriter.write(hosts) : null;
+        thread.execute(() -> services.write(NanoClock.now()));
         if (!held || problem != null) {
             wake();
         }
     }
 
-    public void report(List<Contribution> contributions, HostRecord record) {
+    public void report(List<Contribution> contributions, HostRecord record, @Nullable ServicePlan plan) {
+        services.setPlan(plan);
         hosts = record;
         wanted = contributions;
         wake();
@@ -95,6 +109,7 @@ public final class StatusWriter implements AutoCloseable {
 
     private void write() {
         scheduled.set(false);
+        services.write(NanoClock.now());
         long beganNanos = NanoClock.now();
         String refusal = null;
         try {
@@ -146,7 +161,10 @@ public final class StatusWriter implements AutoCloseable {
         if (lease.problem() != null || !lease.isHeld()) {
             return lease.problem();
         }
-        return hostProblem != null ? hostProblem : problem;
+        return Stream.of(hostProblem, problem, services.problem())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Waits a few seconds at most for the release of the Lease. */

@@ -20,8 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class MirrorSpec extends PolicyType<Values, MirrorConfig> {
     private static final Key<String> POOL = Key.required("pool", Scalars.name("a pool"), "Pool that gets the copies");
-    private static final Key<Double> PERCENT = Key.withDefault(
-            "percent", Portions.percentNumber(), "100", "Share of the requests to copy, chosen at random");
+    private static final Key<Double> PERCENT =
+            Key.withDefault("percent", Portions.percentNumber(), "100", "Share of the requests to copy, spread evenly");
     private static final Key<Integer> MAX_REQUESTS = Key.withDefault(
             "max-requests",
             Scalars.whole(1, 100_000),

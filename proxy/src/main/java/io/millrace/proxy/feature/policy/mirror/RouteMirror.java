@@ -28,8 +28,11 @@ final class RouteMirror implements RequestBodyStage.Factory {
     private static final int FIRST_CLASS = 2;
     private static final int CLASSES = 4;
 
-    /** What the copies in progress hold. It survives a reload, as they do. */
-    private record Usage(AtomicInteger requests, AtomicLong bytes) {}
+    /** 2^64 divided by the golden ratio. Its multiples spread evenly, and repeat no pattern of the requests. */
+    private static final long GOLDEN_STEP = 0x9E3779B97F4A7C15L;
+
+    /** What the copies in progress hold, and the position of the sampling. It survives a reload, as they do. */
+    private record Usage(AtomicInteger requests, AtomicLong bytes, AtomicLong position) {}
 
     private final MirrorConfig config;
     private final Pool pool;
@@ -47,7 +50,8 @@ final class RouteMirror implements RequestBodyStage.Factory {
         PolicyScope scope = context.scope();
         this.config = config;
         pool = context.pool(config.pool());
-        usage = scope.keep(context.owner(), Usage.class, () -> new Usage(new AtomicInteger(), new AtomicLong()));
+        usage = scope.keep(
+                context.owner(), Usage.class, () -> new Usage(new AtomicInteger(), new AtomicLong(), new AtomicLong()));
         sent = scope.counter(POLICY, "sent");
         dropped = scope.counter(POLICY, "dropped");
         aborted = scope.counter(POLICY, "aborted");
@@ -65,9 +69,7 @@ final class RouteMirror implements RequestBodyStage.Factory {
     public @Nullable RequestBodyStage open(Request request, Pool chosen, boolean bodyFollows) {
         // A listener's mirror, or a split, can name the request's own pool, which must not run it twice.
         boolean ownPool = chosen.name().equals(pool.name());
-        if (ownPool
-                || request.head().upgradeRequested()
-                || request.worker().random().nextDouble() >= config.share()) {
+        if (ownPool || request.head().upgradeRequested() || !isSampled()) {
             return null;
         }
         boolean room = usage.requests().incrementAndGet() <= config.maxRequests();
@@ -76,6 +78,11 @@ final class RouteMirror implements RequestBodyStage.Factory {
         }
         request.record(room ? sent : dropped);
         return room ? MirroredRequest.start(this, request, pool, bodyFollows) : null;
+    }
+
+    /** Random choices would often miss the share of a few hundred requests by a tenth. */
+    private boolean isSampled() {
+        return config.share() >= 1 || (usage.position().addAndGet(GOLDEN_STEP) >>> 11) * 0x1p-53 < config.share();
     }
 
     /** How long a copy may go on after the original has ended. */

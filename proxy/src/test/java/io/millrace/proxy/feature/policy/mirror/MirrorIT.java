@@ -324,8 +324,7 @@ final class MirrorIT {
             }
         }
 
-        // Six standard deviations.
-        assertThat(count("sent")).isBetween(48.0, 152.0);
+        assertThat(count("sent")).isBetween(98.0, 102.0);
         awaitCount("same", (int) count("sent"));
     }
 }

@@ -1,0 +1,312 @@
+package io.millrace.proxy.feature.kubernetes.status;
+
+import static io.millrace.proxy.feature.kubernetes.Manifests.gateway;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.feature.kubernetes.Manifests;
+import io.millrace.proxy.feature.kubernetes.TestCluster;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
+import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
+import io.millrace.proxy.feature.kubernetes.model.GatewayService;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The translation and the writer of Services together, on the objects of a fake server. */
+class GatewayServicesTest {
+    private static final String HTTP = "{ name: http, port: 80, protocol: HTTP }";
+    private static final String OTHER = "{ name: other, port: 8080, protocol: HTTP }";
+    private static final String PASSTHROUGH = "{ name: tls, port: 443, protocol: TLS, tls: { mode: Passthrough } }";
+    private static final String FIRST = gateway("first", HTTP);
+    private static final String SECOND = gateway("second", HTTP);
+    private static final String PUBLISHED = """
+            { kind: Service, metadata: { namespace: system, name: edge, uid: u1,
+                annotations: { cloud.test/internal: "true", external-dns.alpha.kubernetes.io/hostname: a.test } },
+              spec: { type: LoadBalancer, loadBalancerSourceRanges: [ 10.0.0.0/8 ], loadBalancerIP: 192.0.2.1,
+                clusterIPs: [ 10.96.0.9 ], selector: { app: edge }, ports: [ { port: 80, nodePort: 30080 }, { port: 443 } ] },
+              status: { loadBalancer: { ingress: [ { ip: 192.0.2.1 } ] } } }
+            """;
+
+    private final TestCluster cluster = new TestCluster("publish-service: system/edge, gateway-services: { max: 4 }");
+    private final Map<String, ObjectNode> server = new LinkedHashMap<>();
+    private final List<String> writes = new ArrayList<>();
+
+    @BeforeEach
+    void install() {
+        apply(Manifests.CLASS, PUBLISHED, FIRST);
+    }
+
+    private void store(String manifest) {
+        ObjectNode object = Manifests.parse(manifest);
+        server.put(Manifests.keyOf(object).name(), object);
+        cluster.apply(manifest);
+    }
+
+    private void remove(String name) {
+        cluster.delete(server.remove(name).toString());
+    }
+
+    /** Each pass has a new writer, as after a restart. */
+    private void apply(String... manifests) {
+        List.of(manifests).forEach(this::store);
+        var writer = new ServiceWriter(
+                this::call, new ObjectStore(0, ""), "millrace", () -> true, cluster::setServiceRefusals);
+        writer.setPlan(cluster.recordHosts().servicePlan());
+        writer.write(0);
+        assertThat(writer.problem()).isNull();
+    }
+
+    private JsonNode call(String method, String path, JsonNode body) {
+        String last = path.replaceFirst(".*(/|%3D)", "");
+        if (method.equals("GET")) {
+            return ApiCalls.json(Map.of(
+                    "items",
+                    server.values().stream()
+                            .filter(each -> last.equals("services")
+                                    ? ObjectKind.SERVICE.isNamedBy(each)
+                                    : Manifests.keyOf(each).name().equals(last))
+                            .toList()));
+        }
+        writes.add(method);
+        if (method.equals("DELETE")) {
+            remove(last);
+        } else {
+            store(body.toString());
+        }
+        return body;
+    }
+
+    private ObjectNode serviceOf(String gateway) {
+        return server.values().stream()
+                .filter(each -> each.findPath(GatewayService.OWNER).asText().contains("/" + gateway + "/"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private int privatePort(String gateway) {
+        return serviceOf(gateway).at("/spec/ports/0/targetPort").asInt();
+    }
+
+    /** The reason of Programmed, and the addresses. */
+    private String state(String gateway) {
+        JsonNode status = cluster.status(gateway);
+        return status.at("/conditions/1/reason").asText() + " " + status.findValuesAsText("value");
+    }
+
+    private void assignAddress(String gateway) {
+        serviceOf(gateway).withArray("/status/loadBalancer/ingress").addObject().put("ip", "192.0.2.2");
+        apply(serviceOf(gateway).toString());
+    }
+
+    private void addPod(String gateway) {
+        cluster.apply(
+                Manifests.slice("system/" + Manifests.keyOf(serviceOf(gateway)).name(), privatePort(gateway)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {HTTP, OTHER, PASSTHROUGH})
+    void aGatewayThatCannotShareIsProgrammedOnceItsServiceHasAnAddressAndAPod(String listener) {
+        apply(gateway("second", listener));
+        assertThat(state(SECOND)).isEqualTo("Pending []");
+        assignAddress("second");
+        assertThat(state(SECOND)).isEqualTo("Pending [192.0.2.2]");
+        assertThat(cluster.warnings()).isEmpty();
+        addPod("second");
+        assertThat(state(SECOND)).isEqualTo("Programmed [192.0.2.2]");
+        assertThat(state(FIRST)).isEqualTo("Programmed [192.0.2.1]");
+        ListenerConfig opened = cluster.config().listeners().get(2);
+        assertThat(opened.binds().get(0).getPort())
+                .isEqualTo(privatePort("second"))
+                .isGreaterThan(60_999);
+        assertThat(opened.silentRefusals()).isEqualTo(listener.equals(PASSTHROUGH));
+        assertThat(writes).containsExactly("POST");
+    }
+
+    @Test
+    void aServiceFollowsTheGuardsOfThePublishedOneAndKeepsWhatOthersSet() {
+        apply(SECOND.replace(
+                "listeners", "infrastructure: { annotations: { tenant: x }, labels: { tenant: x } }, listeners"));
+        ObjectNode service = serviceOf("second");
+        assertThat(service.toString())
+                .contains("10.0.0.0/8", "cloud.test/internal", "LoadBalancer")
+                .doesNotContain("tenant", "a.test", "192.0.2.1", "30080", "10.96.0.9");
+        assertThat(service.at("/metadata/ownerReferences/0/uid").asText()).isEqualTo("u1");
+        assertThat(service.at("/spec/selector").fieldNames())
+                .toIterable()
+                .containsExactly("app", "millrace.io/gateway-services");
+        service.withObject("/metadata/annotations").put("cloud.test/id", "7");
+        service.withObject("/spec/ports/0").put("nodePort", 30081);
+        apply(PUBLISHED.replace("10.0.0.0/8", "10.1.0.0/16").replace("/internal", "/private"));
+        assertThat(serviceOf("second").toString())
+                .contains("10.1.0.0/16", "/private", "cloud.test/id", "30081")
+                .doesNotContain("/internal");
+    }
+
+    @Test
+    void annotationsThatNameOneLoadBalancerAreNotInherited() {
+        assertThat("""
+                metallb.io/loadBalancerIPs metallb.io/allow-shared-ip lbipam.cilium.io/ips meta.helm.sh/release-name
+                ~aws-load-balancer-name ~aws-load-balancer-eip-allocations ~azure-load-balancer-ipv4 ~azure-pip-name-ipv6
+                ~azure-dns-label-name kubernetes.digitalocean.com/load-balancer-id load-balancer.hetzner.cloud/hostname
+                networking.gke.io/load-balancer-ip-addresses""".replace("~", "service.beta.kubernetes.io/").split("\\s+", -1))
+                .noneMatch(ServiceTemplate::isInherited);
+        assertThat("""
+                metallb.io/address-pool networking.gke.io/load-balancer-type ~aws-load-balancer-scheme
+                ~aws-load-balancer-proxy-protocol ~azure-load-balancer-internal ~azure-allowed-ip-ranges
+                ~alibaba-cloud-loadbalancer-acl-id ~alibaba-cloud-loadbalancer-acl-status ~linode-loadbalancer-firewall-id
+                ~load-balancer-source-ranges""".replace("~", "service.beta.kubernetes.io/").split("\\s+", -1))
+                .allMatch(ServiceTemplate::isInherited);
+    }
+
+    @Test
+    void aGatewayKeepsItsAddressWhenItGainsAListenerOrAnotherIsDeleted() {
+        apply(SECOND);
+        assignAddress("second");
+        addPod("second");
+        apply(gateway("first", HTTP + "," + OTHER), gateway("second", HTTP + "," + OTHER));
+        assertThat(state(FIRST)).isEqualTo("Programmed [192.0.2.1]");
+        assertThat(cluster.warnings()).singleElement().asString().contains("shop/first", "service.extraPorts");
+        assertThat(serviceOf("second").at("/spec/ports")).hasSize(2);
+        remove("first");
+        apply(SECOND.replace("HTTP", "UDP"));
+        apply(SECOND, gateway("guest/third", HTTP));
+        assertThat(state(SECOND)).isEqualTo("Programmed [192.0.2.2]");
+        assertThat(state(gateway("guest/third", HTTP))).isEqualTo("Programmed [192.0.2.1]");
+    }
+
+    @Test
+    void anOlderGatewayOfTheNamespaceCannotTakeTheSharedPort() {
+        apply(FIRST.replace("80, protocol: HTTP", "443, protocol: HTTPS"), SECOND);
+        apply(FIRST);
+        assertThat(state(SECOND)).isEqualTo("Programmed [192.0.2.1]");
+        assertThat(state(FIRST)).isEqualTo("Pending []");
+    }
+
+    @Test
+    void aGatewayThatAnOlderReleaseServedStaysOnThePublishedService() {
+        cluster.storeHosts("port 80 shop\n");
+        apply(gateway("first", HTTP + "," + OTHER)
+                .replace("spec:", "status: { addresses: [ { value: 192.0.2.1 } ] }, spec:"));
+        assertThat(state(FIRST)).isEqualTo("Programmed [192.0.2.1]");
+        assertThat(writes).isEmpty();
+    }
+
+    @Test
+    void onlyOurServicesAreDeletedAndOnlyIfTheServerLacksTheirGateway() {
+        apply(SECOND, gateway("third", HTTP));
+        ObjectNode copy = serviceOf("second").deepCopy();
+        copy.withObject("/metadata").put("name", "copy");
+        cluster.delete(SECOND);
+        apply(copy.toString());
+        assertThat(writes).containsExactly("POST", "POST");
+        remove("second");
+        apply(gateway("third", HTTP).replace("millrace", "another"));
+        assertThat(server).containsOnlyKeys("millrace", "edge", "first", "third", "copy");
+    }
+
+    @Test
+    void theLimitLeavesRoomForAnotherNamespaceAndInvalidGatewaysTakeNone() {
+        apply(gateway("invalid", HTTP.replace("HTTP", "HTTPS")));
+        Stream.of("a", "b", "c", "second", "guest/d", "late/e").forEach(name -> apply(gateway(name, HTTP)));
+        assertThat(writes).hasSize(4);
+        assertThat(state(SECOND)).isEqualTo("NoResources []");
+        assertThat(state(gateway("guest/d", HTTP))).isEqualTo("Pending []");
+        assertThat(cluster.warnings())
+                .anyMatch(text -> text.matches("Gateway late/e: .*limit of 4.*gatewayServices.max.*"));
+    }
+
+    @Test
+    void aPrivatePortServesOneGateway() {
+        apply(SECOND, gateway("third", HTTP));
+        serviceOf("third").withObject("/spec/ports/0").put("targetPort", privatePort("second"));
+        store(serviceOf("third").toString());
+        store(gateway("first", HTTP + "," + OTHER.replace("8080", "" + privatePort("second"))));
+        assertThat(cluster.config().listeners()).hasSize(2);
+        apply();
+        assertThat(cluster.config().listeners())
+                .map(ListenerConfig::binds)
+                .hasSize(4)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aFreedPortIsTheLastToBeUsedAgain() throws IOException {
+        PrivatePorts ports = new PrivatePorts();
+        ports.markUsed(61_000);
+        Set<Integer> taken = IntStream.range(61_001, 65_535).boxed().collect(Collectors.toCollection(HashSet::new));
+        assertThat(List.of(ports.take(taken, 0), ports.take(taken, 0))).containsExactly(65_535, 61_000);
+        assertThatIOException().isThrownBy(() -> ports.take(taken, 0));
+    }
+
+    private void configure(String section) {
+        cluster.reload("""
+                listeners: [ { name: web, bind: ":80", protocol: http, access: { allow: [ 10.0.0.0/8 ] }, proxy-protocol: { from: [ 10.0.0.0/8 ] } } ]
+                kubernetes: { server: "http://127.0.0.1:1", namespace: system, ingress: { listeners: web }, publish-service: system/edge, %s }
+                """.formatted(section));
+    }
+
+    @Test
+    void privateListenersAdmitClientsAsTheIngressListenerDoes() {
+        configure("gateway-services: { max: 1 }");
+        apply(SECOND);
+        ListenerConfig opened = cluster.listener("gateway.shop.second_80");
+        assertThat(opened.proxyProtocol())
+                .isNotNull()
+                .isEqualTo(cluster.listener("web").proxyProtocol());
+        assertThat(opened.access())
+                .isNotNull()
+                .isEqualTo(cluster.listener("web").access());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "gateway-services: { max: 0 }"})
+    void withoutServicesAPortIsOpenedAndTheStatusNamesWhatIsMissing(String section) {
+        configure(section);
+        apply(gateway("second", OTHER));
+        assertThat(writes).isEmpty();
+        assertThat(cluster.listener("gateway.shop.second_8080").binds().get(0).getPort())
+                .isEqualTo(8080);
+        assertThat(state(SECOND)).isEqualTo("Invalid [192.0.2.1]");
+        assertThat(cluster.warnings()).isNotEmpty().allMatch(text -> text.contains("service.extraPorts"));
+        apply(PUBLISHED.replace("443", "8080"));
+        assertThat(state(SECOND)).isEqualTo("Programmed [192.0.2.1]");
+    }
+
+    @Test
+    void aPendingLoadBalancerPublishesNoAddress() {
+        String ingress = Manifests.ingress("app", "a.test", "/");
+        cluster.apply(Manifests.INGRESS_CLASS, ingress, PUBLISHED.replace("{ ip: 192.0.2.1 }", ""));
+        assertThat(state(FIRST)).isEqualTo("Pending []");
+        assertThat(cluster.status(ingress).findValuesAsText("ip")).isEmpty();
+    }
+
+    @Test
+    void theClassListsItsFeaturesInOrder() {
+        assertThat(cluster.status(Manifests.CLASS).findValuesAsText("name"))
+                .isSorted()
+                .hasSize(30)
+                .contains("HTTPRouteCORS")
+                .doesNotContain("GatewayStaticAddresses");
+        assertThat(new TestCluster("addresses: [ 10.3.0.1 ]")
+                        .apply(Manifests.CLASS)
+                        .status(Manifests.CLASS)
+                        .findValuesAsText("name"))
+                .isSorted()
+                .contains("GatewayStaticAddresses");
+    }
+}
