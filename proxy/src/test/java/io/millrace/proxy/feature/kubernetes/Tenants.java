@@ -35,7 +35,9 @@ final class Tenants {
         return CERTIFICATES.get(namespace).getCertificate();
     }
 
-    static String secureIngress(String name, String host, String annotations, String path) {
+    static String externalName(String service, String target) { return service(service).replace("spec: {", "spec: { type: ExternalName, externalName: '" + target + "',"); }
+
+static String secureIngress(String name, String host, String annotations, String path) {
         return withSpec("tls: [ { secretName: tls } ]", ingress(name, host, annotations, "Prefix " + path + " app"));
     }
 
