@@ -10,6 +10,7 @@ import io.millrace.proxy.feature.kubernetes.model.HostClaim;
 import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.Tier;
+import io.millrace.proxy.traffic.policy.ConnectionAction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -119,9 +120,18 @@ final class PassthroughHosts {
                 return "a Gateway route serves this host too";
             } else if (!sourceRanges.containsAll(guards(each.route().policies()))) {
                 return "the route " + each.route().name() + " checks or refuses requests";
+            } else if (respondsItself(each.route())) {
+                return "the route " + each.route().name() + " keeps requests from the pods";
             }
         }
         return null;
+    }
+
+    /** A redirect or a fixed response can hide a path as well as a deny does. That of app-root hides nothing. */
+    private static boolean respondsItself(RouteConfig route) {
+        return route.pool() == null
+                && !(route.action() instanceof ConnectionAction)
+                && !route.match().paths().equals(List.of("=/"));
     }
 
     private static List<PolicyConfig> guards(Policies policies) {

@@ -34,9 +34,14 @@ final class Outcomes {
     }
 
     /** The pools that get TLS connections with this SNI name. */
-List<String> passthrough(String host) { return listener.passthrough().stream().filter(route -> route.host().equals(host)).map(RouteConfig::pool).toList(); }
+    List<String> passthrough(String host) {
+        return listener.passthrough().stream()
+                .filter(route -> route.host().equals(host))
+                .map(RouteConfig::pool)
+                .toList();
+    }
 
-/** Those among which a handshake chooses. */
+    /** Those among which a handshake chooses. */
     List<X509Certificate> certificates(String host) {
         List<HostCertificate> all = listener.tls().hostCertificates();
         String nearest = all.stream()

@@ -35,9 +35,11 @@ final class Tenants {
         return CERTIFICATES.get(namespace).getCertificate();
     }
 
-    static String externalName(String service, String target) { return service(service).replace("spec: {", "spec: { type: ExternalName, externalName: '" + target + "',"); }
+    static String externalName(String service, String target) {
+        return service(service).replace("spec: {", "spec: { type: ExternalName, externalName: '" + target + "',");
+    }
 
-static String secureIngress(String name, String host, String annotations, String path) {
+    static String secureIngress(String name, String host, String annotations, String path) {
         return withSpec("tls: [ { secretName: tls } ]", ingress(name, host, annotations, "Prefix " + path + " app"));
     }
 

@@ -42,6 +42,7 @@ record SslPassthrough(Inputs inputs, Ingress ingress, Backends backends, RouteMe
             }
             try {
                 all.addAll(of(root, ObjectNames.of(ingress.key(), "tls" + all.size())));
+                warnOfOtherServices(root.main().path());
             } catch (UnresolvedException e) {
                 warnings.add(Contribution.Passthrough.refusal(share.host(), String.valueOf(e.getMessage())));
             }
@@ -81,6 +82,16 @@ record SslPassthrough(Inputs inputs, Ingress ingress, Backends backends, RouteMe
             }
         }
         return all;
+    }
+
+    private void warnOfOtherServices(IngressPath root) {
+        inputs.get(new ServedIngresses.OnHost(root.host())).ingresses().stream()
+                .filter(each -> each.namespace().equals(ingress.namespace()))
+                .flatMap(each -> each.paths(root.host()).stream())
+                .filter(path -> !path.isChallenge() && !path.service().equals(root.service()))
+                .findFirst()
+                .ifPresent(path -> warnings.add("while TLS is passed through, the Service " + root.service()
+                        + " also gets the requests for " + path.describe()));
     }
 
     /** The source ranges as keys of a match. TLS ends here for the other clients, which then get 403. */

@@ -65,7 +65,7 @@ record ExternalName(String name, int port, boolean isListed) {
             return !FORBIDDEN.contains(address)
                     && (target.isListed || !PRIVATE.contains(address))
                     && !own.contains(address, target.port)
-                    && !own.contains(address, checkPort);
+                    && (checkPort == 0 || !own.contains(address, checkPort));
         }
     }
 
