@@ -30,9 +30,7 @@ public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
             Set<InetAddress> addresses = new HashSet<>(inputs.machine().addresses());
             addresses.addAll(settings.addresses());
             List<String> published = new ArrayList<>(inputs.get(new PublishedAddresses()));
-            if (published.isEmpty()) {
-                published.addAll(PublishedAddresses.clusterIps(inputs, settings.publishService()));
-            }
+            published.addAll(PublishedAddresses.clusterIps(inputs, settings.publishService()));
             Set<Integer> ports = new HashSet<>();
             for (GatewayService service : inputs.get(new GatewayService.FindAll())) {
                 published.addAll(service.addresses());
@@ -40,10 +38,7 @@ public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
                 ports.addAll(service.privatePorts().values());
             }
             if (settings.publishService() != null) {
-                Stream.ofNullable(inputs.object(settings.publishService()))
-                        .flatMap(
-                                service -> service.json().at("/spec/clusterIPs").valueStream())
-                        .forEach(address -> published.add(address.asText()));
+
                 ServicePool.slices(inputs, settings.publishService()).stream()
                         .flatMap(slice -> slice.findValues("addresses").stream())
                         .flatMap(JsonNode::valueStream)
