@@ -19,6 +19,10 @@ class:
   name: millrace               # of the IngressClass and the GatewayClass; each release needs its own
   default: false               # also take Ingresses that name no class
 
+# The values of the annotation auth-url that Ingresses of every namespace may use, without their queries. Each is the URL
+# of a Service, or { url: "https://sso.example.com/oauth2/auth", service: "http://oauth2-proxy.auth.svc:4180" }.
+sharedLogins: []               # such as [ "http://authelia.auth.svc.cluster.local/api/authz/auth-request" ]
+
 # The address families of the pods, the primary one first.
 ipFamilies: [ IPv4 ]
 

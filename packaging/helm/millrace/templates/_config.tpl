@@ -50,6 +50,10 @@ remove: [ X-Forwarded-Port, Proxy ]
   {{- end }}
 {{- end }}
 {{- $config := mergeOverwrite (include "millrace.defaults" . | fromYaml) (omit $extra "listeners") }}
+{{- range .Values.sharedLogins }}
+  {{- $listed := get $config.kubernetes.ingress "shared-logins" | default list }}
+  {{- $_ := set $config.kubernetes.ingress "shared-logins" (append $listed (ternary (dict "url" .) . (kindIs "string" .))) }}
+{{- end }}
 {{- range $config.listeners }}
   {{- $more := get ($.Values.listeners | default dict) .name | default dict }}
   {{- range $key := keys . }}

@@ -56,7 +56,7 @@ class ArchitectureTest {
             backend.name backend.health backend.pool backend.balance backend.session backend.upstream backend.overload
             net.egress net.proxyprotocol net.quic net.tls net.tls.keys net.tls.hello net.bandwidth net.socket net.transfer net.loop
             stats.metrics stats.tally stats.outcome stats.trace
-            config.ConfigReader config.include
+            config.ConfigReader config.include config.foreign
             config.spec config.route config config.policy config.tls config.value config.schema
                 config.ConfigProblem""".split("\\s+"));
 

@@ -1,9 +1,9 @@
 package io.millrace.proxy.feature.importer;
 
+import io.millrace.proxy.config.foreign.ImportException;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.Harmless;
-import io.millrace.proxy.feature.importer.core.ImportException;
 import io.millrace.proxy.feature.importer.core.ImportResult;
 import java.io.PrintWriter;
 import java.nio.file.Path;

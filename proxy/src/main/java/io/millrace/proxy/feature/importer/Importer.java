@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.importer;
 
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.ImportException;
+import io.millrace.proxy.config.foreign.SourceFile;
 import io.millrace.proxy.feature.importer.core.Dialect;
-import io.millrace.proxy.feature.importer.core.Directive;
-import io.millrace.proxy.feature.importer.core.ImportException;
 import io.millrace.proxy.feature.importer.core.ImportResult;
-import io.millrace.proxy.feature.importer.core.SourceFile;
 import io.millrace.proxy.feature.importer.core.SourceFiles;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.haproxy.HaproxyDialect;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.importer;
 
-import io.millrace.proxy.feature.importer.core.SourceFile;
+import io.millrace.proxy.config.foreign.SourceFile;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;

@@ -106,7 +106,7 @@ final class KubernetesSpec {
             "Hosts that some namespaces own together. On other hosts, the namespace that came first wins");
     private static final Key<Values> INGRESS = Key.optional(
             "ingress",
-            new Section(List.of(LISTENERS, DEFAULT_CERTIFICATE, HOSTS, AUTH_URLS)),
+            new Section(List.of(LISTENERS, DEFAULT_CERTIFICATE, HOSTS, AUTH_URLS, SharedLoginsSpec.KEY)),
             "none",
             "Serve Ingresses");
     private static final Key<List<Located<Cidr>>> ADDRESSES = Key.optional(
@@ -244,6 +244,7 @@ final class KubernetesSpec {
     }
 
     private static void checkAuthUrls(Values ingress, Values root, Reading reading) {
+        SharedLoginsSpec.check(ingress, reading);
         List<Located<Values>> urls = CrossChecks.present(ingress.items(AUTH_URLS));
         CrossChecks.refuseRepeated("url", CrossChecks.said(urls, AUTH_URL), url -> url, reading);
         List<String> pools = CrossChecks.said(CrossChecks.present(root.items(ConfigSpec.POOLS)), PoolSpec.NAME).stream()
@@ -287,7 +288,12 @@ final class KubernetesSpec {
                         : RegistrySpec.namespaceOfPod(keys, published == null ? "default" : published.namespace()),
                 published,
                 new KubernetesConfig.IngressConfig(
-                        listeners, ingress.of(DEFAULT_CERTIFICATE), maxBodies, authPools, namespacesByHost(ingress)),
+                        listeners,
+                        ingress.of(DEFAULT_CERTIFICATE),
+                        maxBodies,
+                        authPools,
+                        SharedLoginsSpec.build(ingress),
+                        namespacesByHost(ingress)),
                 keys.items(ADDRESSES).stream()
                         .flatMap(block -> hosts(block.value()))
                         .distinct()

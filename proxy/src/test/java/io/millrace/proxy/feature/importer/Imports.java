@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.importer;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
-import io.millrace.proxy.feature.importer.core.ImportException;
+import io.millrace.proxy.config.foreign.ImportException;
 import io.millrace.proxy.feature.importer.core.ImportResult;
 import java.io.IOException;
 import java.nio.file.Files;

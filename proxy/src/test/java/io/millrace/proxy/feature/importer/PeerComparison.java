@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.importer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.feature.importer.core.ImportException;
+import io.millrace.proxy.config.foreign.ImportException;
 import io.millrace.proxy.feature.importer.core.ImportResult;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;

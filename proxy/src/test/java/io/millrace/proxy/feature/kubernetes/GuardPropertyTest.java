@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.feature.kubernetes.ingress.Ingresses;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,13 @@ class GuardPropertyTest {
     private static final String[] HOSTS = {HOST, HOST, "*.bank.test", "*.test", ""};
     private static final String[] HOST_GUARDS = {
         "auth-tls-secret=ca", "server-snippet=deny all", "proxy-ssl-secret=ca", "ssl-ciphers=HIGH"
+    };
+    private static final String[] SNIPPETS = {
+        "server-snippet=return 302 https://guest.example$request_uri;",
+        "server-snippet=allow all;location ^~ /admin { return 200;}",
+        "server-snippet=rewrite ^ /admin/users last;",
+        "configuration-snippet=rewrite ^ /admin/users last;",
+        "satisfy=any; configuration-snippet=allow all;"
     };
     private static final List<String> PATHS = List.of("/admin", "/admin/", "/admin/users", "/adminx", "/", "/api");
 
@@ -188,6 +196,62 @@ class GuardPropertyTest {
         });
     }
 
+    @Test
+    void aServerSnippetGuardsItsHostWhateverElseIsThere() {
+        forEachSeed(SEEDS, () -> {
+            TestCluster cluster = Tenants.cluster(STORE_BYTES);
+            String host = any(HOSTS);
+            String guard = any("location ~ ^/admin/ { deny all;}", "if ($uri ~ users) { return 403;}", "deny all;");
+            List<String> own = new ArrayList<>(List.of(
+                    ingress(
+                            "bank/whole",
+                            host,
+                            any("", "auth-type=basic; ") + "server-snippet=" + guard,
+                            "Prefix /other app"),
+                    ingress(
+                            "bank/open",
+                            host,
+                            any("", "use-regex=true", "server-snippet=add_header A b;"),
+                            "Prefix " + any("/", "/admin", "/api") + " app")));
+            Collections.shuffle(own, random);
+            own.forEach(cluster::apply);
+            cluster.recordHosts().apply(change("Ingress", host));
+            String outcome = new Outcomes(cluster.translate()).of(HOST, "/admin/users");
+            check(outcome.equals(Outcomes.CLOSED) || outcome.equals("bank.app guarded"), guard + " holds");
+        });
+    }
+
+    @Test
+    void onlyTheListedLoginUrlLeadsIntoAnotherNamespace() {
+        TestCluster cluster = new TestCluster("", "shared-logins: [ { url: 'http://sso.bank.svc/check' } ]")
+                .apply(Ingresses.CLASS, service("bank/sso"), service("bank/app"), service("guest/app"));
+        forEachSeed(5 * SEEDS, () -> {
+            String url = any("http", "http", "https") + "://" + any("sso", "sso", "app") + ".bank.svc"
+                    + any("", ".cluster.local") + any("", ":80")
+                    + any(
+                            "/check",
+                            "/check?a=$request_uri",
+                            "/",
+                            "/check/../users",
+                            "/check$request_uri",
+                            "$request_uri");
+            String annotation = any(
+                    "auth-url=" + url,
+                    "auth-url=" + url,
+                    "mirror-target=" + url,
+                    "default-backend=bank/sso",
+                    "configuration-snippet=proxy_pass " + url + ";");
+            Translation translation = cluster.apply(ingress("guest/x", HOST, annotation, "Prefix / app"))
+                    .translate();
+            check(
+                    translation.config().pools().stream()
+                                    .anyMatch(pool -> pool.name().startsWith("bank."))
+                            == annotation.matches("auth-url=http://sso[^/]*/check(\\?.*)?"),
+                    "the list decides");
+            check(!new Outcomes(translation).of(HOST, "/").startsWith("bank"), "it is no backend");
+        });
+    }
+
     /** A change after which the bank's object is refused, or over one of the limits. */
     private String breakage(String own, boolean byRoute, String host) {
         return switch (random.nextInt(byRoute ? 2 : 5)) {
@@ -219,6 +283,8 @@ class GuardPropertyTest {
                                 "",
                                 "use-regex=true",
                                 "app-root=/x",
+                                any(SNIPPETS),
+                                any(SNIPPETS),
                                 "canary=true; canary-weight=100",
                                 any(HOST_GUARDS)),
                         path)

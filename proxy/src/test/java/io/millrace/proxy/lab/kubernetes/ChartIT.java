@@ -56,6 +56,7 @@ class ChartIT {
     void extraConfigurationIsMergedAndIpv6IsBracketed() throws Exception {
         Map<String, JsonNode> objects = render("""
                 ipFamilies: [ IPv6, IPv4 ]
+                sharedLogins: [ "http://a.b.svc/c", { url: "https://sso.test/c", service: "http://a.b.svc:81" } ]
                 listeners: { secure: { tls: { hsts: "on" }, buffering: { response: "off" }, path-form: decoded } }
                 config:
                   node: { memory-budget: 16000000 }
@@ -68,6 +69,8 @@ class ChartIT {
                 .containsExactly("[::]:80", "[::]:443", "5432");
         assertThat(config(objects).at("/kubernetes/pool-defaults/overload").asText())
                 .isEqualTo("false");
+        assertThat(config(objects).at("/kubernetes/ingress/shared-logins").findValuesAsText("url"))
+                .containsExactly("http://a.b.svc/c", "https://sso.test/c");
         check(objects, "2001:db8::1");
     }
 

@@ -90,7 +90,7 @@ class GuardsIT {
         pod.https().expectCertificate("bank.test", own);
         pod.http().expect("""
                 mtls.test/api -> 503
-                snippet.test/metrics -> 503
+                snippet.test/metrics -> 403
                 regex.test/admin/users -> 403
                 regex.test/ -> shop
                 types.test/admin/users -> 403

@@ -122,7 +122,8 @@ class LifeCycleIT {
     @Order(3)
     void anIngressWithASnippetFailsAloneAndGetsAnEvent() throws Exception {
         underLoad(() -> {
-            apply(Shop.ingress("snippet", "shop", "nginx.ingress.kubernetes.io/server-snippet: 'deny all;'"));
+            apply(Shop.ingress(
+                    "snippet", "shop", "nginx.ingress.kubernetes.io/server-snippet: 'auth_request /check;'"));
             eventually(() -> assertThat(
                             api().get("/api/v1/namespaces/shop/events?fieldSelector=involvedObject.name=snippet")
                                     .findValuesAsText("message"))

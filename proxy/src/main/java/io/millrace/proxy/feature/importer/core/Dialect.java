@@ -1,5 +1,8 @@
 package io.millrace.proxy.feature.importer.core;
 
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.ImportException;
+import io.millrace.proxy.config.foreign.SourceFile;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

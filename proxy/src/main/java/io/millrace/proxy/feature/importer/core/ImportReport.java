@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.importer.core;
 
+import io.millrace.proxy.config.foreign.Directive;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
-import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
-import io.millrace.proxy.feature.importer.core.Directive;
-import io.millrace.proxy.feature.importer.core.ImportException;
-import io.millrace.proxy.feature.importer.core.SourceFile;
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.ImportException;
+import io.millrace.proxy.config.foreign.SourceFile;
 import io.millrace.proxy.feature.importer.core.SystemFiles;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.nio.file.Files;

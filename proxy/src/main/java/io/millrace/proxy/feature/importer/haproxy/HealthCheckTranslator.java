@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
 import com.google.re2j.Pattern;
-import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.time.Duration;
 import java.util.List;

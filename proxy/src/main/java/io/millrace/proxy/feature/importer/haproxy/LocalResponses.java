@@ -1,10 +1,10 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
+import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.value.EditableHeaders;
 import io.millrace.proxy.config.value.UrlParts;
 import io.millrace.proxy.config.value.WholeResponse;
-import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
-import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.config.foreign.Directive;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;

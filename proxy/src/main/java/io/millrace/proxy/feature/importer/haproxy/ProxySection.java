@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
-import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.config.foreign.Directive;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
+import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.value.Cidr;
-import io.millrace.proxy.feature.importer.core.Directive;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

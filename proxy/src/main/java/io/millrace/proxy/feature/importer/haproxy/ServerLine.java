@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.CookieConfig;
-import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.config.foreign.Directive;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
+import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.tls.TlsAlgorithmLists;
-import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.TlsAlgorithms;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.millrace.proxy.feature.importer.keepalived;
 
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.ImportException;
+import io.millrace.proxy.config.foreign.SourceFile;
 import io.millrace.proxy.feature.importer.core.Dialect;
-import io.millrace.proxy.feature.importer.core.Directive;
-import io.millrace.proxy.feature.importer.core.ImportException;
-import io.millrace.proxy.feature.importer.core.SourceFile;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.ArrayList;
 import java.util.List;

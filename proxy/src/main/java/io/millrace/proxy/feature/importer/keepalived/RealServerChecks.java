@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.importer.keepalived;
 
+import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.ha.HaConfig;
-import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.time.Duration;

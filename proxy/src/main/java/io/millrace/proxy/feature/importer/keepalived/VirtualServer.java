@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.importer.keepalived;
 
+import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.forwarding.ForwardingFeature;
-import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.net.InetAddress;

@@ -1,6 +1,8 @@
 package io.millrace.proxy.feature.importer.nginx;
 
-import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.NginxParser;
+import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.FileAttempt;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Split;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.importer.nginx;
 
-import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.config.foreign.Directive;
 import org.jspecify.annotations.NullMarked;
 
 /** How nginx responds to a flow, and the directive that makes it do so. */

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.importer.nginx;
 
+import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.value.Cidr;
 import io.millrace.proxy.config.value.IpLiteral;
-import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.ArrayList;

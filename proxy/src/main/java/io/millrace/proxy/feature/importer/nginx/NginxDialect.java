@@ -1,9 +1,9 @@
 package io.millrace.proxy.feature.importer.nginx;
 
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.ImportException;
+import io.millrace.proxy.config.foreign.SourceFile;
 import io.millrace.proxy.feature.importer.core.Dialect;
-import io.millrace.proxy.feature.importer.core.Directive;
-import io.millrace.proxy.feature.importer.core.ImportException;
-import io.millrace.proxy.feature.importer.core.SourceFile;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class NginxDialect implements Dialect {
         for (SourceFile file : files) {
             // A file that is named beside the nginx.conf that includes it is read once.
             if (!hasFile(directives, file)) {
-                directives.addAll(NginxParser.parse(file, out));
+                directives.addAll(NginxFiles.parse(file, out));
             }
         }
         return directives;

@@ -1,8 +1,9 @@
 package io.millrace.proxy.feature.importer.nginx;
 
-import io.millrace.proxy.feature.importer.core.Directive;
-import io.millrace.proxy.feature.importer.core.ImportException;
-import io.millrace.proxy.feature.importer.core.SourceFile;
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.ImportException;
+import io.millrace.proxy.config.foreign.Pcre;
+import io.millrace.proxy.config.foreign.SourceFile;
 import io.millrace.proxy.feature.importer.core.SourceFiles;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.nio.file.Files;

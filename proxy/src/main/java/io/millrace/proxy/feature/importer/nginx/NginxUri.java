@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.importer.nginx;
 
-import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Group;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Literal;

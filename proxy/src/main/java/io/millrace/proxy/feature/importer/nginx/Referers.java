@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.importer.nginx;
 
+import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Variable;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Split;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Valued;

@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.importer.nginx;
 
-import io.millrace.proxy.feature.importer.core.Directive;
+import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.nginx.FlowEnding.Kind;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Group;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Deferred;

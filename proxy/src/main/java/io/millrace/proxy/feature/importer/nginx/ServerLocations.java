@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.importer.nginx;
 
+import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.importer.nginx;
 
 import com.google.re2j.Pattern;
+import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.config.route.PathRegexes;
 import java.util.List;
 import java.util.Locale;

@@ -2,8 +2,9 @@ package io.millrace.proxy.feature.importer.nginx;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.config.value.IpLiteral;
-import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Group;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Rest;
 import io.millrace.proxy.feature.importer.nginx.RequestCheck.Subject;

@@ -1,7 +1,9 @@
 package io.millrace.proxy.feature.importer.nginx;
 
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.NginxParser;
+import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.config.value.Cidr;
-import io.millrace.proxy.feature.importer.core.Directive;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Split;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Valued;
 import java.util.ArrayList;

@@ -56,6 +56,7 @@ public final class ApiObject {
                 .asText();
         boolean redirects = metadata.path("annotations").has("nginx.ingress.kubernetes.io/from-to-www-redirect");
         this.derivedBytes = (redirects ? 2 : 1) * derivedBytes(key.kind(), whole.path("spec"))
+                + snippetBytes(whole.at("/metadata/annotations"))
                 + REFERENCE_BYTES
                         * aliases.chars()
                                 .filter(each -> each == ',' || each <= ' ')
@@ -138,6 +139,16 @@ public final class ApiObject {
                                         .sum();
             default -> 0;
         };
+    }
+
+    /** A short directive takes many times its length once it is parsed, and a snippet has at most 256. */
+    private static long snippetBytes(JsonNode annotations) {
+        return annotations
+                .propertyStream()
+                .filter(each -> each.getKey().endsWith("-snippet"))
+                .mapToLong(each -> Math.min(
+                        256 * REFERENCE_BYTES, 32L * each.getValue().asText().length()))
+                .sum();
     }
 
     /** Each route of a wildcard has a regular expression for it. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,11 +21,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param values by name, without the prefix. A guard with the old prefix keeps its whole name
  * @param warnings about those that are ignored
+ * @param snippets those that could be read, by name
+ * @param snippetProblems why the others could not
  */
 @NullMarked
-record Annotations(Map<String, String> values, List<String> warnings) {
+record Annotations(
+        Map<String, String> values,
+        List<String> warnings,
+        Map<String, Snippet> snippets,
+        Map<String, String> snippetProblems) {
 
-    static final Annotations NONE = new Annotations(Map.of(), List.of());
+    static final Annotations NONE = new Annotations(Map.of());
 
     private static final String OLD_PREFIX = "ingress.kubernetes.io/";
     private static final String PREFIX = "nginx." + OLD_PREFIX;
@@ -46,7 +53,6 @@ record Annotations(Map<String, String> values, List<String> warnings) {
     private static final List<String> UNSUPPORTED_GUARDS = words("""
             auth-tls-secret proxy-ssl-secret ssl-ciphers
             enable-modsecurity enable-owasp-core-rules modsecurity-snippet enable-global-auth auth-proxy-set-headers
-            configuration-snippet server-snippet auth-snippet
             """);
 
     static final List<String> SUPPORTED = words("""
@@ -65,6 +71,10 @@ record Annotations(Map<String, String> values, List<String> warnings) {
             auth-url auth-method auth-signin auth-signin-redirect-param auth-response-headers
             enable-cors cors-allow-origin cors-allow-methods cors-allow-headers cors-expose-headers
             cors-allow-credentials cors-max-age
+            configuration-snippet server-snippet auth-snippet satisfy limit-rate limit-rate-after
+            x-forwarded-prefix proxy-cookie-path proxy-cookie-domain proxy-redirect-from proxy-redirect-to
+            proxy-next-upstream proxy-next-upstream-tries mirror-target mirror-request-body
+            custom-http-errors disable-proxy-intercept-errors default-backend
             """);
 
     /** They tune nginx or its telemetry. Ignoring them admits no request that nginx would refuse. */
@@ -76,7 +86,7 @@ record Annotations(Map<String, String> values, List<String> warnings) {
             session-cookie-conditional-samesite-none session-cookie-hash auth-cache-key auth-cache-duration
             auth-keepalive auth-keepalive-requests auth-keepalive-timeout auth-always-set-cookie
             auth-keepalive-share-vars opentelemetry-operation-name opentelemetry-trust-incoming-span
-            opentracing-trust-incoming-span modsecurity-transaction-id relative-redirects
+            opentracing-trust-incoming-span modsecurity-transaction-id relative-redirects connection-proxy-header
             """);
 
     /** With these values they ask for nothing. */
@@ -85,6 +95,10 @@ record Annotations(Map<String, String> values, List<String> warnings) {
             from-to-www-redirect=false proxy-ssl-verify=off satisfy=all
             proxy-ssl-server-name=off use-port-in-redirects=false
             """));
+
+    Annotations(Map<String, String> values) {
+        this(values, List.of(), Map.of(), Map.of());
+    }
 
     static List<String> words(String text) {
         return List.of(text.strip().split("\\s+"));
@@ -110,10 +124,39 @@ record Annotations(Map<String, String> values, List<String> warnings) {
                         + (isCurrent ? ", because it is not supported" : " (expected: the prefix " + PREFIX + ")"));
             }
         });
+        Map<String, Snippet> snippets = new HashMap<>();
+        Map<String, String> problems = new TreeMap<>();
+        for (String name : Snippet.NAMES) {
+            try {
+                if (values.containsKey(name)) {
+                    snippets.put(name, SnippetReader.read(name, values.get(name), warnings));
+                }
+            } catch (InvalidException e) {
+                problems.put(name, String.valueOf(e.getMessage()));
+            }
+        }
+        snippets.getOrDefault(Snippet.OF_PATH, Snippet.NONE).settings().forEach(values::putIfAbsent);
         TuningValues.dropInvalid(values, warnings);
         return values.isEmpty() && warnings.isEmpty()
                 ? NONE
-                : new Annotations(values, warnings.stream().limit(MAX_WARNINGS).toList());
+                : new Annotations(
+                        values, warnings.stream().limit(MAX_WARNINGS).toList(), Map.copyOf(snippets), problems);
+    }
+
+    /** With the valid ones of these values where it has none of its own. */
+    Annotations withDefaults(Map<String, String> defaults) {
+        if (defaults.isEmpty()) {
+            return this;
+        }
+        Map<String, String> all = new TreeMap<>(defaults);
+        TuningValues.dropInvalid(all, new ArrayList<>());
+        all.putAll(values);
+        return new Annotations(all, warnings, snippets, snippetProblems);
+    }
+
+    /** Also empty if it is refused, so {@link #requireSupported} must be called too. */
+    Snippet snippet(String name) {
+        return snippets.getOrDefault(name, Snippet.NONE);
     }
 
     private static boolean asksForNothing(String name, String text) {
@@ -123,7 +166,10 @@ record Annotations(Map<String, String> values, List<String> warnings) {
     }
 
     private static boolean isGuard(String name) {
-        return GUARDS.contains(name) || UNSUPPORTED_GUARDS.contains(name) || name.startsWith(OLD_PREFIX);
+        return GUARDS.contains(name)
+                || Snippet.NAMES.contains(name)
+                || UNSUPPORTED_GUARDS.contains(name)
+                || name.startsWith(OLD_PREFIX);
     }
 
     void requireSupported() throws InvalidException {
@@ -138,24 +184,28 @@ record Annotations(Map<String, String> values, List<String> warnings) {
             if (name.startsWith(OLD_PREFIX)) {
                 throw new InvalidException(
                         "the annotation " + name + " is not supported (expected: the prefix " + PREFIX + ")");
+            } else if (snippetProblems.containsKey(name)) {
+                throw new InvalidException(snippetProblems.get(name));
             } else if (UNSUPPORTED_GUARDS.contains(name)) {
                 throw new InvalidException("the annotation " + PREFIX + name + " is not supported");
             }
         }
     }
 
-    /** The name of one that guards the whole host; null if there is none. Millrace supports none of them. */
+    /** The name of an unsupported one that guards the whole host; null if there is none. */
     @Nullable
     String hostGuard() {
         return Stream.concat(HOST_CERTIFICATE_GUARDS.stream(), isTrue("canary") ? Stream.empty() : HOST_GUARDS.stream())
                 .filter(name -> !text(name, text(OLD_PREFIX + name)).isEmpty())
+                .filter(name -> !snippets.containsKey(name))
                 .findFirst()
                 .orElse(null);
     }
 
     /** Whether one of them decides who is admitted, or might. */
     boolean mayGuard() {
-        return values.keySet().stream().anyMatch(Annotations::isGuard);
+        return values.keySet().stream().anyMatch(name -> isGuard(name) && !snippets.containsKey(name))
+                || snippet(Snippet.OF_PATH).mayGuard();
     }
 
     boolean has(String name) {

@@ -1,11 +1,14 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
+import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.ServicePool;
+import io.millrace.proxy.feature.kubernetes.model.ServiceUrl;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +56,29 @@ final class Backends {
             throw new UnresolvedException("InvalidKind", "its backend is not a Service");
         }
         return pool(ingress.namespace(), path.service(), path.port(), keys);
+    }
+
+    String pool(ServiceUrl url) throws InvalidException, UnresolvedException {
+        return pool(
+                url.namespace(), url.name(), IntNode.valueOf(url.port()), url.tls() ? ProxyAnnotations.TLS : Map.of());
+    }
+
+    /** Only for a Service that the operator has listed, which needs no ReferenceGrant. */
+    String sharedLogin(ServiceUrl url) throws InvalidException, UnresolvedException {
+        var there = new Backends(inputs, new ObjectKey(ingress.kind(), url.namespace(), ingress.name()));
+        String name = there.pool(url);
+        pools.addAll(there.pools);
+        return name;
+    }
+
+    /** The pool for the first port of a Service in the namespace of the Ingress. */
+    String firstPort(String service, Map<String, Object> keys) throws InvalidException, UnresolvedException {
+        var key = new ObjectKey(ObjectKind.SERVICE, ingress.namespace(), service);
+        return pool(
+                key.namespace(),
+                service,
+                References.follow(inputs, ingress, key).json().at("/spec/ports/0/port"),
+                keys);
     }
 
     String pool(String namespace, String service, JsonNode port, Map<String, Object> keys)

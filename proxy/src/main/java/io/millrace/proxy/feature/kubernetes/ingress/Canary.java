@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Which requests of a path go to its canary: by header, then by cookie, then by weight. */
@@ -38,7 +39,10 @@ final class Canary {
         Annotations own = canary.ingress().annotations;
         Annotations main = claim.main().ingress().annotations;
         own.requireSupported();
-        for (String name : Annotations.GUARDS) {
+        for (String name : Stream.concat(
+                        Annotations.GUARDS.stream(),
+                        Snippet.NAMES.stream().filter(each -> own.snippet(each).mayGuard()))
+                .toList()) {
             if (own.has(name) && !own.text(name).equals(main.text(name))) {
                 throw new InvalidException("its annotation " + name + " differs from that of "
                         + claim.main().ingress().key() + ", whose guards it would get");

@@ -37,6 +37,8 @@ final class HostConflicts {
     private static final class Tenant {
         final int position;
         boolean usesRegex;
+        Snippet serverSnippet = Snippet.NONE;
+        final List<Snippet> snippets = new ArrayList<>();
 
         @Nullable
         String problem;
@@ -47,6 +49,8 @@ final class HostConflicts {
             this.position = position;
         }
     }
+
+    private static final int MAX_SERVER_SNIPPETS = 16;
 
     private final Inputs inputs;
     private final String host;
@@ -75,6 +79,7 @@ final class HostConflicts {
         }
         all.stream().filter(each -> each.hostProblem != null).forEach(each -> tenant(each).problem = each.hostProblem);
         mains.forEach(ingress -> entries(ingress).forEach(this::addPath));
+        mains.forEach(this::addServerSnippet);
         all.stream().filter(each -> each.isCanary).flatMap(this::entries).forEach(this::addCanary);
 
         if (tenants.size() > 1) {
@@ -82,7 +87,13 @@ final class HostConflicts {
         }
         Map<Ingress, List<Claim>> claims = new HashMap<>();
         for (Entry entry : served) {
-            Claim claim = new Claim(entry, canaries.get(entry), Tier.ofIngress(host, position(entry)), rank(entry));
+            Claim claim = new Claim(
+                    entry,
+                    canaries.get(entry),
+                    Tier.ofIngress(host, position(entry)),
+                    rank(entry),
+                    tenant(entry.ingress()).serverSnippet,
+                    tenant(entry.ingress()).usesRegex);
             Stream.concat(Stream.of(entry), Stream.ofNullable(claim.canary()))
                     .forEach(each -> claims.computeIfAbsent(each.ingress(), unused -> new ArrayList<>())
                             .add(claim));
@@ -160,6 +171,28 @@ final class HostConflicts {
         served.add(entry);
     }
 
+    /** ingress-nginx takes only the oldest. Here all count, so that no order of creation loses a guard. */
+    private void addServerSnippet(Ingress ingress) {
+        Tenant tenant = tenant(ingress);
+        Snippet snippet = ingress.annotations.snippet(Snippet.OF_HOST);
+        if (snippet.equals(Snippet.NONE) || tenant.snippets.contains(snippet)) {
+            return;
+        }
+        if (tenant.snippets.size() < MAX_SERVER_SNIPPETS) {
+            tenant.snippets.add(snippet);
+            tenant.serverSnippet = inputs.get(new Snippet.Join(List.copyOf(tenant.snippets)));
+        } else {
+            tenant.problem = "its host has more than " + MAX_SERVER_SNIPPETS + " different server-snippets";
+        }
+        // The rules also cover the paths that no Ingress names, so later tenants get none of them.
+        if ((snippet.mayGuard() || tenant.problem != null)
+                && !tenant.byPlace.containsKey("")
+                && tenant.byPlace.getOrDefault("/", List.of()).stream()
+                        .noneMatch(each -> each.path().text().equals("/"))) {
+            addPath(new Entry(ingress, IngressPath.rest(host)));
+        }
+    }
+
     private void addCanary(Entry canary) {
         Entry main = tenant(canary.ingress()).byPlace.getOrDefault(canary.path().place(), List.of()).stream()
                 .filter(each -> sameNamespace(each, canary) && sameRequests(each.path(), canary.path()))
@@ -187,7 +220,9 @@ final class HostConflicts {
 
     private int position(Entry entry) {
         // The backend for unknown hosts claims no path.
-        boolean isLast = host.isEmpty() && entry.path().type() == IngressPath.Type.DEFAULT;
+        boolean isLast = host.isEmpty()
+                && entry.path().type() == IngressPath.Type.DEFAULT
+                && !tenant(entry.ingress()).serverSnippet.mayGuard();
         return tenant(entry.ingress()).position + (isLast ? Tier.LAST / 2 : 0);
     }
 

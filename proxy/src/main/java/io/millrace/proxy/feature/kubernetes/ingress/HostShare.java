@@ -29,8 +29,32 @@ record HostShare(
     /** A path with its Ingress. */
     record Entry(Ingress ingress, IngressPath path) {}
 
-    /** A path that is served, with its rank within its tier. */
-    record Claim(Entry main, @Nullable Entry canary, Tier tier, long rank) {}
+    /**
+     * A path that is served, with its rank within its tier.
+     *
+     * @param serverSnippet that of all Ingresses of its tenant on the host
+     * @param usesRegex whether ingress-nginx reads the host's paths as expressions
+     */
+    record Claim(Entry main, @Nullable Entry canary, Tier tier, long rank, Snippet serverSnippet, boolean usesRegex) {
+
+        /** Whether it has no backend, and only brings unmatched requests to the server-snippet. */
+        boolean isRest() {
+            return serverSnippet.mayGuard()
+                    && main.path().equals(IngressPath.rest(main.path().host()));
+        }
+
+        /** cert-manager can add its path to the application's own Ingress, and the CA has no credentials. */
+        Annotations annotations() {
+            return main.path().isSolver() || isRest()
+                    ? Annotations.NONE
+                    : main.ingress().annotations.withDefaults(serverSnippet.settings());
+        }
+
+        /** The server-snippet that applies to it. */
+        Snippet ofHost() {
+            return main.path().isSolver() ? Snippet.NONE : serverSnippet;
+        }
+    }
 
     /** A change of another Ingress on the host stops at this step, unless it affects this one. */
     record Find(Ingress ingress, String host) implements Inputs.Query<HostShare> {

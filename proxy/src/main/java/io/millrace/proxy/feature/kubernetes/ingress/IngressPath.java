@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.config.schema.Refused;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -168,6 +169,21 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
         return covers(path)
                 || (!PLAIN.matcher(text).matches()
                         && path.toLowerCase(Locale.ROOT).startsWith(literalStart()));
+    }
+
+    /** What its requests have in common. An expression ignores case, so its start is not known. */
+    KnownPath known() {
+        return KnownPath.of(type == Type.REGEX ? "" : start(), type == Type.EXACT);
+    }
+
+    /** An expression for its requests. */
+    String regex() {
+        return switch (type) {
+            case DEFAULT, TEXT -> "^" + Pcre.quote(start());
+            case EXACT -> "^" + Pcre.quote(text) + "$";
+            case PREFIX -> text.equals("/") ? "^" : "^" + Pcre.quote(start()) + "(?:/|$)";
+            case REGEX -> "(?i)^" + text;
+        };
     }
 
     /** The keys of a route's match. */

@@ -230,7 +230,9 @@ public final class IngressTranslator {
         for (ListenerConfig listener : inputs.ingressListeners()) {
             add(
                     listener,
-                    PathRoutes.route(root.match(), new UrlAnnotations(ingress.annotations).appRoot()),
+                    PathRoutes.route(
+                            root.match(),
+                            new UrlAnnotations(ingress.annotations, new HostShare.Entry(ingress, root)).appRoot()),
                     new Place(Tier.ofIngress(share.host(), 0), FIRST_RANK, ""),
                     true);
         }

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.config.value.Cidr;
-import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import java.util.ArrayList;
@@ -19,25 +19,18 @@ record LimitAnnotations(Annotations annotations, ObjectKey ingress) {
     private static final long DEFAULT_BODY_BYTES = 1 << 20;
     private static final int MAX_BLOCKS = 1000;
 
-    Map<String, Object> access() throws InvalidException {
+    /** In the order of ingress-nginx. As there, the host's rules count only for a path without any. */
+    SourceRules sources(Snippet ofHost) throws InvalidException {
+        List<SourceRules.Rule> rules = new ArrayList<>();
         List<Cidr> allow = blocks(either("allowlist-source-range", "whitelist-source-range"));
-        List<Cidr> deny = blocks("denylist-source-range");
-        if (allow.isEmpty()) {
-            return deny.isEmpty() ? Map.of() : Map.of("access", Map.of("deny", texts(deny)));
-        }
-        // In nginx any denied block wins, and in Millrace the longest prefix.
-        List<Cidr> left = allow.stream()
-                .filter(block -> deny.stream().noneMatch(other -> covers(other, block)))
-                .toList();
-        return Map.of(
-                "access",
-                left.isEmpty()
-                        ? Map.of("deny", List.of("0.0.0.0/0", "::/0"))
-                        : Map.of("allow", texts(left), "deny", texts(deny)));
+        blocks("denylist-source-range").forEach(block -> rules.add(new SourceRules.Rule(block, false)));
+        allow.forEach(block -> rules.add(new SourceRules.Rule(block, true)));
+        rules.addAll(allow.isEmpty() ? annotations.snippet(Snippet.OF_PATH).access() : SourceRules.rules("all", false));
+        return new SourceRules(rules.isEmpty() ? ofHost.access() : rules);
     }
 
     List<String> exemptSources() throws InvalidException {
-        return texts(blocks(either("limit-allowlist", "limit-whitelist")));
+        return SourceRules.texts(blocks(either("limit-allowlist", "limit-whitelist")));
     }
 
     private String either(String name, String alias) throws InvalidException {
@@ -54,35 +47,10 @@ record LimitAnnotations(Annotations annotations, ObjectKey ingress) {
             throw annotations.invalid(name, expected);
         }
         try {
-            return items.stream().map(LimitAnnotations::block).distinct().toList();
+            return items.stream().map(SourceRules::block).distinct().toList();
         } catch (IllegalArgumentException e) {
             throw annotations.invalid(name, expected);
         }
-    }
-
-    /** As in ingress-nginx, 10.1.2.3/8 means 10.0.0.0/8. */
-    private static Cidr block(String text) {
-        String[] parts = text.split("/", 2);
-        return parts.length == 2 && parts[1].matches("[0-9]{1,3}")
-                ? widened(Cidr.parse(parts[0]), Integer.parseInt(parts[1]))
-                : Cidr.parse(text);
-    }
-
-    private static Cidr widened(Cidr block, int prefixBits) {
-        byte[] bytes = block.network().getAddress();
-        for (int at = prefixBits / Byte.SIZE; at < bytes.length; at++) {
-            bytes[at] = (byte) (bytes[at] & (0xff00 >> Math.max(0, prefixBits - at * Byte.SIZE)));
-        }
-        return new Cidr(IpLiteral.ofBytes(bytes), prefixBits);
-    }
-
-    private static boolean covers(Cidr outer, Cidr inner) {
-        return outer.prefixBits() <= inner.prefixBits()
-                && widened(inner, outer.prefixBits()).equals(outer);
-    }
-
-    private static List<String> texts(List<Cidr> blocks) {
-        return blocks.stream().map(Cidr::toString).toList();
     }
 
     /** The listener's own limit, if it has one, is both the default and the maximum. */
@@ -91,6 +59,18 @@ record LimitAnnotations(Annotations annotations, ObjectKey ingress) {
                 ? annotations.bytes("proxy-body-size")
                 : ofListener == null ? DEFAULT_BODY_BYTES : 0;
         return bytes == 0 || (ofListener != null && bytes >= ofListener) ? Map.of() : Map.of("max-body", bytes);
+    }
+
+    /** A route's rate would replace the listener's, so that one stays. */
+    Map<String, Object> responseRate(ListenerConfig listener) throws InvalidException {
+        long kibibytes = annotations.number("limit-rate", 0);
+        if (kibibytes == 0
+                || listener.policies().all().stream()
+                        .anyMatch(policy -> policy.describe().startsWith("response-rate"))) {
+            return Map.of();
+        }
+        long after = Math.min(annotations.number("limit-rate-after", 0), 1 << 20);
+        return Map.of("response-rate", Map.of("rate", kibibytes * 8192 / 1000 + "kbit", "after", after + "KiB"));
     }
 
     /** All routes of one Ingress count together, and with those of no other. */

@@ -8,67 +8,35 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
-/** The routes of one path, as keys of the file. All that reach a backend have the same guards. */
+/** The routes of one path, as keys of the file. */
 @NullMarked
 final class PathRoutes {
 
-    private final Inputs inputs;
     private final IngressPath path;
     private final Map<String, Object> match;
     private final Annotations annotations;
-    private final LimitAnnotations limits;
-    private final Map<String, Object> policies = new HashMap<>();
-    private final List<Canary.Choice> choices;
-    private final List<Canary.Choice> secureChoices;
+    private final List<SnippetCases.Case> cases;
+    private final GuardedPath own;
+
+    /** Itself, and the paths to which its snippets rewrite. */
+    private final Map<HostShare.Entry, GuardedPath> targets = new HashMap<>();
 
     PathRoutes(Inputs inputs, Backends backends, HostShare.Claim claim, List<String> warnings)
             throws InvalidException, UnresolvedException {
-        Ingress ingress = claim.main().ingress();
-        this.inputs = inputs;
         path = claim.main().path();
         match = IgnoredHosts.matchOf(claim.main(), inputs);
-        // cert-manager can add its path to the application's own Ingress, and the CA has no credentials.
-        annotations = path.isSolver() ? Annotations.NONE : ingress.annotations;
-        limits = new LimitAnnotations(annotations, ingress.key());
-        policies.putAll(limits.access());
-        policies.putAll(new AuthAnnotations(inputs, annotations, ingress.key(), backends).keys(path.host()));
-        var proxy = new ProxyAnnotations(annotations);
-        policies.putAll(proxy.cors());
-        var urls = new UrlAnnotations(annotations);
-        Map<String, Object> redirect = urls.redirect();
-        if (redirect.isEmpty()) {
-            policies.putAll(urls.rewrite(path));
-            policies.putAll(proxy.routeKeys());
-            choices = forward(backends, claim, proxy.poolKeys(path), warnings);
-            secureChoices = proxy.securePoolKeys().isEmpty()
-                    ? choices
-                    : forward(backends, claim, merged(proxy.poolKeys(path), proxy.securePoolKeys()), warnings);
-        } else {
-            choices = Canary.Choice.always(redirect);
-            secureChoices = choices;
-        }
-    }
-
-    private static List<Canary.Choice> forward(
-            Backends backends, HostShare.Claim claim, Map<String, Object> poolKeys, List<String> warnings)
-            throws InvalidException {
-        String pool;
-        try {
-            pool = backends.pool(claim.main().path(), poolKeys);
-        } catch (UnresolvedException e) {
-            warnings.add(claim.main().path().describe() + " responds 503: " + e.getMessage());
-            return Canary.Choice.always(error(503));
-        }
-        if (claim.canary() != null) {
-            try {
-                return new Canary(claim, backends, poolKeys).choices(pool);
-            } catch (InvalidException | UnresolvedException e) {
-                // The canary reports this itself, and the main Ingress goes on without it.
+        annotations = claim.annotations();
+        cases = SnippetCases.of(inputs, claim, match);
+        own = new GuardedPath(inputs, backends, claim, warnings);
+        targets.put(claim.main(), own);
+        for (SnippetCases.Case each : cases) {
+            if (each.claim() != null && !targets.containsKey(each.claim().main())) {
+                targets.put(each.claim().main(), new GuardedPath(inputs, backends, each.claim(), warnings));
             }
         }
-        return Canary.Choice.always(Map.of("pool", pool));
     }
 
     /** In the order in which they are tried. */
@@ -82,16 +50,13 @@ final class PathRoutes {
                     merged(match, Map.of("scheme", "http")),
                     Map.of("redirect", Map.of("scheme", "https", "status", 308))));
         }
-        Map<String, Object> common = merged(
-                policies, limits.body(inputs.settings().ingress().maxBodies().get(listener.name())));
-        List<String> exempt = limits.exemptSources();
-        for (Canary.Choice choice : listener.tls() == null ? choices : secureChoices) {
-            Map<String, Object> when = merged(match, choice.condition());
-            Map<String, Object> keys = merged(common, choice.action());
-            if (!exempt.isEmpty()) {
-                routes.add(route(merged(when, Map.of("source", exempt)), keys));
+        for (SnippetCases.Case each : cases) {
+            if (each.claim() == null) {
+                routes.add(route(each.match(), merged(each.keys(), own.responseHeaders(each.headers()))));
+            } else {
+                routes.addAll(
+                        Objects.requireNonNull(targets.get(each.claim().main())).routes(listener, each));
             }
-            routes.add(route(when, merged(keys, limits.rates())));
         }
         return routes;
     }

@@ -53,7 +53,9 @@ record SslPassthrough(Inputs inputs, Ingress ingress, Backends backends, RouteMe
     private List<Contribution.Passthrough> of(HostShare.Claim root, String name)
             throws InvalidException, UnresolvedException {
         Map<String, Object> host = Map.of("host", root.tier().host());
-        Map<String, Object> access = new LimitAnnotations(ingress.annotations, ingress.key()).access();
+        Map<String, Object> access = new LimitAnnotations(ingress.annotations, ingress.key())
+                .sources(root.ofHost())
+                .access();
         RouteConfig relay = memory.route(
                 Map.of(
                         "name",

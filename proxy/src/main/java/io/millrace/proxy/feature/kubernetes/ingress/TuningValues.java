@@ -24,7 +24,7 @@ final class TuningValues {
 
     private static final List<Form> FORMS = List.of(
             new Form(
-                    "ssl-redirect force-ssl-redirect enable-cors session-cookie-secure from-to-www-redirect",
+                    "ssl-redirect force-ssl-redirect enable-cors cors-allow-credentials session-cookie-secure from-to-www-redirect",
                     "[01tTfF]|[tT]rue|TRUE|[fF]alse|FALSE",
                     "true or false"),
             new Form("proxy-body-size", "(?i)[0-9]{1,12}[kmg]?", "a size such as 512k, 8m or 1g"),
@@ -33,7 +33,7 @@ final class TuningValues {
                     "[1-9][0-9]{0,8}s?",
                     "a number of seconds above 0"),
             new Form(
-                    "session-cookie-max-age session-cookie-expires cors-max-age limit-burst-multiplier",
+                    "session-cookie-max-age session-cookie-expires cors-max-age limit-burst-multiplier limit-rate limit-rate-after proxy-next-upstream-tries",
                     "[0-9]{1,9}",
                     "a whole number without a unit"),
             new Form("proxy-buffering proxy-request-buffering", "(?i)on|off", "on or off"),
@@ -44,6 +44,15 @@ final class TuningValues {
                     "upstream-hash-by",
                     Balancing.HASH_BY,
                     "text with $request_uri, $uri, $remote_addr, $host, $http_NAME, $cookie_NAME or $arg_NAME"),
+            new Form("satisfy", "any|all", "any or all"),
+            new Form(
+                    "custom-http-errors",
+                    "(?:[45][0-9][0-9](?:\\s*,\\s*|$)){1,200}",
+                    "statuses from 400 to 599, with commas"),
+            new Form(
+                    "proxy-next-upstream",
+                    "(?:(?:error|timeout|invalid_header|http_[45][0-9][0-9]|non_idempotent|off)(?:\\s+|$)){1,16}",
+                    "cases such as error timeout http_502"),
             new Form("app-root", "/[^/].*", "a path such as /app"),
             new Form("affinity", "(?i)cookie", "cookie"),
             new Form("session-cookie-name", "[\\w!#$%&'*+.^`|~-]+", "the name of a cookie"),
@@ -54,6 +63,7 @@ final class TuningValues {
     private TuningValues() {}
 
     static void dropInvalid(Map<String, String> values, List<String> warnings) {
+        boolean namesCredentials = values.containsKey("cors-allow-credentials");
         for (Form form : FORMS) {
             for (String name : form.names()) {
                 String text = values.get(name);
@@ -63,6 +73,10 @@ final class TuningValues {
                             .message(text));
                 }
             }
+        }
+        if (namesCredentials) {
+            // A value such as "no" must not become the default, which allows them.
+            values.putIfAbsent("cors-allow-credentials", "false");
         }
         dropCorsItems("cors-allow-origin", "origins", values, warnings);
         dropCorsItems("cors-allow-methods", "methods", values, warnings);
@@ -74,7 +88,7 @@ final class TuningValues {
         if (!values.containsKey(name)) {
             return;
         }
-        List<String> items = new Annotations(values, List.of()).list(name, "");
+        List<String> items = new Annotations(values).list(name, "");
         List<String> kept = new ArrayList<>();
         for (String item : items.subList(0, Math.min(items.size(), MAX_ITEMS + 1))) {
             try {

@@ -50,6 +50,7 @@ public record KubernetesConfig(
      * @param listeners the path form of each listener, by its name; empty if Ingresses are not served
      * @param maxBodies the {@code max-body} of the listeners that set one
      * @param authPools pools of the file, by the auth-url that selects them
+     * @param sharedLogins the Services that any namespace may ask, by {@link ServiceUrl#canonical} auth-url
      * @param hosts the namespaces for each name, {@code *.suffix} or {@code *}
      */
     public record IngressConfig(
@@ -57,6 +58,7 @@ public record KubernetesConfig(
             @Nullable ObjectKey defaultCertificate,
             Map<String, Long> maxBodies,
             Map<String, String> authPools,
+            Map<String, ServiceUrl> sharedLogins,
             Map<String, Set<String>> hosts) {
 
         /** Those of the most specific entry for a rule's host, which may be empty; null if no entry covers it. */

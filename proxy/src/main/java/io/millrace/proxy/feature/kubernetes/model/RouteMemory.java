@@ -6,10 +6,12 @@ import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.policy.ValueMatch;
 import io.millrace.proxy.config.spec.Fragments;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the routes of one object, and estimates their memory. That can be many thousand times the object's size,
@@ -23,6 +25,9 @@ public final class RouteMemory {
     private static final long ROUTE_BYTES = 1536;
     private static final long CHARACTER_BYTES = 4;
     private static final long INSTRUCTION_BYTES = 128;
+
+    /** What a rewrite adds to the expression of its path. */
+    private static final long REWRITE_BYTES = 48 * INSTRUCTION_BYTES;
 
     /** Each route has its own index of the hosts that it excludes. */
     private static final long EXCLUDED_HOST_BYTES = 384;
@@ -55,7 +60,10 @@ public final class RouteMemory {
         }
         try {
             RouteConfig route = Fragments.route(keys, form);
-            bytes += regexBytes(route.match());
+            // The expression of a rewrite-target is that of its path, whose estimate has room for both.
+            bytes += Math.max(regexBytes(route.match()), regexBytesIn(keys.get("rewrite")) - REWRITE_BYTES)
+                    + regexBytesIn(keys.get("redirect"))
+                    + regexBytesIn(keys.get("response-headers"));
             for (MatchConfig excluded : route.match().not()) {
                 bytes += regexBytes(excluded)
                         + EXCLUDED_HOST_BYTES * excluded.hosts().size();
@@ -76,10 +84,23 @@ public final class RouteMemory {
                 * regexes(match).mapToLong(Pattern::programSize).sum();
     }
 
+    /** For the keys of a policy, which are known to be valid. */
+    private static long regexBytesIn(@Nullable Object keys) {
+        if (keys instanceof List<?> list) {
+            return list.stream().mapToLong(RouteMemory::regexBytesIn).sum();
+        } else if (keys instanceof Map<?, ?> map) {
+            return map.get("regex") instanceof String regex
+                    ? INSTRUCTION_BYTES * Pattern.compile(regex).programSize()
+                    : regexBytesIn(map.get("replace"));
+        }
+        return 0;
+    }
+
     private static Stream<Pattern> regexes(MatchConfig match) {
         return Stream.concat(
                 Stream.concat(match.hostRegexes().stream(), match.pathRegexes().stream()),
-                Stream.concat(match.headers().stream(), match.query().stream())
+                Stream.of(match.headers(), match.query(), match.raw())
+                        .flatMap(List::stream)
                         .map(ValueMatch::regex)
                         .filter(Objects::nonNull));
     }

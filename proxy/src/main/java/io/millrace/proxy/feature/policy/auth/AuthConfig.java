@@ -40,7 +40,7 @@ sealed interface AuthConfig extends PolicyConfig {
     /**
      * A service decides on each request.
      *
-     * @param path of the request to the service, with an optional query
+     * @param path of the request to the service, with an optional query and variables
      * @param host of that request; null for the client's
      * @param copyHeaders from a 2xx response of the service to the client's request
      * @param signIn where the client is redirected after a 401; null to pass the 401 on
@@ -53,6 +53,7 @@ sealed interface AuthConfig extends PolicyConfig {
             List<String> copyHeaders,
             @Nullable String signIn,
             String signInParameter,
+            SignInReturn signInReturn,
             Duration timeout)
             implements AuthConfig {
 
@@ -78,6 +79,14 @@ sealed interface AuthConfig extends PolicyConfig {
             return "auth: forward to pool " + pool + ", path " + path.replaceFirst("\\?.*", "")
                     + (copyHeaders.isEmpty() ? "" : ", copy " + String.join(", ", copyHeaders));
         }
+    }
+
+    /** What a redirect to the sign-in page includes of the requested URL. */
+    enum SignInReturn {
+        AUTO,
+        URL,
+        PATH,
+        NONE
     }
 
     /** A bearer token must be signed with one of the keys and meet the rules. */

@@ -35,12 +35,12 @@ final class AuthRequest {
 
     private AuthRequest() {}
 
-    static String head(Request request, AuthConfig.Forward config) {
+    static String head(Request request, AuthConfig.Forward config, String path) {
         RequestHead head = request.head();
         String host = host(head);
         String method = text(head, head.methodStart(), head.methodEnd());
         String client = new String(request.realClient().addressText(), ISO_8859_1);
-        StringBuilder text = new StringBuilder("GET " + config.path() + " HTTP/1.1\r\n");
+        StringBuilder text = new StringBuilder("GET " + path + " HTTP/1.1\r\n");
         line(text, "Host", config.host() == null ? host : config.host());
         for (int field = 0; field < head.fieldCount(); field++) {
             if (isPassedOn(head, field)) {
@@ -79,7 +79,7 @@ final class AuthRequest {
                 && LEFT_OUT.stream().noneMatch(prefix -> prefix.isPrefixOf(head, field));
     }
 
-    private static String scheme(Request request) {
+    static String scheme(Request request) {
         return request.secure() ? "https" : "http";
     }
 
@@ -88,12 +88,12 @@ final class AuthRequest {
     }
 
     /** Always begins with a slash, so that it cannot change the host of a URL. */
-    private static String target(RequestHead head) {
+    static String target(RequestHead head) {
         String target = text(head, head.requestTargetStart(), head.requestTargetEnd());
         return target.startsWith("/") ? target : "/" + target;
     }
 
-    private static String text(RequestHead head, int start, int end) {
+    static String text(RequestHead head, int start, int end) {
         return new String(head.bytes(), start, end - start, ISO_8859_1);
     }
 

@@ -36,7 +36,8 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 public final class AuthSpec extends PolicyType<Values, AuthConfig> {
     private static final int MAX_URL = 2048;
     private static final int MAX_HEADERS = 32;
-    private static final String TARGET_FORM = "(?:[A-Za-z0-9._~!$&'()*+,;=:@/?-]|%[0-9A-Fa-f]{2})*";
+    private static final String TARGET_CHARACTER = "(?:[A-Za-z0-9._~!$&'()*+,;=:@/?-]|%[0-9A-Fa-f]{2})";
+    private static final String TARGET_FORM = TARGET_CHARACTER + "*";
     private static final String AUTHORITY_FORM = "(?:" + Addresses.HOST_NAME + "|\\[[0-9A-Fa-f:.]+\\])(?::[0-9]{1,5})?";
 
     private static final Key<UsersFile> USERS_FILE = Key.optional(
@@ -68,10 +69,11 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
             Scalars.text(
                     "a path such as /oauth2/auth, with an optional query",
                     MAX_URL / 2,
-                    "/" + TARGET_FORM,
+                    "(?:/" + TARGET_FORM + "|(?:/[\\w.~/-]*)?%\\{target\\}|/[\\w.~/-]*\\?(?:" + TARGET_CHARACTER + "|"
+                            + AuthTarget.VARIABLE_FORM + ")*)",
                     text -> text),
             "/",
-            "What Millrace requests from the service");
+            "What Millrace requests from the service. It can end in %{target}, or have variables in its query");
     private static final Key<String> HOST = Key.optional(
             "host",
             Scalars.text("a host such as auth.example.com, with an optional port", 260, AUTHORITY_FORM, AuthSpec::host)
@@ -97,7 +99,12 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
             "sign-in-parameter",
             Scalars.text("a query parameter name such as rd", 64, "[A-Za-z0-9._~-]+", text -> text),
             "rd",
-            "Query parameter of that redirect that holds the requested URL, or its path if sign-in is a path");
+            "Query parameter of that redirect that holds the requested URL");
+    private static final Key<AuthConfig.SignInReturn> SIGN_IN_RETURN = Key.withDefault(
+            "sign-in-return",
+            Scalars.oneOf(AuthConfig.SignInReturn.class),
+            "auto",
+            "Whether that parameter has the whole URL, has the path and query, or is left out. auto is path if sign-in is a path, else url");
     private static final Key<Duration> TIMEOUT = Key.withDefault(
             "timeout",
             Scalars.duration("50ms", "5m"),
@@ -105,7 +112,7 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
             "Time for the service to respond; then the client gets 504");
     private static final Key<Values> FORWARD = Key.optional(
             "forward",
-            new Section(List.of(POOL, PATH, HOST, COPY_HEADERS, SIGN_IN, SIGN_IN_PARAMETER, TIMEOUT)),
+            new Section(List.of(POOL, PATH, HOST, COPY_HEADERS, SIGN_IN, SIGN_IN_PARAMETER, SIGN_IN_RETURN, TIMEOUT)),
             "none",
             "Ask a service such as oauth2-proxy or Authelia about each request");
 
@@ -159,6 +166,7 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
                 forward.items(COPY_HEADERS).stream().map(Located::value).toList(),
                 forward.of(SIGN_IN),
                 forward.of(SIGN_IN_PARAMETER),
+                forward.of(SIGN_IN_RETURN),
                 forward.of(TIMEOUT));
     }
 

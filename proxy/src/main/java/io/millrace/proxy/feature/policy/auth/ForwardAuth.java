@@ -37,6 +37,10 @@ final class ForwardAuth implements RequestFilter {
             .outcome(Outcome.SHED)
             .build();
 
+    private static final LocalResponse UNSAFE_PATH = LocalResponse.error(400, "the path cannot be authenticated safely")
+            .failure("unsafe_path")
+            .build();
+
     /** Where Authelia, oauth2-proxy and others name the user. */
     private static final List<String> USER_HEADERS = List.of("Remote-User", "X-Auth-Request-User", "X-Forwarded-User");
 
@@ -80,8 +84,13 @@ final class ForwardAuth implements RequestFilter {
 
     @Override
     public Decision apply(Request request) {
+        String path = AuthTarget.of(config.path(), request);
+        if (path == null) {
+            request.record(denied);
+            return UNSAFE_PATH;
+        }
         hiddenFromService.forEach(request::removeHeader);
-        String head = AuthRequest.head(request, config);
+        String head = AuthRequest.head(request, config, path);
         copied.forEach(request::removeHeader);
         return request.subrequest(
                 requireNonNull(service.get(request.plan().forwarding().priority())),
@@ -138,9 +147,16 @@ final class ForwardAuth implements RequestFilter {
     private LocalResponse.Builder redirect(Request request, String signIn, SubrequestResponse response) {
         // oauth2-proxy accepts a whole URL only for domains on its allow list.
         boolean sameHost = signIn.startsWith("/") && !signIn.startsWith("//");
-        String original = sameHost ? AuthRequest.originalPath(request) : AuthRequest.originalUrl(request);
-        String location = signIn + (signIn.contains("?") ? "&" : "?") + config.signInParameter() + "="
-                + URLEncoder.encode(original, ISO_8859_1);
+        String original = switch (config.signInReturn()) {
+            case AUTO -> sameHost ? AuthRequest.originalPath(request) : AuthRequest.originalUrl(request);
+            case URL -> AuthRequest.originalUrl(request);
+            case PATH -> AuthRequest.originalPath(request);
+            case NONE -> null;
+        };
+        String location = original == null
+                ? signIn
+                : signIn + (signIn.contains("?") ? "&" : "?") + config.signInParameter() + "="
+                        + URLEncoder.encode(original, ISO_8859_1);
         LocalResponse.Builder builder =
                 LocalResponse.status(302).header("Location", location).header("Cache-Control", "no-store");
         response.values(SET_COOKIE.toString()).forEach(cookie -> builder.header(SET_COOKIE.toString(), cookie));

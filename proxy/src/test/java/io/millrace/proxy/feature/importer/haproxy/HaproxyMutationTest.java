@@ -3,8 +3,8 @@ package io.millrace.proxy.feature.importer.haproxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.proxy.config.foreign.ImportException;
 import io.millrace.proxy.feature.importer.Imports;
-import io.millrace.proxy.feature.importer.core.ImportException;
 import io.millrace.proxy.feature.importer.core.ImportResult;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.nginx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.feature.importer.Imports;
 import io.millrace.proxy.feature.importer.core.ImportResult;
 import io.millrace.proxy.feature.importer.core.Outcome;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.foreign.ImportException;
 import io.millrace.proxy.feature.importer.Imports;
-import io.millrace.proxy.feature.importer.core.ImportException;
 import io.millrace.proxy.feature.importer.core.ImportResult;
 import io.millrace.proxy.feature.importer.core.Outcome;
 import io.millrace.proxy.testing.tls.Certificates;

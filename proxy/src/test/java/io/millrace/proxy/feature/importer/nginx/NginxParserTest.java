@@ -3,9 +3,9 @@ package io.millrace.proxy.feature.importer.nginx;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.proxy.feature.importer.core.Directive;
-import io.millrace.proxy.feature.importer.core.ImportException;
-import io.millrace.proxy.feature.importer.core.SourceFile;
+import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.ImportException;
+import io.millrace.proxy.config.foreign.SourceFile;
 import io.millrace.proxy.feature.importer.core.SourceFiles;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.io.IOException;
@@ -132,7 +132,7 @@ class NginxParserTest {
 
     private List<Directive> parse(String text, Map<String, String> environment) throws ImportException {
         Path file = text.startsWith("include") ? directory.resolve("nginx.conf") : Path.of("nginx.conf");
-        return NginxParser.parse(new SourceFile(file, text), new Translation(new SourceFiles(), environment));
+        return NginxFiles.parse(new SourceFile(file, text), new Translation(new SourceFiles(), environment));
     }
 
     private static String outline(List<Directive> directives) {

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.importer.nginx;
 
+import io.millrace.proxy.config.foreign.ImportException;
 import io.millrace.proxy.feature.importer.Imports;
 import io.millrace.proxy.feature.importer.SampleRequest;
-import io.millrace.proxy.feature.importer.core.ImportException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

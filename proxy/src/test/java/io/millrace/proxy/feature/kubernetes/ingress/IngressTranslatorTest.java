@@ -71,6 +71,14 @@ class IngressTranslatorTest {
     }
 
     @Test
+    void theDefaultBackendServesWhileThereIsNoPod() {
+        cluster.apply(app("default-backend=b"));
+        assertThat(routes().get(0).pool()).isEqualTo("shop.b.80");
+        cluster.apply(Manifests.slice("a", 8080));
+        assertThat(routes().get(0).pool()).isEqualTo("shop.a.80");
+    }
+
+    @Test
     void theStatusHasThePublishedAddresses() {
         String status = "{\"loadBalancer\":{\"ingress\":[{\"ip\":\"192.0.2.1\"},{\"hostname\":\"lb.test\"}]}}";
         cluster.apply(app(""), Manifests.object("Service", "system/edge", "status: " + status));
@@ -108,6 +116,12 @@ class IngressTranslatorTest {
             backend-protocol=HTTPS | verify=false
             upstream-vhost=inner.test:81 | inner.test:81
             limit-connections=3 | concurrency-limit
+            limit-rate=100; limit-rate-after=1 | response-rate
+            proxy-next-upstream=error timeout | shop.a.80
+            proxy-next-upstream=error http_502 non_idempotent; proxy-next-upstream-tries=2 | 502
+            proxy-next-upstream=off | retries
+            mirror-target=http://b.shop.svc$request_uri | mirror
+            configuration-snippet=proxy_connect_timeout 2m; | PT2M
             limit-rps=10 | burst 51
             whitelist-source-range=0.0.0.0/0,::/0 | allow 0.0.0.0/0
             affinity=cookie; session-cookie-expires=7200; session-cookie-samesite=None | PT2H
@@ -131,6 +145,13 @@ class IngressTranslatorTest {
             whitelist-source-range=office | blocks
             ssl-passthrough=yes | true or false
             enable-modsecurity=true | not supported
+            configuration-snippet=include /etc/HASH; | line 1, include
+            configuration-snippet=add_header X "HASH ${HOME}"; | no variable
+            configuration-snippet=gzip on deny all; | semicolon
+            configuration-snippet=if (-f /HASH) { return 403;} | condition
+            server-snippet=location /x { proxy_pass http://HASH;} | proxy_pass
+            server-snippet=satisfy any; | other Ingresses
+            auth-snippet=proxy_set_header X-Group HASH; | could be a guard
             limit-rps=off | whole number
             upstream-vhost=${HOME} | no variable
             auth-type=digest; auth-secret=slow | basic
@@ -166,6 +187,7 @@ class IngressTranslatorTest {
             proxy-body-size=100Mi | ''
             proxy-read-timeout=10m | ''
             proxy-read-timeout=0 | ''
+            enable-cors=true; cors-allow-origin=https://b.test; cors-allow-credentials=no | enable-cors=true; cors-allow-origin=https://b.test; cors-allow-credentials=false
             app-root=/ | ''
             affinity=cookie; session-cookie-name=a b | affinity=cookie
             enable-cors=true; cors-allow-origin=https://a.test/, https://b.test | enable-cors=true; cors-allow-origin=https://b.test
@@ -182,7 +204,13 @@ class IngressTranslatorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"server-snippet=x", "auth-type=basic", "canary-by-header=X; canary-by-header-pattern=("})
+    @ValueSource(
+            strings = {
+                "server-snippet=x",
+                "configuration-snippet=deny all;",
+                "auth-type=basic",
+                "canary-by-header=X; canary-by-header-pattern=("
+            })
     void aBadCanaryFailsAlone(String annotations) {
         cluster.apply(
                 app(""), ingress("canary", "a.test", "canary=true; canary-weight=50; " + annotations, "Prefix / b"));
@@ -328,9 +356,11 @@ class IngressTranslatorTest {
                             + "; denylist-source-range=10.0.0.1; " + name + "=" + value + "; canary=false",
                     "Prefix /" + pieces[random.nextInt(pieces.length)] + " a"));
             assertThat(cluster.warnings()).as("seed %d", seed).noneMatch(text -> text.contains("internal error"));
-            List<RouteConfig> routes = routes();
+            List<RouteConfig> routes = routes().stream()
+                    .filter(route -> "a.test".equals(route.host()))
+                    .toList();
             assertThat(routes.get(routes.size() - 2).pageChecks())
-                    .as("seed %d", seed)
+                    .as("seed %d: %s=%s", seed, name, value)
                     .isNotEmpty();
             accepted += routes.get(0).pool() == null ? 0 : 1;
         }

@@ -1,11 +1,8 @@
-package io.millrace.proxy.feature.importer.nginx;
+package io.millrace.proxy.config.foreign;
 
-import io.millrace.proxy.feature.importer.core.Directive;
-import io.millrace.proxy.feature.importer.core.ImportException;
-import io.millrace.proxy.feature.importer.core.SourceFile;
-import io.millrace.proxy.feature.importer.core.Translation;
-import io.millrace.proxy.feature.importer.nginx.NginxTokenizer.Ending;
-import io.millrace.proxy.feature.importer.nginx.NginxTokenizer.Statement;
+import io.millrace.proxy.config.foreign.NginxTokenizer.Ending;
+import io.millrace.proxy.config.foreign.NginxTokenizer.Statement;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -13,30 +10,34 @@ import org.jspecify.annotations.NullMarked;
 
 /** Builds the tree of directives of one file. The directives of an included file follow their {@code include}. */
 @NullMarked
-final class NginxParser {
+public final class NginxParser {
 
     /** The name of each line in a block of data. Its first word is an argument, because it may be a secret. */
-    static final String ENTRY = "entry";
+    public static final String ENTRY = "entry";
 
     private static final Set<String> DATA_BLOCKS =
             Set.of("map", "geo", "types", "split_clients", "charset_map", "geoip2", "match");
 
-    private final Translation out;
-    private final NginxIncludes includes;
+    /** Reads the files that an {@code include} names. */
+    public interface Includes {
+        List<Directive> read(Directive include, boolean isData, int depth) throws ImportException;
+    }
 
-    private NginxParser(Translation out, NginxIncludes includes) {
-        this.out = out;
+    private final Includes includes;
+
+    private NginxParser(Includes includes) {
         this.includes = includes;
     }
 
-    static List<Directive> parse(SourceFile file, Translation out) throws ImportException {
-        NginxIncludes includes = new NginxIncludes(file, out);
-        return new NginxParser(out, includes).file(includes.mainFile(), false, 0);
+    /** Parses the text of a file, which may be included in a block of data or at some depth. */
+    public static List<Directive> parse(SourceFile file, String text, Includes includes, boolean isData, int depth)
+            throws ImportException {
+        return new NginxParser(includes).block(file, new NginxTokenizer(file, text), Ending.END_OF_FILE, isData, depth);
     }
 
-    private List<Directive> file(SourceFile file, boolean isData, int depth) throws ImportException {
-        NginxTokenizer tokens = new NginxTokenizer(file, EnvTemplates.expand(file.text(), out.environment()));
-        return block(file, tokens, Ending.END_OF_FILE, isData, depth);
+    /** Parses untrusted text: it reads no file and no environment variable. Messages start with the name. */
+    public static List<Directive> parseText(String name, String text) throws ImportException {
+        return parse(new SourceFile(Path.of(name), text), text, (include, isData, depth) -> List.of(), false, 0);
     }
 
     private List<Directive> block(SourceFile file, NginxTokenizer tokens, Ending end, boolean isData, int depth)
@@ -53,9 +54,7 @@ final class NginxParser {
             Directive directive = directive(file, tokens, next, isData, depth);
             directives.add(directive);
             if (directive.name().equals("include")) {
-                for (SourceFile included : includes.find(directive)) {
-                    directives.addAll(out.files().include(directive, included, it -> file(it, isData, depth)));
-                }
+                directives.addAll(includes.read(directive, isData, depth));
             }
         }
         return directives;

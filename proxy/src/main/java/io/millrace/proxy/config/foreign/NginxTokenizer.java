@@ -1,7 +1,5 @@
-package io.millrace.proxy.feature.importer.nginx;
+package io.millrace.proxy.config.foreign;
 
-import io.millrace.proxy.feature.importer.core.ImportException;
-import io.millrace.proxy.feature.importer.core.SourceFile;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

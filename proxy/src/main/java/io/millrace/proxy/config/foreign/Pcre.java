@@ -1,4 +1,4 @@
-package io.millrace.proxy.feature.importer.nginx;
+package io.millrace.proxy.config.foreign;
 
 import com.google.re2j.Pattern;
 import io.millrace.proxy.config.value.RegexType;
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts nginx's regular expressions to RE2, and recognises their simple forms. */
 @NullMarked
-final class Pcre {
+public final class Pcre {
 
     /** One character that stands for itself. */
-    static final String LITERAL = "(?:[^\\\\^$.|?*+()\\[\\]{}]|\\\\[^A-Za-z0-9])";
+    public static final String LITERAL = "(?:[^\\\\^$.|?*+()\\[\\]{}]|\\\\[^A-Za-z0-9])";
 
     private static final String IGNORE_CASE = "(?i)";
     private static final java.util.regex.Pattern HEAD =
@@ -31,7 +31,7 @@ final class Pcre {
     private Pcre() {}
 
     /** The expression in RE2 syntax; null if Millrace would refuse it. */
-    static @Nullable String convert(String pcre, boolean ignoreCase) {
+    public static @Nullable String convert(String pcre, boolean ignoreCase) {
         String regex = (ignoreCase ? IGNORE_CASE : "")
                 + pcre.replaceAll("(?<!\\\\)\\(\\?[<']([A-Za-z_]\\w*)[>']", "(?P<$1>")
                         .replaceAll("(?<!\\\\)\\\\Z", "\\$")
@@ -40,7 +40,7 @@ final class Pcre {
         return regex.contains("\\v") || compile(regex) == null ? null : regex;
     }
 
-    static @Nullable Pattern compile(String regex) {
+    public static @Nullable Pattern compile(String regex) {
         try {
             return regex.matches("[ -~]{1,1024}") && !regex.contains("${")
                     ? RegexType.of("").ofText(regex)
@@ -50,12 +50,12 @@ final class Pcre {
         }
     }
 
-    static String quote(String text) {
+    public static String quote(String text) {
         return text.replaceAll("[\\\\^$.|?*+()\\[\\]{}]", "\\\\$0");
     }
 
     /** An expression that matches at the start of every text but these. */
-    static String noneOf(List<String> texts) {
+    public static String noneOf(List<String> texts) {
         Map<String, List<String>> rests = new LinkedHashMap<>();
         texts.stream()
                 .filter(text -> !text.isEmpty())
@@ -69,35 +69,35 @@ final class Pcre {
     }
 
     /** The escapes, character classes and other characters of an expression. */
-    static List<String> tokens(String regex) {
+    public static List<String> tokens(String regex) {
         return TOKEN.matcher(regex).results().map(MatchResult::group).toList();
     }
 
-    static String unquote(String literals) {
+    public static String unquote(String literals) {
         return literals.replaceAll("\\\\(.)", "$1");
     }
 
     /** The text that every match of an anchored expression starts with. */
-    static String head(String regex) {
+    public static String head(String regex) {
         int end = headEnd(regex);
         return end == 0 ? "" : unquote(regex.substring(1, end));
     }
 
     /** What follows the {@link #head}; the whole expression if it is not anchored. */
-    static String tail(String regex) {
+    public static String tail(String regex) {
         return regex.substring(headEnd(regex));
     }
 
-    static boolean isAnchored(String regex) {
+    public static boolean isAnchored(String regex) {
         return headEnd(withoutFlag(regex)) > 0;
     }
 
-    static boolean ignoresCase(String regex) {
+    public static boolean ignoresCase(String regex) {
         return regex.startsWith(IGNORE_CASE);
     }
 
     /** The file name extensions that are all that the expression looks for, with their dots; otherwise none. */
-    static List<String> suffixes(String regex) {
+    public static List<String> suffixes(String regex) {
         Matcher form = SUFFIXES.matcher(withoutFlag(regex));
         if (!form.matches()) {
             return List.of();
@@ -115,12 +115,12 @@ final class Pcre {
     }
 
     /** Whether a text that matches still does with anything appended. */
-    static boolean ignoresRest(String regex) {
+    public static boolean ignoresRest(String regex) {
         return !regex.replaceFirst("(?<!\\\\)\\.[*+]\\)?\\$$", "").matches(".*(?:\\$|\\\\[bBz]).*");
     }
 
     /** The expression extended to the whole path, because nginx replaces all of it and Millrace only the match. */
-    static String spanning(String regex) {
+    public static String spanning(String regex) {
         String body = withoutFlag(regex);
         boolean open = !body.matches(".*(?<!\\\\)(?:\\$|\\.[*+]\\)?)");
         String whole = hasAlternatives(body)
@@ -129,7 +129,7 @@ final class Pcre {
         return (ignoresCase(regex) ? IGNORE_CASE : "") + whole;
     }
 
-    static String withoutFlag(String regex) {
+    public static String withoutFlag(String regex) {
         return ignoresCase(regex) ? regex.substring(IGNORE_CASE.length()) : regex;
     }
 
@@ -139,7 +139,7 @@ final class Pcre {
     }
 
     /** Whether the expression has a | outside all groups. */
-    static boolean hasAlternatives(String regex) {
+    public static boolean hasAlternatives(String regex) {
         int depth = 0;
         for (char next : regex.replaceAll("\\\\.", "x")
                 .replaceAll("\\[\\^?]?[^]]*]", "x")

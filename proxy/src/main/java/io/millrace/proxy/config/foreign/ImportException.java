@@ -1,4 +1,4 @@
-package io.millrace.proxy.feature.importer.core;
+package io.millrace.proxy.config.foreign;
 
 import org.jspecify.annotations.NullMarked;
 

@@ -1,0 +1,122 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import io.millrace.proxy.config.foreign.Pcre;
+import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import io.millrace.proxy.config.value.EditableHeaders;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * One change of a header.
+ *
+ * @param value with nginx's variables. If it is empty, the header is removed, or not added
+ * @param regex the part to replace
+ * @param statuses empty for all
+ */
+@NullMarked
+record HeaderEdit(Kind kind, String name, String value, String regex, List<String> statuses) {
+
+    /** In the order in which nginx applies them. */
+    enum Kind {
+        REQUEST,
+        HIDE,
+        REPLACE,
+        SET,
+        ADD
+    }
+
+    HeaderEdit(Kind kind, String name, String value) {
+        this(kind, name, value, "", List.of());
+    }
+
+    /** For {@code proxy_cookie_path}, {@code proxy_cookie_domain} and {@code proxy_redirect}, by the last word of the name. */
+    static List<HeaderEdit> replacing(String part, String from, String to) throws InvalidException {
+        boolean isRegex = from.startsWith("~");
+        if (!isRegex && from.contains("$")) {
+            throw new InvalidException("the text to replace has a variable");
+        }
+        String regex =
+                isRegex ? Condition.regex(from.replaceFirst("^~\\*?", ""), from.startsWith("~*")) : Pcre.quote(from);
+        if (part.equals("redirect")) {
+            return isRegex
+                    ? List.of(replace("Location", UrlAnnotations.spanning(regex, to), to))
+                    : List.of(
+                            replace("Location", "^" + regex, to), replace("Refresh", "(?i:url=)" + regex, "url=" + to));
+        } else if (isRegex) {
+            // The expression sees only the attribute's value.
+            regex = Pcre.tokens(regex).stream()
+                    .map(token -> switch (token) {
+                        case "." -> "[^;]";
+                        case "^", "$" -> "";
+                        default -> token.replace("[^", "[^;");
+                    })
+                    .collect(Collectors.joining(
+                            "", from.matches("~\\*?\\^.*") ? "(?:" : "[^;]*?(?:", from.endsWith("$") ? ")" : ")[^;]*"));
+        } else if (part.equals("domain")) {
+            regex = "\\.?(?i:" + regex.replaceFirst("^\\\\\\.", "") + ")";
+        }
+        String end = "";
+        if (isRegex || part.equals("domain")) {
+            regex = Condition.regex(regex + "(;|$)", false);
+            end = "$" + Objects.requireNonNull(Pcre.compile(regex)).groupCount();
+        }
+        return List.of(replace(
+                "Set-Cookie",
+                "; *(?i:" + part + ")=" + regex,
+                (part.equals("path") ? "; Path=" : "; Domain=") + to + end));
+    }
+
+    private static HeaderEdit replace(String name, String regex, String to) {
+        return new HeaderEdit(Kind.REPLACE, name, to, regex, List.of());
+    }
+
+    /** The edits of an inner block with those of its outer one. As in nginx, one {@code add_header} hides all outer ones. */
+    static List<HeaderEdit> inherit(List<HeaderEdit> outer, List<HeaderEdit> inner) {
+        boolean adds = inner.stream().anyMatch(edit -> edit.kind == Kind.ADD);
+        return Stream.concat(outer.stream().filter(edit -> !adds || edit.kind != Kind.ADD), inner.stream())
+                .toList();
+    }
+
+    /** The keys of a route. */
+    static Map<String, Object> keys(List<HeaderEdit> edits, Variables variables) throws InvalidException {
+        Map<String, List<Object>> groups = new HashMap<>();
+        for (HeaderEdit edit :
+                edits.stream().sorted(Comparator.comparing(HeaderEdit::kind)).toList()) {
+            if (!edit.isRedundant()) {
+                groups.computeIfAbsent(
+                                edit.kind == Kind.REQUEST ? "request-headers" : "response-headers",
+                                unused -> new ArrayList<>())
+                        .add(PathRoutes.merged(
+                                edit.operation(variables),
+                                edit.statuses.isEmpty() ? Map.of() : Map.of("status", edit.statuses)));
+            }
+        }
+        return Map.copyOf(groups);
+    }
+
+    /** Millrace writes these itself, also for WebSockets. Removing Upgrade would forbid those, and is refused. */
+    private boolean isRedundant() {
+        return (EditableHeaders.isFixed(name)
+                        && !(kind == Kind.REQUEST && name.equalsIgnoreCase("Upgrade") && value.isEmpty()))
+                || (kind == Kind.REQUEST
+                        && name.matches("(?i)x-forwarded-.*")
+                        && value.matches("\\$(?:http|proxy_add)_x_forwarded_\\w+"));
+    }
+
+    private Map<String, Object> operation(Variables variables) throws InvalidException {
+        String text = variables.template(value, kind == Kind.REPLACE);
+        if (kind == Kind.REPLACE) {
+            return Map.of("replace", List.of(Map.of("name", name, "regex", regex, "to", text)));
+        } else if (kind == Kind.ADD && !name.equalsIgnoreCase("Content-Type")) {
+            return Map.of("add", Map.of(name, text));
+        }
+        return text.isEmpty() ? Map.of("remove", List.of(name)) : Map.of("set", Map.of(name, text));
+    }
+}

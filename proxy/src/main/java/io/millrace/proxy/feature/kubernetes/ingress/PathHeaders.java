@@ -1,0 +1,94 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import io.millrace.proxy.feature.kubernetes.ingress.HeaderEdit.Kind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The header edits of one path: those of its annotations, then those of its snippets. */
+@NullMarked
+final class PathHeaders {
+
+    private final HostShare.Entry entry;
+    private final List<HeaderEdit> edits = new ArrayList<>();
+    private final Map<String, String> authHeaders = new TreeMap<>();
+    private final Set<String> copied = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+
+    PathHeaders(HostShare.Claim claim, List<String> warnings) {
+        entry = claim.main();
+        Annotations annotations = claim.annotations();
+        authHeaders.putAll(claim.ofHost().authHeaders());
+        authHeaders.putAll(annotations.snippet(Snippet.OF_PATH).authHeaders());
+        // Forward authentication passes the service's cookies on by itself.
+        authHeaders.replaceAll(
+                (variable, name) -> annotations.has("auth-url") && !name.equals("set-cookie") ? name : "");
+        if (annotations.has("auth-url")) {
+            copied.addAll(annotations.list("auth-response-headers", ""));
+            for (String name : authHeaders.values()) {
+                if (!name.isEmpty() && copied.add(name)) {
+                    // It is copied only for its variable.
+                    edits.add(new HeaderEdit(Kind.REQUEST, name, ""));
+                }
+            }
+        } else if (annotations.has("auth-secret")) {
+            // As in ingress-nginx, the backend does not get the password.
+            edits.add(new HeaderEdit(Kind.REQUEST, "Authorization", ""));
+        }
+        for (String name :
+                List.of("x-forwarded-prefix", "proxy-cookie-path", "proxy-cookie-domain", "proxy-redirect-from")) {
+            try {
+                if (!List.of("", "off", "default").contains(annotations.text(name))) {
+                    List<HeaderEdit> own = editsOf(name, annotations);
+                    Fragments.route(
+                            PathRoutes.merged(HeaderEdit.keys(own, new Variables(entry)), Map.of("pool", "any")),
+                            PathForm.NORMALIZED);
+                    edits.addAll(own);
+                }
+            } catch (InvalidException e) {
+                warnings.add("the annotation " + name + " is ignored: " + e.getMessage());
+            }
+        }
+    }
+
+    private static List<HeaderEdit> editsOf(String name, Annotations annotations) throws InvalidException {
+        if (name.equals("x-forwarded-prefix")) {
+            return List.of(new HeaderEdit(Kind.REQUEST, "X-Forwarded-Prefix", annotations.text(name)));
+        }
+        boolean isRedirect = name.equals("proxy-redirect-from");
+        String text = annotations.text(name) + " " + (isRedirect ? annotations.text("proxy-redirect-to") : "");
+        List<String> words = Stream.of(text.strip().split("\\s+", 2))
+                .map(word -> word.replaceFirst("^([\"'])(.*)\\1$", "$2"))
+                .toList();
+        if (words.size() != 2 || words.get(1).equals("off")) {
+            throw new InvalidException("it has no replacement");
+        }
+        return HeaderEdit.replacing(
+                isRedirect ? "redirect" : name.substring("proxy-cookie-".length()), words.get(0), words.get(1));
+    }
+
+    /** Those to take from the login service's response. */
+    List<String> copied() {
+        return List.copyOf(copied);
+    }
+
+    /** The keys of a route. If it skips the login, the client must not supply what the login service would. */
+    Map<String, Object> keys(List<HeaderEdit> ofSnippets, boolean skipsLogin) throws InvalidException {
+        List<HeaderEdit> all = new ArrayList<>(edits);
+        Map<String, String> variables = new HashMap<>(authHeaders);
+        if (skipsLogin) {
+            copied.forEach(name -> all.add(new HeaderEdit(Kind.REQUEST, name, "")));
+            variables.replaceAll((variable, name) -> "");
+        }
+        all.addAll(ofSnippets);
+        return HeaderEdit.keys(all, new Variables(entry, variables));
+    }
+}

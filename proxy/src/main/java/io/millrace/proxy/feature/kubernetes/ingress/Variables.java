@@ -1,0 +1,74 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Turns text with nginx's variables into a template. A variable is a part of the request or of the Ingress itself.
+ *
+ * @param authHeaders the request headers that hold the values of further variables; empty for a variable without one
+ */
+@NullMarked
+record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
+
+    private static final Pattern VARIABLE =
+            Pattern.compile("\\$(is_args\\$(?:args|query_string)\\b|[1-9]|\\{\\w+}|\\w*)");
+
+    Variables(HostShare.Entry entry) {
+        this(entry, Map.of());
+    }
+
+    /** For a URL or a host, in which the client must not choose more than the host that it asked for. */
+    String url(String text, boolean hasGroups) throws InvalidException {
+        return template(text.replaceAll("\\$(?:best_)?http_host\\b", "\\$host"), hasGroups);
+    }
+
+    String template(String text, boolean hasGroups) throws InvalidException {
+        StringBuilder template = new StringBuilder();
+        Matcher variable = VARIABLE.matcher(Fragments.literal(text));
+        while (variable.find()) {
+            String name = variable.group(1).replaceAll("[{}]", "").toLowerCase(Locale.ROOT);
+            variable.appendReplacement(
+                    template, Matcher.quoteReplacement(hasGroups && name.matches("[1-9]") ? "$" + name : value(name)));
+        }
+        return variable.appendTail(template).toString();
+    }
+
+    private String value(String name) throws InvalidException {
+        String copied = authHeaders.get(name);
+        if (copied != null) {
+            return copied.isEmpty() ? "" : "%{header." + copied + "}";
+        }
+        return switch (name) {
+            case "scheme", "pass_access_scheme", "http_x_forwarded_proto" -> "%{scheme}";
+            case "host", "server_name" -> "%{host}";
+            case "http_host", "best_http_host" -> "%{header.host}";
+            case "server_port", "pass_port", "pass_server_port" -> "%{listener_port}";
+            case "request_uri" -> "%{target}";
+            case "uri" -> "%{path}";
+            case "args", "query_string" -> "%{query}";
+            case "is_args$args", "is_args$query_string" -> "%{query_suffix}";
+            case "request_method" -> "%{method}";
+            case "remote_addr", "proxy_add_x_forwarded_for" -> "%{real_client}";
+            case "remote_user" -> "%{user}";
+            case "req_id", "request_id" -> "%{request_id}";
+            case "namespace" -> Fragments.literal(entry.ingress().namespace());
+            case "ingress_name" -> Fragments.literal(entry.ingress().key().name());
+            case "service_name" -> Fragments.literal(entry.path().service());
+            case "service_port" -> Fragments.literal(entry.path().port().asText());
+            case "upstream_cache_status", "upstream_addr", "upstream_response_time", "request_time", "msec" -> "";
+            default -> {
+                if (!name.matches("http_\\w{1,64}")) {
+                    throw new InvalidException("there is no variable " + Refused.quoted("$" + name));
+                }
+                yield "%{header." + name.substring("http_".length()).replace('_', '-') + "}";
+            }
+        };
+    }
+}

@@ -1,0 +1,224 @@
+package io.millrace.proxy.feature.kubernetes.ingress;
+
+import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.ingress;
+
+import io.millrace.proxy.testing.Answers;
+import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.WireResponse;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.codec.digest.Md5Crypt;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+
+/** What clients and pods see of annotations and snippets, of the kinds that popular charts advise. */
+class AnnotationsIT extends IngressFixture {
+
+    private static final List<String> SHOWN = Annotations.words("""
+            Host Origin X-A X-B X-User X-Forwarded-Prefix X-Forwarded-Proto Location Set-Cookie Cache-Control Content-Type""");
+
+    private static String show(String mark, Function<String, List<String>> headers) {
+        return SHOWN.stream()
+                .flatMap(name -> headers.apply(name).stream().map(value -> " " + mark + name + ": " + value))
+                .collect(Collectors.joining());
+    }
+
+    /**
+     * A line without indentation has the annotations of an Ingress, with / for the Service echo and /b for b. Its requests follow as
+     * {@code [METHOD] TARGET [HEADER] -> TEXT, !ABSENT TEXT}. The pod's headers are marked with {@code >}, and the client's with {@code <}.
+     */
+    private void check(String table) throws Exception {
+        service(
+                "echo",
+                BackendScript.http(
+                        request -> request.target().equals("/fail")
+                                ? "HTTP/1.1 500 Oops\r\nContent-Length: 5\r\n\r\ntrace"
+                                : Answers.ok(
+                                        "echo " + request.target() + show(">", request.fields()::all),
+                                        "X-B: pod\r\nLocation: http://inner/x\r\nSet-Cookie: s=1; path=/in/x; domain=.inner; Secure\r\n")));
+        for (String name : List.of("sso", "auth/sso")) {
+            service(
+                    name,
+                    BackendScript.http(request -> request.fields().has("Cookie")
+                            ? Answers.ok("", "X-User: ann\r\nX-B: " + request.target() + "\r\n")
+                            : "HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n"));
+        }
+        String[] blocks = table.split("\n(?=\\S)", -1);
+        for (int n = 0; n < blocks.length; n++) {
+            api.apply(ingress(
+                    "i" + n,
+                    "h" + n + ".test",
+                    blocks[n].lines().findFirst().orElseThrow(),
+                    "Prefix / echo",
+                    "Prefix /b b"));
+        }
+        node = TestNode.start(file(
+                "path-form: decoded",
+                "shared-logins: [ { url: 'http://sso.auth.svc/check' },"
+                        + " { url: 'https://sso.test/check', service: 'http://sso.auth.svc:80' } ]"));
+        var softly = new SoftAssertions();
+        for (int n = 0; n < blocks.length; n++) {
+            String host = "h" + n + ".test";
+            for (String line : blocks[n].lines().skip(1).toList()) {
+                String[] sides = line.strip().replaceFirst("^/", "GET /").split(" -> ", 2);
+                String[] words = sides[0].split(" ", 3);
+                WireResponse response =
+                        send(words[0], host + words[1], Stream.of(words).skip(2).toArray(String[]::new));
+                String seen = (" " + response.status() + " " + response.text().strip()
+                                + show("<", response.fields()::all) + " ")
+                        .replace(host, "HOST");
+                for (String text : sides[1].split(", ", -1)) {
+                    softly.assertThat(
+                                    text.startsWith("!")
+                                            ? !seen.contains(text.substring(1))
+                                            : seen.contains(" " + text + " "))
+                            .as("%s%n%s got%s", blocks[n].lines().findFirst().orElseThrow(), line, seen)
+                            .isTrue();
+                }
+            }
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void annotationsChangeRequestsAndResponses() throws Exception {
+        check("""
+                rewrite-target=https://new.test/$1
+                  /x?q=1 -> 302, <Location: https://new.test/?q=1
+                x-forwarded-prefix=/%{client}; upstream-vhost=$service_name.$namespace.svc:81; connection-proxy-header=keep-alive
+                  / -> >X-Forwarded-Prefix: /%{client}, >Host: echo.shop.svc:81
+                proxy-cookie-path=/in/ /out/; proxy-cookie-domain=inner $host
+                  / -> <Set-Cookie: s=1; Path=/out/x; Domain=HOST; Secure
+                proxy-cookie-path=~^/in/(.*)$ /$1/y
+                  / -> <Set-Cookie: s=1; Path=/x/y; domain=.inner; Secure
+                proxy-redirect-from=http://inner/; proxy-redirect-to=https://$host/app/
+                  / -> <Location: https://HOST/app/x
+                proxy-redirect-from=~^http://(.*)/; proxy-redirect-to=/$1; proxy-cookie-path=/; x-forwarded-prefix=/$1
+                  / -> 200, <Location: /inner
+                custom-http-errors=404, 500; default-backend=a
+                  /fail -> 500, !trace
+                  / -> echo /
+                mirror-target=http://c.other.svc$request_uri
+                  / -> echo /
+                """);
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void snippetsEditHeaders() throws Exception {
+        check("""
+                configuration-snippet=more_set_headers "X-A: %{client} $scheme" "X-B:";add_header X-A two;expires 1h;
+                  / -> <X-A: %{client} http <X-A: two, !<X-B, <Cache-Control: max-age=3600
+                  /fail -> <X-A: %{client} http, !two, !Cache-Control
+                configuration-snippet=proxy_set_header Origin "";proxy_set_header X-A $scheme://$http_host/$http_origin;
+                  / Origin: o -> !>Origin, >X-A: http://HOST/o
+                configuration-snippet=proxy_set_header Upgrade $http_upgrade;proxy_set_header Connection $connection_upgrade;\
+                proxy_set_header Host $host;proxy_set_header X-Forwarded-Proto https;more_set_headers "X-A: $req_id";
+                  / -> >Host: HOST, >X-Forwarded-Proto: https, <X-A:
+                server-snippet=add_header X-A outer;proxy_hide_header X-B;; configuration-snippet=add_header X-B inner always;
+                  / -> <X-B: inner, !outer, !pod
+                configuration-snippet=if ($request_uri ~* [.]css) { add_header X-A style;}
+                  /a.CSS -> echo, <X-A: style
+                  /a.js -> echo, !style
+                server-snippet=proxy_ssl_verify off;client_max_body_size 1k;; configuration-snippet=proxy_cache pages;
+                  / -> echo
+                  POST / Content-Length: 1025 -> 413
+                """);
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void snippetsDenyRedirectAndRewrite() throws Exception {
+        check("""
+                server-snippet=rewrite ^/who /run.php?what=who last;location = /cal { return 301 $scheme://$host/dav;}\
+                location ~ ^/(?:conf|b/data)/ { deny all;}location /up { return 200 "ok $http_x_a";}location /f { allow all;}
+                  /who?a=1 -> echo /run.php?what=who&a=1
+                  /cal -> 301, <Location: http://HOST/dav
+                  /conf/x -> 403
+                  //%63onf%2fx -> !echo
+                  /conf;a/x -> 400
+                  /b/data/x -> 403
+                  /b/data;a/x -> 400
+                  /b/x -> b /b/x
+                  /up X-A: <i> -> 200 ok &#x3C;i&#x3E;
+                  /f -> 404
+                configuration-snippet=rewrite ^/(v3)/login /b/token;rewrite ^/(v3)/([^/]*)/(.*) /b/repos/$2/$1/$3;
+                  /v3/login -> b /b/token
+                  /v3/main/x/y -> b /b/repos/main/v3/x/y
+                configuration-snippet=rewrite ^/v1/(.*) /$1 break;
+                  /v1/b/x -> echo /b/x
+                configuration-snippet=rewrite ^/v1/(.*) /$1;
+                  /v1/b/x -> 503
+                rewrite-target=/z; configuration-snippet=rewrite ^(/b)$ $1/ redirect;rewrite ^/old https://n.test$request_uri? permanent;
+                  /b?q -> 302, <Location: /b/?q
+                  /old?q -> 301, <Location: https://n.test/old?q
+                  /B -> b /z
+                configuration-snippet=deny 127.0.0.2;allow 127.0.0.0/8;deny 127.0.0.1;deny all;location ~ /m$ { deny all;}
+                  / -> echo
+                  /b/m -> 403
+                server-snippet=deny 127.0.0.0/8;allow 127.0.0.1;
+                  / -> 403
+                server-snippet=if ($request_method !~ ^(GET|HEAD)$) { return 405;}if ($http_x_a != "key") { return 444;}
+                  DELETE / X-A: key -> 405
+                  / -> 403
+                  / X-A: key -> echo
+                server-snippet=if ($http_x_a) { return 410;}if ($host ~ ^h.*test$ ) { return https://www.$host$request_uri;}
+                  / X-A: 1 -> 410
+                  /x X-A: 0 -> 302, <Location: https://www.HOST/x
+                """);
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void loginsAdmitOnlyTheirUsers() throws Exception {
+        api.apply(
+                ingress("login", "id.test", "allowlist-source-range=10.0.0.0/8", "Prefix /check sso"),
+                ingress("hidden", "old.test", "server-snippet=location = /check { return 401;}", "Prefix / a"),
+                Ingresses.secret(
+                        "users",
+                        "auth",
+                        "bob:weak\nann:" + Md5Crypt.apr1Crypt("pw") + "\nann:" + Md5Crypt.apr1Crypt("no") + "\nbob:"
+                                + Md5Crypt.apr1Crypt("pw")));
+        check("""
+                auth-type=basic; auth-secret=users
+                  / Authorization: Basic YW5uOnB3 -> echo
+                  / Authorization: Basic YW5uOm5v -> 401
+                  / Authorization: Basic Ym9iOnB3 -> 401
+                auth-url=http://sso.auth.svc.cluster.local:80/check?g=1; auth-snippet=proxy_set_header X-Forwarded-Host $http_host;
+                  / -> 401
+                  / Cookie: s -> echo
+                auth-url=https://sso.test/check; auth-signin=https://$host/in?url=$scheme://$http_host$request_uri&e=$auth_resp_err
+                  /a?b=1 -> <Location: /in?url=http%3A%2F%2FHOST%2Fa%3Fb%3D1
+                auth-url=https://id.test/check; auth-signin=https://id.test/start?rd=https://home.test/
+                  /a -> <Location: https://id.test/start?rd=https://home.test/
+                auth-url=https://old.test/check
+                  / -> 503
+                auth-url=http://sso.shop/; auth-signin=https://id.test/start?rd=$request_uri
+                  /a -> <Location: https://id.test/start?rd=%2Fa
+                auth-url=http://sso.shop.svc.corp.test/may$request_uri; auth-response-headers=X-B
+                  /a?b Cookie: s -> >X-B: /may/a?b
+                  /x/%2e%2e/a Cookie: s -> 400
+                auth-url=http://sso.shop.svc/may?u=$scheme://$host$request_uri&g=1; auth-response-headers=X-B
+                  /%61?b&g=2 Cookie: s -> >X-B: /may?u=http://HOST/%61%3Fb%26g%3D2&g=1
+                auth-url=http://sso.shop.svc/; configuration-snippet=auth_request_set $u $upstream_http_x_user;\
+                proxy_set_header X-A "is $u";if ($request_method = OPTIONS) { add_header X-B open$u;return 204;}
+                  / Cookie: s -> >X-A: is ann, !>X-User
+                  OPTIONS / X-User: root -> 204, <X-B: open
+                satisfy=any; allowlist-source-range=127.0.0.0/8; auth-url=http://sso.shop.svc/; auth-response-headers=X-User; \
+                configuration-snippet=auth_request_set $u $upstream_http_x_user;proxy_set_header X-A $u;
+                  / X-User: root -> echo, !root
+                satisfy=any; allowlist-source-range=127.0.0.0/8; denylist-source-range=127.0.0.1; auth-url=http://sso.shop.svc/
+                  / -> 401
+                satisfy=any; allowlist-source-range=10.0.0.0/8; auth-url=http://sso.shop.svc/
+                  / -> 401
+                  / Cookie: s -> echo
+                satisfy=any; allowlist-source-range=10.0.0.0/8
+                  / -> 403
+                """);
+    }
+}
