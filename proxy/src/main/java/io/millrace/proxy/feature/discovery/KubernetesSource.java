@@ -34,13 +34,14 @@ final class KubernetesSource implements EndpointSource, KubernetesWatch.Sink {
 
     @Override
     public List<Instance> next() throws IOException, InterruptedException {
-        watch.next();
         try {
+            watch.next();
             if (instances == null) {
                 instances = EndpointSlice.merge(slices.values(), config.families());
             }
             return instances;
         } catch (IOException e) {
+            // The slices of one Service are few, so a list is quicker than catching up.
             watch.reset();
             throw e;
         }

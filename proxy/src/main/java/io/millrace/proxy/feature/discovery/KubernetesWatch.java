@@ -5,6 +5,7 @@ import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,12 @@ public final class KubernetesWatch implements AutoCloseable {
     }
 
     private static final int GONE = 410;
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final int FIRST_SERVER_ERROR = 500;
+    private static final int PAGE_SIZE = 500;
+
+    /** A list is quicker than more watches of one second each. */
+    private static final int MAX_CATCH_UP_WATCHES = 3;
 
     /** Between two requests, so that a server that ends each at once causes no busy loop. */
     private static final long SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -38,6 +45,9 @@ public final class KubernetesWatch implements AutoCloseable {
 
     /** Where the next watch goes on; null if a list is needed. */
     private @Nullable String version;
+
+    /** Whether a watch has failed, and the changes since then are still missing. */
+    private boolean behind;
 
     private volatile @Nullable JsonResponse watch;
     private long askedNanos;
@@ -58,13 +68,25 @@ public final class KubernetesWatch implements AutoCloseable {
         this.sink = sink;
     }
 
-    /** Waits for a list, an event or the regular end of a watch. Each confirms what the sink has. After an error, it lists again. */
+    /**
+     * Waits for a list, an event or the regular end of a watch. Each confirms what the sink has. After an error, it returns
+     * only when the sink has all the changes that it missed.
+     */
     public void next() throws IOException, InterruptedException {
         try {
-            if (version == null || !awaitEvent(version)) {
+            if (version == null || !(behind ? catchUp() : awaitEvent(watchSeconds))) {
                 list();
             }
-        } catch (IOException | RuntimeException | VirtualMachineError e) {
+        } catch (IOException e) {
+            endWatch();
+            behind = true;
+            if (e instanceof RegistryClients.StatusException refused
+                    && refused.status() < FIRST_SERVER_ERROR
+                    && refused.status() != TOO_MANY_REQUESTS) {
+                reset();
+            }
+            throw e;
+        } catch (RuntimeException | VirtualMachineError e) {
             reset();
             throw e;
         }
@@ -80,36 +102,100 @@ public final class KubernetesWatch implements AutoCloseable {
         return clients.send(
                 server,
                 HttpRequest.newBuilder(),
-                target + query,
+                query.isEmpty() ? target : target + (target.contains("?") ? "&" : "?") + query,
                 RegistryClients.BEARER,
                 timeout,
                 RegistryClients.MAX_KUBERNETES_BYTES);
     }
 
     private void list() throws IOException, InterruptedException {
-        reset();
-        sink.beginList();
-        try (JsonResponse response = request("", listTimeout)) {
-            String listed = response.readList(sink::put).path("resourceVersion").asText("");
-            JsonResponse.require(!listed.isEmpty());
-            sink.endList();
-            version = listed;
+        try {
+            list("limit=" + PAGE_SIZE);
+        } catch (RegistryClients.StatusException e) {
+            if (e.status() != GONE) {
+                throw e;
+            }
+            // The snapshot expired between two pages, and could do so again.
+            list("");
         }
     }
 
-    /** Returns false if the server no longer has the changes since {@code since}. */
-    private boolean awaitEvent(String since) throws IOException, InterruptedException {
+    private void list(String limit) throws IOException, InterruptedException {
+        reset();
+        sink.beginList();
+        long deadlineNanos = NanoClock.now() + listTimeout.toNanos();
+        JsonNode page = readPage(limit, listTimeout, sink::put);
+        while (!page.path("continue").asText("").isEmpty()) {
+            long leftNanos = deadlineNanos - NanoClock.now();
+            if (leftNanos <= 0) {
+                throw new IOException("timed out");
+            }
+            String query = limit + "&continue="
+                    + RegistryClients.encode(page.path("continue").asText());
+            page = readPage(query, Duration.ofNanos(leftNanos), sink::put);
+        }
+        sink.endList();
+        version = page.path("resourceVersion").asText();
+    }
+
+    /** Returns the metadata of the page. */
+    private JsonNode readPage(String query, Duration timeout, JsonResponse.ItemReader reader)
+            throws IOException, InterruptedException {
+        try (JsonResponse response = request(query, timeout)) {
+            JsonNode metadata = response.readList(reader);
+            // Reading to the end keeps the connection.
+            JsonResponse.require(!metadata.path("resourceVersion").asText("").isEmpty() && response.next() == null);
+            return metadata;
+        }
+    }
+
+    /**
+     * Reads the missed changes, or returns false if a list is needed. A watch does not mark the end of its backlog, so this
+     * uses short ones, until one is empty or reaches the server's version.
+     */
+    private boolean catchUp() throws IOException, InterruptedException {
+        long current = number(readPage("limit=1", listTimeout, item -> {})
+                .path("resourceVersion")
+                .asText());
+        // A server that was restored from a backup accepts a version that it has not reached, and then stays silent.
+        if (number(version) < 0 || current < number(version)) {
+            return false;
+        }
+        try {
+            for (int i = 0; behind && i < MAX_CATCH_UP_WATCHES; i++) {
+                String before = version;
+                do {
+                    if (!awaitEvent(1)) {
+                        return false;
+                    }
+                } while (watch != null);
+                behind = !Objects.equals(version, before) && number(version) < current;
+            }
+            return !behind;
+        } catch (IOException e) {
+            // The server is back, so the cause may be an event that every watch would repeat.
+            reset();
+            throw e;
+        }
+    }
+
+    /** Negative if the version is not a number. */
+    private static long number(@Nullable String version) {
+        return version != null && version.matches("[0-9]{1,18}") ? Long.parseLong(version) : -1;
+    }
+
+    /** Returns false if the server no longer has the changes since {@link #version}. */
+    private boolean awaitEvent(long seconds) throws IOException, InterruptedException {
         try {
             if (watch == null) {
                 watch = request(
-                        (target.contains("?") ? "&" : "?") + "watch=true&allowWatchBookmarks=true&timeoutSeconds="
-                                + watchSeconds + "&resourceVersion=" + RegistryClients.encode(since),
-                        RegistryClients.timeoutFor(Duration.ofSeconds(watchSeconds)));
+                        "watch=true&allowWatchBookmarks=true&timeoutSeconds=" + seconds + "&resourceVersion="
+                                + RegistryClients.encode(Objects.requireNonNull(version)),
+                        RegistryClients.timeoutFor(Duration.ofSeconds(seconds)));
             }
             JsonNode event = watch.next();
             if (event == null) {
-                watch.close();
-                watch = null;
+                endWatch();
             } else {
                 apply(event.path("type").asText(), event.path("object"));
             }
@@ -123,7 +209,6 @@ public final class KubernetesWatch implements AutoCloseable {
     }
 
     private void apply(String type, JsonNode object) throws IOException {
-        version = object.at("/metadata/resourceVersion").asText(version);
         switch (type) {
             case "ADDED", "MODIFIED" -> sink.put(object);
             case "DELETED" -> sink.remove(object);
@@ -133,6 +218,7 @@ public final class KubernetesWatch implements AutoCloseable {
                         object.path("code").asInt(), object.path("message").asText());
             default -> JsonResponse.require(false);
         }
+        version = object.at("/metadata/resourceVersion").asText(version);
     }
 
     @Override
@@ -145,8 +231,13 @@ public final class KubernetesWatch implements AutoCloseable {
 
     /** Makes the next call list the objects. */
     public void reset() {
+        endWatch();
+        version = null;
+        behind = false;
+    }
+
+    private void endWatch() {
         close();
         watch = null;
-        version = null;
     }
 }

@@ -322,7 +322,9 @@ final class Controller implements AutoCloseable {
                 updates.sum(),
                 problem(),
                 running == null ? null : running.problem(),
-                Stream.concat(ignored, warnings.stream()).limit(MAX_WARNINGS).toList());
+                Stream.concat(watches.warnings(), Stream.concat(ignored, warnings.stream()))
+                        .limit(MAX_WARNINGS)
+                        .toList());
     }
 
     /** The thread is not interrupted, because it may be applying a change. */

@@ -77,7 +77,7 @@ class KubernetesSourceTest {
                         "eux1 10.0.0.1:80 1 READY");
         assertThat(api.targets)
                 .containsExactly(
-                        "/apis/discovery.k8s.io/v1/namespaces/prod/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dshop");
+                        "/apis/discovery.k8s.io/v1/namespaces/prod/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dshop&limit=500");
     }
 
     @Test

@@ -135,7 +135,7 @@ public final class FakeApi implements AutoCloseable {
                     JsonMappers.SHARED.readTree(exchange.getRequestBody().readAllBytes()));
             exchange.sendResponseHeaders(reply.status(), 0);
             if (reply.status() == 200 && query.contains("watch=true")) {
-                watch(path, Integer.parseInt(query.replaceFirst(".*resourceVersion=", "")), exchange.getResponseBody());
+                watch(path, query, exchange.getResponseBody());
             } else {
                 exchange.getResponseBody().write(JsonMappers.SHARED.writeValueAsBytes(reply.body()));
             }
@@ -144,12 +144,16 @@ public final class FakeApi implements AutoCloseable {
         }
     }
 
-    private void watch(String path, int since, OutputStream out) throws IOException, InterruptedException {
-        for (int next = since; ; next++) {
+    /** A watch of one second ends right after its backlog. */
+    private void watch(String path, String query, OutputStream out) throws IOException, InterruptedException {
+        for (int next = Integer.parseInt(query.replaceFirst(".*resourceVersion=", "")); ; next++) {
             out.flush();
             Change change;
             synchronized (this) {
                 while (next >= changes.size() && !path.matches(failingPaths)) {
+                    if (query.contains("timeoutSeconds=1&")) {
+                        return;
+                    }
                     wait();
                 }
                 if (path.matches(failingPaths)) {

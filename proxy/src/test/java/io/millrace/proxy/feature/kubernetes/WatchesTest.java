@@ -60,6 +60,24 @@ class WatchesTest {
         }
     }
 
+    @Test
+    void aCrdWithOnlyAnOlderVersionIsReportedUntilItIsUpdated() throws Exception {
+        try (FakeApi api = new FakeApi();
+                Watches watches = watches(api, TestCluster.storeInUse(2000), new AtomicLong())) {
+            api.fail(".*/(v1/tlsroutes|grpcroutes)", 404);
+            watches.start(Duration.ofSeconds(20));
+
+            assertThat(watches.problem()).isNull();
+            assertThat(watches.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("TLSRoute objects are ignored", "v1alpha2");
+
+            api.fail("", 0);
+            Await.until("the new CRD", () -> watches.warnings().findAny().isEmpty());
+        }
+    }
+
     private static Watches watches(FakeApi api, ObjectStore store, AtomicLong clock) {
         OutgoingHttp http = new OutgoingHttp();
         http.stopLingering();

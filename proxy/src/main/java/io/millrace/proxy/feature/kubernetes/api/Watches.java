@@ -56,6 +56,7 @@ public final class Watches implements AutoCloseable {
     private final LongSupplier clock;
     private final Runnable onChange;
     private final Runnable onEvent;
+    private final OutdatedCrds outdatedCrds;
     private final List<OfKind> all;
     private final AtomicInteger recoveries = new AtomicInteger();
     private final CountDownLatch firstAttempts = new CountDownLatch(ObjectKind.values().length);
@@ -78,6 +79,7 @@ public final class Watches implements AutoCloseable {
         this.clock = clock;
         this.onChange = onChange;
         this.onEvent = onEvent;
+        this.outdatedCrds = new OutdatedCrds(clients, server);
         this.all = Stream.of(ObjectKind.values())
                 .map(kind -> new OfKind(kind, target(kind, configMap), clients, server))
                 .toList();
@@ -130,6 +132,11 @@ public final class Watches implements AutoCloseable {
                 .orElse(listed() ? null : "waiting for the first lists from the API server");
     }
 
+    /** One line for each kind whose CRD is too old. */
+    public Stream<String> warnings() {
+        return outdatedCrds.warnings();
+    }
+
     @Override
     public void close() {
         for (OfKind each : all) {
@@ -177,6 +184,7 @@ public final class Watches implements AutoCloseable {
                 // A server that lists but refuses to watch must get the back-off too.
                 failures = listing ? failures : 0;
                 misses = 0;
+                outdatedCrds.onWatched(kind);
                 if (problem != null) {
                     recoveries.incrementAndGet();
                 }
@@ -229,6 +237,7 @@ public final class Watches implements AutoCloseable {
                 beginList();
                 endList();
                 problem = null;
+                outdatedCrds.onMissing(kind, clock.getAsLong());
                 return;
             }
             String text = "cannot watch " + kind.title() + " objects: "
