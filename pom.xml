@@ -102,7 +102,7 @@
     <!-- Each of these tags is a part of .ci/release; .ci/test-tags reads the two lines. A subject runs as the lab does. -->
     <test.subjectTags>acme | admin | cache | cluster | config | discovery | drills | forwarding | ha | http3 | import | kubernetes | manual | overload | process | traffic</test.subjectTags>
     <!-- These need other settings, and have a profile of the same name. -->
-    <test.profileTags>site | soak | recovery | upgrade | conformance | applications | packages | benchmarks</test.profileTags>
+    <test.profileTags>site | soak | recovery | upgrade | conformance | applications | packages | kubelet | benchmarks</test.profileTags>
     <test.releaseTags>${test.subjectTags} | ${test.profileTags}</test.releaseTags>
     <!-- A JUnit tag expression. -->
     <test.scope>!(lab | ${test.releaseTags})</test.scope>
@@ -732,6 +732,16 @@
         <test.scope>packages</test.scope>
         <test.phase>integration-test</test.phase>
         <test.proxyForks>2</test.proxyForks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs the image and the Helm chart on a real Kubernetes node. -->
+      <id>kubelet</id>
+      <properties>
+        <test.scope>kubelet</test.scope>
+        <test.mostSeconds>3600</test.mostSeconds>
+        <test.phase>integration-test</test.phase>
+        <test.proxyForks>1</test.proxyForks>
       </properties>
     </profile>
     <profile>

@@ -32,7 +32,7 @@ import org.junit.platform.commons.support.ModifierSupport;
  * Lifecycle methods do not run in that JVM, and its processes end after the last test. Tests can share a fixture in a
  * static field, with a {@code static @TempDir Path} for its files.
  */
-public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback {
+public class OwnNetwork implements InvocationInterceptor, AfterAllCallback {
 
     private static final String PASSED = "own-network: passed";
     private static final String FAILED = "own-network: failed";
@@ -79,14 +79,22 @@ public final class OwnNetwork implements InvocationInterceptor, AfterAllCallback
     @Override
     public void afterAll(ExtensionContext context) throws InterruptedException {
         if (child != null) {
-            child.descendants().forEach(ProcessHandle::destroyForcibly);
-            child.destroyForcibly().waitFor();
+            stop(child);
         }
     }
 
-    private static Process start(Class<?> tests) throws IOException {
-        List<String> command =
-                new ArrayList<>(List.of("unshare", "-rn", "sh", "-c", "ip link set lo up && exec \"$@\"", "sh"));
+    /** The command that runs its arguments in the namespace. */
+    protected List<String> wrapper() {
+        return List.of("unshare", "-rn", "sh", "-c", "ip link set lo up && exec \"$@\"", "sh");
+    }
+
+    protected void stop(Process wrapper) throws InterruptedException {
+        wrapper.descendants().forEach(ProcessHandle::destroyForcibly);
+        wrapper.destroyForcibly().waitFor();
+    }
+
+    private Process start(Class<?> tests) throws IOException {
+        List<String> command = new ArrayList<>(wrapper());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         System.getProperties().stringPropertyNames().stream()

@@ -1,8 +1,5 @@
 package io.millrace.proxy.lab.kubernetes;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.ChildProcess;
 import io.millrace.proxy.lab.JsonApi;
 import io.millrace.proxy.lab.Programs;
@@ -15,17 +12,17 @@ import java.util.List;
 import java.util.UUID;
 
 /** A kube-apiserver with etcd and RBAC, and its administrator's client. It needs a network namespace of its own. */
-public final class ApiServer implements AutoCloseable {
+public final class ApiServer extends ApiClient implements AutoCloseable {
     static final int PORT = 6443;
     public static final String URL = "https://127.0.0.1:" + PORT;
 
-    private final JsonApi admin = new JsonApi(URL, UUID.randomUUID().toString());
     private final Path directory;
     private final ChildProcess etcd;
     private ChildProcess process;
 
     /** Writes {@code ca.pem} and the administrator's {@code kubeconfig} into the directory. */
     public ApiServer(Path directory) throws IOException {
+        super(new JsonApi(URL, UUID.randomUUID().toString()));
         this.directory = directory;
         Certificates.writeAuthority(directory, "ca", Certificates.authority());
         Certificates.write(directory, "apiserver", Certificates.ecdsa("127.0.0.1", Kubelet.NODE_ADDRESS));
@@ -66,51 +63,6 @@ public final class ApiServer implements AutoCloseable {
 
     public ChildProcess process() {
         return process;
-    }
-
-    public void createNamespace(String name) {
-        apply("", "{ apiVersion: v1, kind: Namespace, metadata: { name: %s } }".formatted(name));
-    }
-
-    public void apply(String defaultNamespace, String yaml) {
-        Manifests.parse(yaml).forEach(object -> apply(defaultNamespace, object));
-    }
-
-    /** A server-side apply with strict field validation. */
-    void apply(String defaultNamespace, JsonNode object) {
-        String path = Manifests.path(object, defaultNamespace) + "?fieldManager=lab&force=true&fieldValidation=Strict";
-        JsonApi.body(admin.send("PATCH", path, "application/apply-patch+yaml", object.toString()));
-    }
-
-    /** Sends a YAML mapping as a merge patch, and a list as a JSON patch. */
-    void patch(String path, String yaml) {
-        JsonNode patch = Manifests.parse(yaml).get(0);
-        String type = patch.isArray() ? "application/json-patch+json" : "application/merge-patch+json";
-        JsonApi.body(admin.send("PATCH", path, type, patch.toString()));
-    }
-
-    JsonNode post(String path, String yaml) {
-        return JsonApi.parse(
-                admin.call("POST", path, Manifests.parse(yaml).get(0).toString()));
-    }
-
-    JsonNode get(String path) {
-        return admin.get(path);
-    }
-
-    /** Deletes the object if it exists. */
-    void delete(String path) {
-        assertThat(admin.send("DELETE", path, "application/json", "").statusCode())
-                .as(path)
-                .isIn(200, 202, 404);
-    }
-
-    public String token(String namespace, String serviceAccount) {
-        return post(
-                        "/api/v1/namespaces/" + namespace + "/serviceaccounts/" + serviceAccount + "/token",
-                        "{ spec: { expirationSeconds: 86400 } }")
-                .at("/status/token")
-                .asText();
     }
 
     /** The calls of all service accounts so far, such as {@code patch ingresses/status 200}. */

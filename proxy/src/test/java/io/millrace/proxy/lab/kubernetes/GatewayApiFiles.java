@@ -27,7 +27,7 @@ final class GatewayApiFiles {
                 .replace("{GATEWAY_CONTROLLER_NAME}", LabCluster.CONTROLLER));
     }
 
-    static void installCrds(ApiServer api) throws Exception {
+    static void installCrds(ApiClient api) throws Exception {
         for (String resource :
                 List.of("gatewayclasses", "gateways", "httproutes", "grpcroutes", "tlsroutes", "referencegrants")) {
             api.apply(
