@@ -63,7 +63,7 @@ record Client(String address, int port, boolean secure) {
      * without spaces, and a missing header is empty. {@code |} separates alternatives.
      */
     void expect(String table) throws IOException {
-        expectHere(table);
+        check(() -> expectHere(table));
         Client twin = new Client(LoadBalancers.twin(address), port, secure);
         if (!twin.equals(this)) {
             assertThatCode(() -> Eventually.eventually(() -> twin.expectHere(table)))
@@ -103,8 +103,14 @@ record Client(String address, int port, boolean secure) {
 
     /** Checks that the connection or its TLS handshake fails, and does not merely hang. */
     void expectRefusal(String serverName) {
-        assertThatThrownBy(() -> connect(serverName).close(), "a connection for %s to %s", serverName, this)
+        check(() -> assertThatThrownBy(() -> connect(serverName).close(), "a connection for %s to %s", serverName, this)
                 .isInstanceOf(IOException.class)
-                .isNotInstanceOf(SocketTimeoutException.class);
+                .isNotInstanceOf(SocketTimeoutException.class));
+    }
+
+    /** On a real node, the other replica, kube-proxy and the load balancer can lag behind the status. */
+    private void check(Eventually.Check check) {
+        assertThatCode(address.startsWith(RealNode.LOAD_BALANCERS) ? () -> Eventually.eventually(check) : check::run)
+                .doesNotThrowAnyException();
     }
 }

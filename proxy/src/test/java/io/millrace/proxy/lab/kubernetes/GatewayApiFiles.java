@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The Gateway API's CRDs and test manifests, which are not part of this project. See KUBERNETES-TESTS.md. */
@@ -25,6 +26,21 @@ final class GatewayApiFiles {
         return Manifests.parse(Files.readString(Path.of(System.getenv(VARIABLE), file))
                 .replace("{GATEWAY_CLASS_NAME}", LabCluster.CLASS)
                 .replace("{GATEWAY_CONTROLLER_NAME}", LabCluster.CONTROLLER));
+    }
+
+    static List<JsonNode> ofCase(String name) throws IOException {
+        List<JsonNode> objects = new ArrayList<>();
+        for (JsonNode file : index().findValue(name)) {
+            objects.addAll(read("conformance/" + file.asText()));
+        }
+        return objects;
+    }
+
+    /** Creates the Secrets that the manifests name but do not contain. */
+    static void installSecrets(ApiClient api) {
+        api.apply(Scenario.INFRA, Manifests.tlsSecret("tls-validity-checks-certificate", Scenario.CERTIFICATE));
+        api.apply(Scenario.INFRA, Manifests.tlsSecret("tls-terminate-checks-certificate", Scenario.CERTIFICATE));
+        api.apply("gateway-conformance-web-backend", Manifests.tlsSecret("certificate", Scenario.FOREIGN_CERTIFICATE));
     }
 
     static void installCrds(ApiClient api) throws Exception {

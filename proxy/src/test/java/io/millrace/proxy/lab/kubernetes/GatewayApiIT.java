@@ -7,7 +7,6 @@ import io.millrace.proxy.lab.kubernetes.Scenario.Case;
 import io.millrace.proxy.testing.OwnNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
         disabledReason = GatewayApiFiles.MISSING)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GatewayApiIT {
-    private static final Map<String, Case> CASES = new TreeMap<>();
+    static final Map<String, Case> CASES = new TreeMap<>();
     /** A failed start fails every case, and is not repeated. */
     private static final FutureTask<LabCluster> CLUSTER = new FutureTask<>(GatewayApiIT::startCluster);
 
@@ -84,10 +83,7 @@ class GatewayApiIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
     void trafficAndStatusFollowTheSpecification(String name) throws Exception {
-        List<JsonNode> objects = new ArrayList<>();
-        for (JsonNode file : GatewayApiFiles.index().findValue(name)) {
-            objects.addAll(GatewayApiFiles.read("conformance/" + file.asText()));
-        }
+        List<JsonNode> objects = GatewayApiFiles.ofCase(name);
         CLUSTER.run();
         Scenario scenario = new Scenario(CLUSTER.get(), balancers, objects);
         try {
@@ -167,9 +163,7 @@ class GatewayApiIT {
                         .filter(each -> !Manifests.name(each).endsWith("-namespaces"))
                         .toList());
         first.apply();
-        api.apply(Scenario.INFRA, Manifests.tlsSecret("tls-validity-checks-certificate", Scenario.CERTIFICATE));
-        api.apply(Scenario.INFRA, Manifests.tlsSecret("tls-terminate-checks-certificate", Scenario.CERTIFICATE));
-        api.apply("gateway-conformance-web-backend", Manifests.tlsSecret("certificate", Scenario.FOREIGN_CERTIFICATE));
+        GatewayApiFiles.installSecrets(api);
         cluster.awaitRollouts();
         cluster.install("{}");
         first.allValid();

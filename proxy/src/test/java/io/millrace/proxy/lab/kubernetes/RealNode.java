@@ -11,7 +11,7 @@ import java.util.List;
 
 /** The cluster that {@link OnRealNode} has started, with the Gateway API's CRDs and a restricted namespace for the chart. */
 record RealNode(ApiClient api, Path directory) {
-    private static final String SERVICES = "/api/v1/namespaces/" + Helm.NAMESPACE + "/services";
+    static final String LOAD_BALANCERS = "10.200.";
     private static final String PODS = "/api/v1/namespaces/" + Helm.NAMESPACE + "/pods";
 
     static RealNode prepare(Path directory) throws Exception {
@@ -22,7 +22,6 @@ record RealNode(ApiClient api, Path directory) {
         api.patch(
                 "/api/v1/namespaces/" + Helm.NAMESPACE,
                 "metadata: { labels: { pod-security.kubernetes.io/enforce: restricted } }");
-        Shell.HOST.run("ip address add 10.1.0.0/24 dev lo");
         return new RealNode(api, directory);
     }
 
@@ -61,6 +60,10 @@ record RealNode(ApiClient api, Path directory) {
     }
 
     List<String> services() {
-        return api.get(SERVICES).get("items").valueStream().map(Manifests::name).toList();
+        return api.get(LoadBalancers.SERVICES)
+                .get("items")
+                .valueStream()
+                .map(Manifests::name)
+                .toList();
     }
 }

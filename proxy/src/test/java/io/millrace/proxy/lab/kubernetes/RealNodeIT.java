@@ -55,7 +55,7 @@ class RealNodeIT {
         assertThat(node.services()).hasSize(6);
         node.api().delete(GATEWAYS + "/second");
         eventually(() -> assertThat(node.services()).hasSize(5));
-        eventually(() -> gateways.get(1).expectRefusal(GATEWAY_HOST));
+        gateways.get(1).expectRefusal(GATEWAY_HOST);
         node.uninstall();
     }
 
@@ -85,26 +85,17 @@ class RealNodeIT {
     private static RealNode prepare() throws Exception {
         RealNode prepared = RealNode.prepare(directory);
         ApiClient api = prepared.api();
-        Pod backend = new EchoPod(
-                Manifests.parse("metadata: { name: shop, labels: { app: shop } }")
-                        .get(0),
-                "10.1.0.1",
-                "a");
         api.createNamespace(Shop.NAMESPACE);
         api.apply(Shop.NAMESPACE, Manifests.tlsSecret("certificate", Certificates.ecdsa(Shop.HOST)));
         api.apply(Shop.NAMESPACE, """
                 apiVersion: v1
                 kind: Service
                 metadata: { name: shop }
-                spec: { ports: [ { name: http, port: 80 }, { name: tls, port: 443 } ] }
-                ---
-                apiVersion: discovery.k8s.io/v1
-                kind: EndpointSlice
-                metadata: { name: shop, labels: { kubernetes.io/service-name: shop } }
-                addressType: IPv4
-                ports: [ { name: http, port: 3000 }, { name: tls, port: 8443 } ]
-                endpoints: [ { addresses: [ %s ] } ]
-                """.formatted(backend.address()));
+                spec:
+                  selector: { app: shop }
+                  ports: [ { name: http, port: 80, targetPort: 3000 }, { name: tls, port: 443, targetPort: 8443 } ]
+                """);
+        new EchoEndpoints(api).sync();
         return prepared;
     }
 
@@ -144,12 +135,12 @@ class RealNodeIT {
                         "kubectl -n shop wait \"gateway/$1\" --for condition=Programmed --timeout 3m -o 'jsonpath={.status.addresses[0].value}'",
                         name)
                 .strip();
-        assertThat(address).as("the address of %s", name).startsWith("10.200.");
+        assertThat(address).as("the address of %s", name).startsWith(RealNode.LOAD_BALANCERS);
         Client client = new Client(address, port, tls);
         for (int i = 0; i < CONNECTIONS_TO_REACH_BOTH_PODS; i++) {
             new Client(address, port, false).connect(GATEWAY_HOST).close();
         }
-        eventually(() -> client.expect((GATEWAY_HOST + "/ -> shop\n").repeat(CONNECTIONS_TO_REACH_BOTH_PODS)));
+        client.expect((GATEWAY_HOST + "/ -> shop\n").repeat(CONNECTIONS_TO_REACH_BOTH_PODS));
         return client;
     }
 

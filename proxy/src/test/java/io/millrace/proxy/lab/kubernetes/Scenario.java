@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -35,13 +36,24 @@ final class Scenario {
         void check(Scenario scenario) throws Exception;
     }
 
-    private final LabCluster cluster;
-    private final LoadBalancers balancers;
+    private final ApiClient api;
+    private final Function<String, List<EchoPod>> backends;
+    private final Eventually.Check standIns;
     private final List<JsonNode> objects;
 
     Scenario(LabCluster cluster, LoadBalancers balancers, List<JsonNode> objects) {
-        this.balancers = balancers;
-        this.cluster = cluster;
+        this(cluster.api(), cluster.kubelet()::backends, balancers::sync, objects);
+    }
+
+    /** Runs {@code standIns} whenever it has read a status. */
+    Scenario(
+            ApiClient api,
+            Function<String, List<EchoPod>> backends,
+            Eventually.Check standIns,
+            List<JsonNode> objects) {
+        this.api = api;
+        this.backends = backends;
+        this.standIns = standIns;
         this.objects = objects;
     }
 
@@ -61,31 +73,30 @@ final class Scenario {
     void apply() {
         objects.stream()
                 .sorted(Comparator.comparing(object -> !Manifests.kind(object).equals("ReferenceGrant")))
-                .forEach(object -> cluster.api().apply(INFRA, object));
+                .forEach(object -> api.apply(INFRA, object));
     }
 
     /** Deletes the objects, and waits until no Gateway has a route, and only those of the base have Services. */
     void remove() throws Exception {
-        objects.forEach(object -> cluster.api().delete(Manifests.path(object, INFRA)));
-        eventually(() -> assertThat(cluster.api()
-                        .get("/apis/gateway.networking.k8s.io/v1/gateways")
-                        .findValuesAsText("attachedRoutes"))
+        objects.forEach(object -> api.delete(Manifests.path(object, INFRA)));
+        eventually(() -> assertThat(
+                        api.get("/apis/gateway.networking.k8s.io/v1/gateways").findValuesAsText("attachedRoutes"))
                 .containsOnly("0"));
-        eventually(() -> assertThat(cluster.api().get(LoadBalancers.SERVICES).findValuesAsText(GatewayService.OWNER))
+        eventually(() -> assertThat(api.get(LoadBalancers.SERVICES).findValuesAsText(GatewayService.OWNER))
                 .map(owner -> owner.split("/", -1)[1])
                 .containsExactlyInAnyOrder("all-namespaces", "backend-namespaces"));
     }
 
     void patch(String kind, String name, String patch) {
-        cluster.api().patch(path(kind, name), patch);
+        api.patch(path(kind, name), patch);
     }
 
     void delete(String kind, String name) {
-        cluster.api().delete(path(kind, name));
+        api.delete(path(kind, name));
     }
 
     List<EchoPod> backends(String app) {
-        return cluster.kubelet().backends(app);
+        return backends.apply(app);
     }
 
     /** The names of the case's objects whose kind ends in this word. */
@@ -115,8 +126,8 @@ final class Scenario {
 
     private void await(String kind, String name, Consumer<JsonNode> check) throws Exception {
         eventually(() -> {
-            JsonNode object = cluster.api().get(path(kind, name));
-            balancers.sync();
+            JsonNode object = api.get(path(kind, name));
+            standIns.run();
             check.accept(object);
         });
     }
@@ -235,10 +246,7 @@ final class Scenario {
     }
 
     private List<String> addresses(String gateway) {
-        return cluster.api()
-                .get(path("Gateway", gateway))
-                .at("/status/addresses")
-                .findValuesAsText("value");
+        return api.get(path("Gateway", gateway)).at("/status/addresses").findValuesAsText("value");
     }
 
     /** Checks a split of 70 to 30, within six standard deviations of a random choice. */
