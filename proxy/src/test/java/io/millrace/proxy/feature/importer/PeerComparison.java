@@ -232,13 +232,21 @@ public final class PeerComparison implements AutoCloseable {
         if (request.fields().has(SampleRequest.MARK)) {
             arrivals.add(new Arrival(name, request));
         }
-        String status = request.fields().all("Want-Status").stream().findFirst().orElse("200");
+        String status = wanted(request, "Status").findFirst().orElse("200");
         return "HTTP/1.1 " + status + " Status\r\nX-Backend: " + name + "\r\nServer: backend\r\n"
-                + request.fields().all("Want-Header").stream()
-                        .map(line -> line + "\r\n")
-                        .collect(Collectors.joining())
+                + wanted(request, "Header").map(line -> line + "\r\n").collect(Collectors.joining())
                 + "Content-Type: text/plain\r\nContent-Length: 1\r\n\r\n"
                 + (request.method().equals("HEAD") ? "" : name);
+    }
+
+    /** {@code User-Agent: Want-Status: 404} asks too, and keeps a request anonymous to the cache. */
+    private static Stream<String> wanted(WireRequest request, String what) {
+        String prefix = "Want-" + what + ": ";
+        return Stream.concat(
+                request.fields().all("Want-" + what).stream(),
+                request.fields().all("User-Agent").stream()
+                        .filter(value -> value.startsWith(prefix))
+                        .map(value -> value.substring(prefix.length())));
     }
 
     /** Looks without connecting, which a layer-4 balancer would pass on. */

@@ -10,7 +10,7 @@ public record SampleRequest(
         String method, String target, String host, List<String> headers, int bodyLength, String source, int port) {
 
     /** A header that tells these requests from health checks. */
-    static final String MARK = "Sample";
+    static final String MARK = "DNT";
 
     public static SampleRequest get(String target) {
         return new SampleRequest("GET", target, "site.test", List.of(), 0, "127.0.0.1", PeerComparison.PORT);

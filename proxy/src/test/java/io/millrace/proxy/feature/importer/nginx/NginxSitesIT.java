@@ -197,7 +197,7 @@ class NginxSitesIT {
                     "Header: X-Accel-Expires: 0",
                     "Header: Set-Cookie: a=1",
                     "Header: Cache-Control: private")) {
-                SampleRequest request = get(path + requests.size()).withHeader("Want-" + wanted);
+                SampleRequest request = get(path + requests.size()).withHeader("User-Agent: Want-" + wanted);
                 requests.addAll(List.of(request, request));
             }
         }
