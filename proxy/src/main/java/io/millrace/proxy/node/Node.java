@@ -296,6 +296,7 @@ public final class Node {
     void applySettings(Config next) {
         admission.limit(Descriptors.connections(next, freeDescriptors));
         workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count()));
+        workers.memory().sockets().containerBytes(memoryLimits.containerBytes());
         workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));
         decisions.onConfig(next);
     }

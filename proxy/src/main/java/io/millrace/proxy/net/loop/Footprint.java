@@ -29,6 +29,8 @@ public final class Footprint {
     private final long[] itemBytes = new long[STATES];
     private long nowNanos;
     private long partBytes;
+    private long socketBytes;
+    private boolean excess;
     private boolean blocked;
     private boolean throttled;
     private long sinceProgressNanos;
@@ -43,6 +45,8 @@ public final class Footprint {
 
     private void beginPart() {
         partBytes = 0;
+        socketBytes = 0;
+        excess = false;
         blocked = false;
         throttled = false;
         sinceProgressNanos = Long.MAX_VALUE;
@@ -65,6 +69,20 @@ public final class Footprint {
     public void addQueued(@Nullable ByteBuf buffer) {
         if (buffer != null) {
             add(bufferBytes(buffer.capacity()));
+            markBlocked();
+        }
+    }
+
+    /**
+     * Adds what the kernel holds for a socket. It counts only after a long pause and if the whole part is stalled.
+     *
+     * @param isExcess see {@link SocketMemory}; the part then counts as stalled
+     */
+    public void addSocketBuffers(long count, long progressNanos, boolean isExcess) {
+        progressAt(progressNanos);
+        excess |= isExcess;
+        if (isExcess || nowNanos - progressNanos > LONGEST_PAUSE_NANOS) {
+            socketBytes += count;
             markBlocked();
         }
     }
@@ -96,7 +114,7 @@ public final class Footprint {
      */
     public HolderState endTransfer(long begunNanos, HolderState unblocked) {
         long ageNanos = nowNanos - begunNanos;
-        if (ageNanos < NEW_NANOS) {
+        if (ageNanos < NEW_NANOS && !excess) {
             return endByAge(HolderState.NEW, ageNanos);
         }
         if (!blocked) {
@@ -126,7 +144,11 @@ public final class Footprint {
 
     /** Ends a part. Returns the state under which it is counted. */
     public HolderState end(HolderState state) {
-        return end(state == HolderState.STALLED && partBytes < SMALL_BYTES ? HolderState.WAITING : state, partBytes);
+        if (state != HolderState.STALLED && !excess) {
+            return end(state, partBytes);
+        }
+        add(socketBytes);
+        return end(partBytes < SMALL_BYTES ? HolderState.WAITING : HolderState.STALLED, partBytes);
     }
 
     private HolderState end(HolderState state, long rankBytes) {

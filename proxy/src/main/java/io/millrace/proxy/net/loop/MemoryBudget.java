@@ -31,6 +31,7 @@ public final class MemoryBudget {
     private final MemoryCensus measured = new MemoryCensus();
     private final AtomicLong estimatedBytes = new AtomicLong();
     private final AtomicLong windowBytes = new AtomicLong();
+    private final SocketMemory sockets = new SocketMemory(this::limitBytes);
     private final Map<ShedKind, LongAdder> shed = new EnumMap<>(ShedKind.class);
     private volatile long limitBytes = Long.MAX_VALUE / 2;
     private long nextLogNanos = NanoClock.now();
@@ -60,6 +61,10 @@ public final class MemoryBudget {
     /** What all workers held when each last measured. */
     public synchronized long usedBytes() {
         return measured.totalBytes();
+    }
+
+    public SocketMemory sockets() {
+        return sockets;
     }
 
     /** How many holders of a kind were closed or refused. */

@@ -80,6 +80,10 @@ public final class WorkerMemory {
         return budget.evenShareBytes();
     }
 
+    public SocketMemory sockets() {
+        return budget.sockets();
+    }
+
     /** By how much of {@code wanted} a receive window may grow; 0 if memory is short. {@link #releaseWindow} must follow. */
     public int reserveWindow(int wanted) {
         return published.totalBytes() > evenShareBytes() / 2 ? 0 : budget.reserveWindow(wanted);

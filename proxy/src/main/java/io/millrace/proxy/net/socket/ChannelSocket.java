@@ -19,6 +19,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -164,7 +165,16 @@ final class ChannelSocket extends TcpSocket {
         if (worker.transport() == Transport.IO_URING && reading()) {
             footprint.add(channel.unsafe().recvBufAllocHandle().guess());
         }
+        measureKernelBuffers(footprint);
         measureBacklog(footprint);
+    }
+
+    /** NIO offers none of the options. */
+    @Override
+    KernelBuffers newKernelBuffersOrNull() {
+        return channel instanceof UnixChannel unix && unix.fd() instanceof Socket socket
+                ? new KernelBuffers(worker, this, socket)
+                : null;
     }
 
     @Override

@@ -25,9 +25,6 @@ final class EpollOutput {
      */
     private static final int LARGE_BYTES = 16 * 1024;
 
-    /** The socket has room only while fewer bytes than this option's value are not transmitted yet. 0 is the default. */
-    private static final int TCP_NOTSENT_LOWAT = 25;
-
     private final EpollSocket socket;
     private final EpollShare share;
     private SendQueue unsent;
@@ -193,7 +190,12 @@ final class EpollOutput {
     private void setAwaitsTransmitted(boolean awaits) {
         awaitsTransmitted = awaits;
         try {
-            descriptor().calls().setIntOpt(TcpCounts.LEVEL_TCP, TCP_NOTSENT_LOWAT, awaits ? 1 : 0);
+            descriptor()
+                    .calls()
+                    .setIntOpt(
+                            TcpCounts.LEVEL_TCP,
+                            KernelBuffers.TCP_NOTSENT_LOWAT,
+                            awaits ? 1 : socket.untransmittedLimitBytes());
         } catch (IOException ignored) {
             // Without the option, room is reported as usual, which is only earlier.
         }
@@ -219,7 +221,7 @@ final class EpollOutput {
             return false;
         }
         wroteMuch = false;
-        if (share.hasRoom(descriptor())) {
+        if (share.hasRoom(descriptor(), socket.untransmittedLimitBytes())) {
             return false;
         }
         needlessRoomEvents = 0;
@@ -229,7 +231,11 @@ final class EpollOutput {
 
     /** As {@link TcpSocket#unsentBytes}. */
     long unsentBytes() {
-        return (unsent == null ? 0 : unsent.bytes()) + (splice == null ? 0 : splice.waiting());
+        return (unsent == null ? 0 : unsent.bytes()) + pipedBytes();
+    }
+
+    long pipedBytes() {
+        return splice == null ? 0 : splice.waiting();
     }
 
     void measure(Footprint footprint) {

@@ -10,7 +10,6 @@ import io.netty.channel.unix.IovArray;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,15 +24,6 @@ final class EpollShare implements AutoCloseable {
 
     /** The length of an accepted address of IPv6, and one byte for that length. */
     private static final int ADDRESS_BYTES = 25;
-
-    private static final int SOL_SOCKET = 1;
-
-    /** Asks how much memory a socket has and uses, in numbers of 32 bits: SK_MEMINFO_SNDBUF and SK_MEMINFO_WMEM_QUEUED among them. */
-    private static final int SO_MEMINFO = 55;
-
-    private static final int MEMORY_NUMBERS = 9;
-    private static final int MOST_TO_SEND = 3;
-    private static final int WAITING_TO_BE_SENT = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(EpollShare.class);
 
@@ -50,9 +40,7 @@ final class EpollShare implements AutoCloseable {
 
     final byte[] acceptedFrom = new byte[ADDRESS_BYTES];
 
-    private final ByteBuffer memory =
-            ByteBuffer.allocateDirect(MEMORY_NUMBERS * Integer.BYTES).order(ByteOrder.nativeOrder());
-    private final ByteBuffer info = ByteBuffer.allocateDirect(TcpCounts.BYTES).order(ByteOrder.nativeOrder());
+    private final SocketInfo info;
     private final LogBudget notRegisteredLog = new LogBudget();
     private final SocketDescriptor.Calls ipv4 = new SocketDescriptor.Calls();
     private final SocketDescriptor.Calls ipv6 = new SocketDescriptor.Calls();
@@ -62,6 +50,7 @@ final class EpollShare implements AutoCloseable {
 
     private EpollShare(Worker worker) {
         this.worker = worker;
+        this.info = SocketInfo.of(worker);
         this.pipes = new Pipes(worker);
         this.in = worker.allocator().directBuffer(RECEIVE_BYTES, RECEIVE_BYTES);
     }
@@ -132,22 +121,25 @@ final class EpollShare implements AutoCloseable {
      * Whether the kernel takes {@link #RECEIVE_BYTES} more for {@code socket}, or would tell of room at once: it does when a third of what it may
      * keep is free. A kernel that does not say (before Linux 4.12) has room.
      */
-    boolean hasRoom(SocketDescriptor socket) {
+    boolean hasRoom(SocketDescriptor socket, int untransmittedLimitBytes) {
         try {
-            socket.calls().getRawOpt(SOL_SOCKET, SO_MEMINFO, memory.clear());
+            info.readMemory(socket.calls());
+            int waiting = info.sendQueueBytes();
+            int free = info.sendBufferBytes() - waiting;
+            int mostUntransmitted = untransmittedLimitBytes - RECEIVE_BYTES;
+            return (free >= RECEIVE_BYTES || free >= waiting / 2)
+                    && (untransmittedLimitBytes == 0
+                            || waiting <= mostUntransmitted
+                            || info.untransmittedBytes(socket.calls()) <= mostUntransmitted);
         } catch (IOException unknown) {
             return true;
         }
-        int waiting = memory.getInt(WAITING_TO_BE_SENT * Integer.BYTES);
-        int free = memory.getInt(MOST_TO_SEND * Integer.BYTES) - waiting;
-        return free >= RECEIVE_BYTES || free >= waiting / 2;
     }
 
     /** What the kernel has counted of {@code socket}; unknown for an old kernel, or a socket that has failed. */
     TcpCounts counts(SocketDescriptor socket) {
         try {
-            socket.calls().getRawOpt(TcpCounts.LEVEL_TCP, TcpCounts.TCP_INFO, info.clear());
-            return TcpCounts.of(info);
+            return info.counts(socket.calls());
         } catch (IOException unknown) {
             return TcpCounts.UNKNOWN;
         }

@@ -213,7 +213,18 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     public void measure(Footprint footprint) {
         footprint.add(OBJECT_BYTES);
         output.measure(footprint);
+        measureKernelBuffers(footprint);
         measureBacklog(footprint);
+    }
+
+    @Override
+    KernelBuffers newKernelBuffersOrNull() {
+        return unix ? null : new KernelBuffers(share.worker, this, descriptor.calls());
+    }
+
+    @Override
+    long pipedBytes() {
+        return output.pipedBytes();
     }
 
     @Override

@@ -37,7 +37,7 @@ public record TcpCounts(long received, long sent, long sendIdleNanos, boolean un
     private static final int LAST_ACK_RECEIVED = 56;
     private static final int ACKED = 120;
     private static final int RECEIVED = 128;
-    private static final int NOT_SENT_BYTES = 144;
+    static final int NOT_SENT_BYTES = 144;
 
     /** Reads them from the kernel's answer. */
     static TcpCounts of(ByteBuffer info) {

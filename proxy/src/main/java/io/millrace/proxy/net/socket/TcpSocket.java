@@ -33,6 +33,12 @@ public abstract class TcpSocket implements Carrier {
     /** Null unless this is a backend socket over a link. */
     private SocketAccount account;
 
+    /** Null until it has carried some traffic, and where the buffers cannot be limited. */
+    private KernelBuffers kernelBuffers;
+
+    private int uncheckedSentBytes;
+    private int uncheckedReceivedBytes;
+
     /** Who is told of events from now on. To be set before {@link #begin}, and exchangeable at any time later. */
     public final void handler(SocketHandler next) {
         handler = next;
@@ -52,6 +58,9 @@ public abstract class TcpSocket implements Carrier {
     final void countNoMore() {
         if (countedAmong != null) {
             countedAmong.decrement();
+        }
+        if (kernelBuffers != null) {
+            kernelBuffers.release();
         }
         releaseAccount();
     }
@@ -75,12 +84,64 @@ public abstract class TcpSocket implements Carrier {
         if (account != null) {
             account.bytes().addSent(bytes);
         }
+        uncheckedSentBytes += (int) bytes;
+        if (uncheckedSentBytes >= KernelBuffers.CHECK_BYTES) {
+            uncheckedSentBytes = 0;
+            if (watchKernelBuffers()) {
+                kernelBuffers.limitSendQueue();
+            }
+        }
     }
 
     final void countReceived(long bytes) {
         if (account != null) {
             account.bytes().addReceived(bytes);
         }
+        uncheckedReceivedBytes += (int) bytes;
+        if (uncheckedReceivedBytes >= KernelBuffers.CHECK_BYTES) {
+            uncheckedReceivedBytes = 0;
+            if (watchKernelBuffers()) {
+                kernelBuffers.limitReceiveBuffer();
+            }
+        }
+    }
+
+    /** Returns whether they can be watched. */
+    private boolean watchKernelBuffers() {
+        if (!open()) {
+            return false;
+        }
+        if (kernelBuffers == null) {
+            kernelBuffers = newKernelBuffersOrNull();
+        }
+        if (kernelBuffers != null) {
+            kernelBuffers.watch();
+        }
+        return kernelBuffers != null;
+    }
+
+    /** As {@link KernelBuffers#untransmittedLimitBytes}. */
+    final int untransmittedLimitBytes() {
+        return kernelBuffers == null ? 0 : kernelBuffers.untransmittedLimitBytes();
+    }
+
+    final void measureKernelBuffers(Footprint footprint) {
+        // A buffer can also fill before much was read from it or written to it.
+        if (unsentBytes() > 0 || (!reading() && moreMayFollow())) {
+            watchKernelBuffers();
+        }
+        if (kernelBuffers != null) {
+            kernelBuffers.measure(footprint);
+        }
+    }
+
+    KernelBuffers newKernelBuffersOrNull() {
+        return null;
+    }
+
+    /** Bytes that wait in the pipe of a splice to this socket. */
+    long pipedBytes() {
+        return 0;
     }
 
     /**

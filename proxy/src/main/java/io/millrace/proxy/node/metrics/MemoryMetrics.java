@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Tags;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.net.loop.MemoryBudget;
 import io.millrace.proxy.net.loop.ShedKind;
+import io.millrace.proxy.net.loop.SocketMemory;
 import org.jspecify.annotations.NullMarked;
 
 /** The metrics of the memory budget. */
@@ -24,6 +25,12 @@ public final class MemoryMetrics {
                 Tags.empty(),
                 budget,
                 MemoryBudget::limitBytes);
+        metrics.gauge(
+                "millrace.memory.socket.buffers.bytes",
+                "Estimated kernel memory in the buffers of TCP connections",
+                Tags.empty(),
+                budget.sockets(),
+                SocketMemory::usedBytes);
         for (ShedKind kind : ShedKind.values()) {
             metrics.counter(
                     "millrace.memory.shed",

@@ -39,6 +39,26 @@ final class FootprintTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        // age, seconds since each of two sockets moved, excess, state, counted bytes
+        "60, 11, 11, false, STALLED, 201000",
+        "60, 11, 1,  false, ACTIVE,  1000",
+        "5,  5,  5,  false, ACTIVE,  1000",
+        "60, 0,  0,  true,  STALLED, 201000",
+        "1,  0,  0,  true,  STALLED, 201000"
+    })
+    void countsSocketBuffersOnlyIfStalledOrExcess(
+            int age, int firstPause, int secondPause, boolean excess, HolderState expected, long bytes) {
+        footprint.reset(NOW_NANOS);
+        footprint.add(1000);
+        footprint.addSocketBuffers(100_000, secondsAgo(firstPause), excess);
+        footprint.addSocketBuffers(100_000, secondsAgo(secondPause), excess);
+
+        assertThat(footprint.endTransfer(secondsAgo(age), HolderState.ACTIVE)).isEqualTo(expected);
+        assertThat(footprint.bytes(expected)).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, NEW", "3, STALLED"})
     void anUnfinishedHeadGainsNothingByTrickling(int age, HolderState expected) {
         footprint.reset(NOW_NANOS);

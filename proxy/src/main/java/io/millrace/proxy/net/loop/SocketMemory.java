@@ -1,0 +1,68 @@
+package io.millrace.proxy.net.loop;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the kernel holds for the TCP sockets of one node, and how far their receive buffers may grow.
+ *
+ * <p>The {@link MemoryBudget} counts these bytes, and so may close their connection, only if they are stalled or are
+ * excess: beyond a third of the container's memory. Thus the buffers of transfers that move cost no client a connection.
+ *
+ * <p>Threading: any thread.
+ */
+@NullMarked
+public final class SocketMemory {
+
+    /** Enough for a peer on the same host, whose pace depends on the scheduler and not on the round trip. */
+    private static final long NEARBY_BYTES = 256 * 1024;
+
+    /** 10 and 1 Gbit/s, doubled because up to half of a buffer is the kernel's overhead. */
+    private static final long FULL_BYTES_PER_MICRO = 2500;
+
+    private static final long REDUCED_BYTES_PER_MICRO = 250;
+
+    private final LongSupplier budgetBytes;
+    private final AtomicLong admittedBytes = new AtomicLong();
+    private final AtomicLong excessBytes = new AtomicLong();
+    private volatile long maxAdmittedBytes = Long.MAX_VALUE;
+
+    SocketMemory(LongSupplier budgetBytes) {
+        this.budgetBytes = budgetBytes;
+    }
+
+    /** Sets the memory limit of the control group, which cgroup v2 also applies to socket buffers. */
+    public void containerBytes(long bytes) {
+        maxAdmittedBytes = bytes / 3;
+    }
+
+    public long usedBytes() {
+        return admittedBytes.get() + excessBytes.get();
+    }
+
+    /** A negative count releases bytes. */
+    public void add(boolean excess, long bytes) {
+        if (bytes != 0) {
+            (excess ? excessBytes : admittedBytes).addAndGet(bytes);
+        }
+    }
+
+    public boolean admits(long bytes) {
+        return admittedBytes.get() + bytes <= maxAdmittedBytes;
+    }
+
+    /** Whether buffers must stay small, even if that costs some speed. */
+    public boolean isShort() {
+        return usedBytes() > budgetBytes.getAsLong() / 2;
+    }
+
+    /** The size from which a receive buffer stops growing. The kernel's last step may have doubled it. */
+    public long receiveLimitBytes(long roundTripMicros) {
+
+        long needed = isShort()
+                ? roundTripMicros * REDUCED_BYTES_PER_MICRO
+                : Math.max(NEARBY_BYTES, roundTripMicros * FULL_BYTES_PER_MICRO);
+        return Math.min(needed, budgetBytes.getAsLong() / 4);
+    }
+}
