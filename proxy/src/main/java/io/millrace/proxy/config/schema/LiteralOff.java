@@ -15,6 +15,7 @@ final class LiteralOff {
             "cookie",
             "copy-headers",
             "domain",
+            "external-names",
             "host",
             "index",
             "interface",
@@ -24,6 +25,7 @@ final class LiteralOff {
             "remove",
             "search",
             "server-name",
+            "skip-annotations",
             "srv",
             "to",
             "zone");
