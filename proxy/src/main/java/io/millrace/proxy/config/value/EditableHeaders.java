@@ -51,6 +51,12 @@ public final class EditableHeaders {
         return FIXED.contains(name.toLowerCase(Locale.ROOT));
     }
 
+    /** Whether forward authentication writes this header itself, to describe the client's request. */
+    public static boolean describesRequest(String name) {
+        return name.matches(
+                "(?i)host|forwarded|x.(?:forwarded.(?:method|proto|host|uri|for)|original.(?:method|ur[il])|real.ip)");
+    }
+
     private static String editable(String name, boolean refusesHost) throws Refused {
         if (isFixed(name)) {
             throw new Refused("framing or hop-by-hop header", "another header; Millrace writes this one itself");

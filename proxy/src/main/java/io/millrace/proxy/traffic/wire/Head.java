@@ -26,6 +26,7 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
 
     private static final int INITIAL_BYTES = 1024;
     private static final int RETAINED_BYTES = 8 * 1024;
+    private static final int MAX_GROWTH_BYTES = 192 * 1024;
     private static final int INITIAL_FIELDS = 16;
     private static final int OFFSETS_PER_FIELD = 4;
     private static final int LAST_MARK = Long.SIZE - 1;
@@ -390,6 +391,11 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
     /** Makes the headers that were added so far count as {@link #received}. */
     public final void adoptAdded() {
         addedFields = 0;
+    }
+
+    /** Whether edits have made it far longer than any head that is received. Dropped headers still take their room. */
+    public final boolean isOvergrown() {
+        return length > rules.maxHeadBytes() + MAX_GROWTH_BYTES;
     }
 
     /** Gives a header a new value and moves it to the end; an empty value drops it. */

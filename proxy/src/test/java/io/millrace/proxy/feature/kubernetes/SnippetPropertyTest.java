@@ -200,6 +200,8 @@ class SnippetPropertyTest {
                         "MiB",
                         "if ($args ~ 'a{900}') { return 403;}".repeat(20),
                         "MiB",
+                        "add_header A $http_a$http_a;".repeat(9),
+                        "16 times",
                         "gzip on;".repeat(300),
                         "256 directives",
                         "a {".repeat(9000),

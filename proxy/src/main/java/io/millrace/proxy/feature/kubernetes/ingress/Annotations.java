@@ -162,6 +162,7 @@ record Annotations(
     private static boolean asksForNothing(String name, String text) {
         return HARMLESS.contains(name)
                 || INACTIVE.contains(name + "=" + text.toLowerCase(Locale.ROOT))
+                || (name.equals("modsecurity-snippet") && text.equalsIgnoreCase("SecRuleEngine Off"))
                 || (text.isEmpty() && !GUARDS.contains(name) && !name.equals("canary"));
     }
 

@@ -15,16 +15,16 @@ import org.jspecify.annotations.NullMarked;
 record AuthAnnotations(
         Inputs inputs, Annotations annotations, ObjectKey ingress, Backends backends, List<String> warnings) {
 
-    Map<String, Object> keys(String host, List<String> copiedHeaders) throws InvalidException, UnresolvedException {
+    /** The keys of {@code auth}. */
+    Map<String, Map<String, Object>> keys(String host) throws InvalidException, UnresolvedException {
         boolean basic = annotations.has("auth-type") || annotations.has("auth-secret");
         boolean external = annotations.has("auth-url") || annotations.has("auth-signin");
         if (basic && external) {
             throw new InvalidException("it has both basic and external authentication (expected: one of them)");
         } else if (basic) {
-            return Map.of("auth", Map.of(annotations.oneOf("auth-type", "basic"), basic()));
+            return Map.of(annotations.oneOf("auth-type", "basic"), basic());
         } else if (external) {
-            Map<String, Object> forward = new LoginService(inputs, annotations, ingress, backends).keys(host);
-            return Map.of("auth", Map.of("forward", PathRoutes.merged(forward, Map.of("copy-headers", copiedHeaders))));
+            return Map.of("forward", new LoginService(inputs, annotations, ingress, backends).keys(host));
         }
         return Map.of();
     }

@@ -41,7 +41,10 @@ final class Canary {
         own.requireSupported();
         for (String name : Stream.concat(
                         Annotations.GUARDS.stream(),
-                        Snippet.NAMES.stream().filter(each -> own.snippet(each).mayGuard()))
+                        Snippet.NAMES.stream()
+                                .filter(each -> own.snippet(each).mayGuard()
+                                        || (each.equals(Snippet.OF_LOGIN)
+                                                && !own.snippet(each).headers().isEmpty())))
                 .toList()) {
             if (own.has(name) && !own.text(name).equals(main.text(name))) {
                 throw new InvalidException("its annotation " + name + " differs from that of "

@@ -21,7 +21,9 @@ final class GuardedPath {
     private final Inputs inputs;
     private final LimitAnnotations limits;
     private final SourceRules sources;
-    private final Map<String, Object> auth;
+    private final Map<String, Map<String, Object>> auth;
+    private final ProxyAnnotations proxy;
+    private final Snippet ofHost;
     private final boolean eitherAdmits;
     private final PathHeaders headers;
     private final Map<String, Object> policies = new HashMap<>();
@@ -40,11 +42,10 @@ final class GuardedPath {
         limits = new LimitAnnotations(annotations, ingress);
         sources = limits.sources(claim.ofHost());
         headers = new PathHeaders(claim, warnings);
-        auth = new AuthAnnotations(inputs, annotations, ingress, backends, warnings)
-                .keys(path.host(), headers.copied());
+        auth = new AuthAnnotations(inputs, annotations, ingress, backends, warnings).keys(path.host());
         eitherAdmits = annotations.text("satisfy").equals("any") && !auth.isEmpty() && sources.allowsSome();
-        var proxy = new ProxyAnnotations(annotations);
-        policies.putAll(proxy.cors());
+        proxy = new ProxyAnnotations(annotations);
+        ofHost = claim.ofHost();
         var urls = new UrlAnnotations(annotations, claim.main());
         Map<String, Object> action = claim.isRest() ? PathRoutes.error(404) : urls.redirect();
         if (action.isEmpty()) {
@@ -77,10 +78,19 @@ final class GuardedPath {
         Map<String, Object> common = merged(
                 policies, limits.body(inputs.settings().ingress().maxBodies().get(listener.name())));
         common.putAll(limits.responseRate(listener));
+        List<HeaderEdit> ofPath = new ArrayList<>(requests.headers());
+        ofHost.headers().forEach(ofPath::remove);
+        common.putAll(proxy.cors(ofPath));
         if (rewrite != null && !(rewrite.isEmpty() && requests.keys().isEmpty())) {
             common.put("rewrite", merged(rewrite, requests.keys()));
         }
-        Map<String, Object> withLogin = merged(merged(common, auth), headers.keys(requests.headers(), false));
+        Map<String, Object> withLogin = merged(common, headers.keys(requests.headers(), false));
+        if (auth.containsKey("forward")) {
+            withLogin.put(
+                    "auth", Map.of("forward", merged(auth.get("forward"), headers.loginKeys(requests.headers()))));
+        } else if (!auth.isEmpty()) {
+            withLogin.put("auth", auth);
+        }
         List<Map<String, Object>> routes = new ArrayList<>();
         if (eitherAdmits) {
             Map<String, Object> bySource =

@@ -5,6 +5,7 @@ import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.config.value.EditableHeaders;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * One change of a header.
  *
  * @param value with nginx's variables. If it is empty, the header is removed, or not added
- * @param regex the part to replace
+ * @param regex the part to replace; empty for the whole header
  * @param statuses empty for all
  */
 @NullMarked
@@ -25,11 +26,20 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
 
     /** In the order in which nginx applies them. */
     enum Kind {
+        /** Of the client's request, so a login service sees it too. */
+        INPUT,
         REQUEST,
         HIDE,
-        REPLACE,
+        REDIRECT,
+        COOKIE_DOMAIN,
+        COOKIE_PATH,
+        COOKIE_FLAGS,
         SET,
-        ADD
+        ADD;
+
+        boolean isOfRequest() {
+            return this == INPUT || this == REQUEST;
+        }
     }
 
     HeaderEdit(Kind kind, String name, String value) {
@@ -46,9 +56,10 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
                 isRegex ? Condition.regex(from.replaceFirst("^~\\*?", ""), from.startsWith("~*")) : Pcre.quote(from);
         if (part.equals("redirect")) {
             return isRegex
-                    ? List.of(replace("Location", UrlAnnotations.spanning(regex, to), to))
+                    ? List.of(replace(Kind.REDIRECT, "Location", UrlAnnotations.spanning(regex, to), to))
                     : List.of(
-                            replace("Location", "^" + regex, to), replace("Refresh", "(?i:url=)" + regex, "url=" + to));
+                            replace(Kind.REDIRECT, "Location", "^" + regex, to),
+                            replace(Kind.REDIRECT, "Refresh", "(?i:url=)" + regex, "url=" + to));
         } else if (isRegex) {
             // The expression sees only the attribute's value.
             regex = Pcre.tokens(regex).stream()
@@ -68,13 +79,14 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
             end = "$" + Objects.requireNonNull(Pcre.compile(regex)).groupCount();
         }
         return List.of(replace(
+                part.equals("path") ? Kind.COOKIE_PATH : Kind.COOKIE_DOMAIN,
                 "Set-Cookie",
                 "; *(?i:" + part + ")=" + regex,
                 (part.equals("path") ? "; Path=" : "; Domain=") + to + end));
     }
 
-    private static HeaderEdit replace(String name, String regex, String to) {
-        return new HeaderEdit(Kind.REPLACE, name, to, regex, List.of());
+    static HeaderEdit replace(Kind kind, String name, String regex, String to) {
+        return new HeaderEdit(kind, name, to, regex, List.of());
     }
 
     /** The edits of an inner block with those of its outer one. As in nginx, one {@code add_header} hides all outer ones. */
@@ -87,15 +99,24 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
     /** The keys of a route. */
     static Map<String, Object> keys(List<HeaderEdit> edits, Variables variables) throws InvalidException {
         Map<String, List<Object>> groups = new HashMap<>();
-        for (HeaderEdit edit :
-                edits.stream().sorted(Comparator.comparing(HeaderEdit::kind)).toList()) {
-            if (!edit.isRedundant()) {
-                groups.computeIfAbsent(
-                                edit.kind == Kind.REQUEST ? "request-headers" : "response-headers",
-                                unused -> new ArrayList<>())
-                        .add(PathRoutes.merged(
-                                edit.operation(variables),
-                                edit.statuses.isEmpty() ? Map.of() : Map.of("status", edit.statuses)));
+        Map<Kind, List<Object>> replacements = new EnumMap<>(Kind.class);
+        for (HeaderEdit edit : edits.stream()
+                .filter(each -> !each.isRedundant())
+                .sorted(Comparator.comparing(HeaderEdit::kind))
+                .toList()) {
+            List<Object> group = groups.computeIfAbsent(
+                    edit.kind.isOfRequest() ? "request-headers" : "response-headers", unused -> new ArrayList<>());
+            String text = variables.template(edit.value, !edit.regex.isEmpty());
+            if (edit.regex.isEmpty()) {
+                group.add(PathRoutes.merged(
+                        edit.operation(text), edit.statuses.isEmpty() ? Map.of() : Map.of("status", edit.statuses)));
+            } else {
+                // The rules of one kind share a mapping, in which only the first match applies.
+                List<Object> rules = replacements.computeIfAbsent(edit.kind, unused -> new ArrayList<>());
+                if (rules.isEmpty()) {
+                    group.add(Map.of("replace", rules));
+                }
+                rules.add(Map.of("name", edit.name, "regex", edit.regex, "to", text));
             }
         }
         return Map.copyOf(groups);
@@ -104,17 +125,20 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
     /** Millrace writes these itself, also for WebSockets. Removing Upgrade would forbid those, and is refused. */
     private boolean isRedundant() {
         return (EditableHeaders.isFixed(name)
-                        && !(kind == Kind.REQUEST && name.equalsIgnoreCase("Upgrade") && value.isEmpty()))
-                || (kind == Kind.REQUEST
-                        && name.matches("(?i)x-forwarded-.*")
-                        && value.matches("\\$(?:http|proxy_add)_x_forwarded_\\w+"));
+                        && !(kind.isOfRequest() && name.equalsIgnoreCase("Upgrade") && value.isEmpty()))
+                || (kind.isOfRequest()
+                        && name.matches("(?i)x-forwarded-(?:for|host|proto|port|scheme)")
+                        && value.matches("(?i)\\$(?:http|proxy_add)_" + name.replace('-', '_')));
     }
 
-    private Map<String, Object> operation(Variables variables) throws InvalidException {
-        String text = variables.template(value, kind == Kind.REPLACE);
-        if (kind == Kind.REPLACE) {
-            return Map.of("replace", List.of(Map.of("name", name, "regex", regex, "to", text)));
-        } else if (kind == Kind.ADD && !name.equalsIgnoreCase("Content-Type")) {
+    boolean covers(String header) {
+        return name.endsWith("*")
+                ? header.regionMatches(true, 0, name, 0, name.length() - 1)
+                : name.equalsIgnoreCase(header);
+    }
+
+    private Map<String, Object> operation(String text) {
+        if (kind == Kind.ADD && !name.equalsIgnoreCase("Content-Type")) {
             return Map.of("add", Map.of(name, text));
         }
         return text.isEmpty() ? Map.of("remove", List.of(name)) : Map.of("set", Map.of(name, text));

@@ -200,6 +200,7 @@ public final class IngressTranslator {
             var path = new PathRoutes(inputs, backends, claim, warnings);
             for (ListenerConfig listener : inputs.ingressListeners()) {
                 for (Map<String, Object> keys : path.on(listener, share.hasTls())) {
+                    Variables.requireFewUses(keys);
                     add(listener, keys, Place.of(claim), true);
                 }
             }

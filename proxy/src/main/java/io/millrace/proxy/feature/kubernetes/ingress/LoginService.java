@@ -140,7 +140,10 @@ record LoginService(Inputs inputs, Annotations annotations, ObjectKey ingress, B
             Matcher returns = RETURN_PARAMETER.matcher(part);
             if (returns.matches()) {
                 parameter = returns.group(1);
-                form = returns.group(2) == null ? "path" : "url";
+                // A path cannot lead back from another host.
+                boolean isOwnHost =
+                        parts[0].matches("/.*|[^/]*//(?:" + OWN_HOST + "|" + Pattern.quote(host) + ")(?:[:/].*)?");
+                form = returns.group(2) == null && isOwnHost ? "path" : "url";
             } else if (!part.matches("[^=]*=\\$(?:request_method|auth_\\w+)")) {
                 query.add(part);
                 form = form == null && part.startsWith(parameter + "=") && !part.endsWith(parameter + "=")

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import io.millrace.proxy.config.value.EditableHeaders;
 import io.millrace.proxy.feature.kubernetes.ingress.HeaderEdit.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,13 +20,14 @@ import org.jspecify.annotations.NullMarked;
 final class PathHeaders {
 
     private final HostShare.Entry entry;
+    private final Annotations annotations;
     private final List<HeaderEdit> edits = new ArrayList<>();
     private final Map<String, String> authHeaders = new TreeMap<>();
     private final Set<String> copied = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
 
     PathHeaders(HostShare.Claim claim, List<String> warnings) {
         entry = claim.main();
-        Annotations annotations = claim.annotations();
+        annotations = claim.annotations();
         authHeaders.putAll(claim.ofHost().authHeaders());
         authHeaders.putAll(annotations.snippet(Snippet.OF_PATH).authHeaders());
         // Forward authentication passes the service's cookies on by itself.
@@ -47,7 +49,7 @@ final class PathHeaders {
                 List.of("x-forwarded-prefix", "proxy-cookie-path", "proxy-cookie-domain", "proxy-redirect-from")) {
             try {
                 if (!List.of("", "off", "default").contains(annotations.text(name))) {
-                    List<HeaderEdit> own = editsOf(name, annotations);
+                    List<HeaderEdit> own = editsOf(name);
                     Fragments.route(
                             PathRoutes.merged(HeaderEdit.keys(own, new Variables(entry)), Map.of("pool", "any")),
                             PathForm.NORMALIZED);
@@ -59,9 +61,17 @@ final class PathHeaders {
         }
     }
 
-    private static List<HeaderEdit> editsOf(String name, Annotations annotations) throws InvalidException {
+    private List<HeaderEdit> editsOf(String name) throws InvalidException {
         if (name.equals("x-forwarded-prefix")) {
-            return List.of(new HeaderEdit(Kind.REQUEST, "X-Forwarded-Prefix", annotations.text(name)));
+            String header = "X-Forwarded-Prefix";
+            String prefix = annotations.text(name);
+            // The expression sees the path as it was sent. If that does not match, the groups are empty.
+            String regex = UrlAnnotations.spanning("(?i)^/*(?:" + entry.path().text() + ")|", prefix);
+            return prefix.matches(".*\\$[1-9].*")
+                    ? List.of(
+                            new HeaderEdit(Kind.REQUEST, header, "$uri"),
+                            HeaderEdit.replace(Kind.REQUEST, header, regex, prefix))
+                    : List.of(new HeaderEdit(Kind.REQUEST, header, prefix));
         }
         boolean isRedirect = name.equals("proxy-redirect-from");
         String text = annotations.text(name) + " " + (isRedirect ? annotations.text("proxy-redirect-to") : "");
@@ -75,20 +85,46 @@ final class PathHeaders {
                 isRedirect ? "redirect" : name.substring("proxy-cookie-".length()), words.get(0), words.get(1));
     }
 
-    /** Those to take from the login service's response. */
-    List<String> copied() {
-        return List.copyOf(copied);
+    /** The keys of {@code auth.forward} for the headers to and from the login service. */
+    Map<String, Object> loginKeys(List<HeaderEdit> ofSnippets) throws InvalidException {
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (HeaderEdit edit : Stream.concat(
+                        ofSnippets.stream().filter(each -> each.kind() == Kind.INPUT),
+                        annotations.snippet(Snippet.OF_LOGIN).headers().stream())
+                .toList()) {
+            if (!EditableHeaders.describesRequest(edit.name()) && !EditableHeaders.isFixed(edit.name())) {
+                headers.put(edit.name(), variables(true).template(edit.value(), false));
+            }
+        }
+        return Map.of("copy-headers", List.copyOf(copied), "headers", headers);
+    }
+
+    private Variables variables(boolean beforeLogin) {
+        Map<String, String> names = new HashMap<>(authHeaders);
+        names.replaceAll((variable, name) -> beforeLogin ? "" : name);
+        return new Variables(entry, names);
     }
 
     /** The keys of a route. If it skips the login, the client must not supply what the login service would. */
     Map<String, Object> keys(List<HeaderEdit> ofSnippets, boolean skipsLogin) throws InvalidException {
         List<HeaderEdit> all = new ArrayList<>(edits);
-        Map<String, String> variables = new HashMap<>(authHeaders);
         if (skipsLogin) {
             copied.forEach(name -> all.add(new HeaderEdit(Kind.REQUEST, name, "")));
-            variables.replaceAll((variable, name) -> "");
         }
         all.addAll(ofSnippets);
-        return HeaderEdit.keys(all, new Variables(entry, variables));
+        if (!skipsLogin && annotations.has("auth-url")) {
+            for (String name : annotations.list("auth-response-headers", "")) {
+                // Such an edit is meant for the client's header, not for that of the login service.
+                if (name.matches("[A-Za-z0-9-]+")
+                        && ofSnippets.stream()
+                                .anyMatch(edit -> edit.covers(name)
+                                        && (edit.kind() == Kind.INPUT
+                                                || (edit.kind() == Kind.REQUEST
+                                                        && edit.value().isEmpty())))) {
+                    all.add(new HeaderEdit(Kind.REQUEST, name, "$http_" + name.replace('-', '_')));
+                }
+            }
+        }
+        return HeaderEdit.keys(all, variables(skipsLogin));
     }
 }

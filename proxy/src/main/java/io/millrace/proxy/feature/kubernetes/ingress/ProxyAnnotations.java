@@ -93,18 +93,29 @@ record ProxyAnnotations(Annotations annotations) {
         return Map.of("affinity", Map.of(annotations.oneOf("affinity", "cookie"), cookie));
     }
 
-    Map<String, Object> cors() throws InvalidException {
+    /** As in ingress-nginx, the origin and the credentials that a configuration-snippet sets have the last word. */
+    Map<String, Object> cors(List<HeaderEdit> edits) throws InvalidException {
         if (!annotations.flag("enable-cors", false)) {
             return Map.of();
         }
         List<String> origins = annotations.list("cors-allow-origin", "*");
+        boolean credentials = annotations.flag("cors-allow-credentials", true);
+        boolean echoes = false;
+        for (HeaderEdit edit : edits) {
+            if (edit.kind() == HeaderEdit.Kind.SET && edit.covers("Access-Control-Allow-Origin")) {
+                echoes = edit.value().equals("$http_origin");
+                origins = edit.value().isEmpty() ? List.of() : List.of(echoes ? "*" : edit.value());
+            } else if (edit.kind() == HeaderEdit.Kind.SET && edit.covers("Access-Control-Allow-Credentials")) {
+                credentials = edit.value().equals("true");
+            }
+        }
         // ingress-nginx sends a literal asterisk, with which browsers refuse credentials.
-        boolean credentials = annotations.flag("cors-allow-credentials", true) && !origins.contains("*");
+        credentials &= echoes || !origins.contains("*");
         Map<String, Object> keys = new HashMap<>();
         keys.put("origins", origins);
         keys.put("wildcard-labels", "one");
         keys.put("credentials", credentials);
-        keys.put("unsafe-any-origin", origins.contains("null"));
+        keys.put("unsafe-any-origin", echoes || origins.contains("null"));
         keys.put("methods", annotations.list("cors-allow-methods", "GET,PUT,POST,DELETE,PATCH,OPTIONS"));
         keys.put("headers", annotations.list("cors-allow-headers", CORS_HEADERS));
         keys.put("expose-headers", annotations.list("cors-expose-headers", ""));

@@ -10,6 +10,7 @@ import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -54,6 +55,7 @@ final class SnippetCases {
     private final Claim claim;
     private final Snippet ofHost;
     private final List<Case> cases = new ArrayList<>();
+    private final IdentityHashMap<Snippet, Map<String, Object>> accessOfBlocks = new IdentityHashMap<>();
     private int depth;
 
     private SnippetCases(Inputs inputs, Claim claim) {
@@ -208,8 +210,9 @@ final class SnippetCases {
     /** A location has no backend. nginx would look for a file, and find none. */
     private void enter(Map<String, Object> match, Location location, State outer) throws InvalidException {
         Snippet body = location.body();
-        var sources = new SourceRules((body.access().isEmpty() ? outer.block() : body).access());
-        var keys = PathRoutes.merged(sources.access(), Map.of("respond", Map.of("status", 404)));
+        var access = accessOfBlocks.computeIfAbsent(
+                body.access().isEmpty() ? outer.block() : body, block -> new SourceRules(block.access()).access());
+        var keys = PathRoutes.merged(access, Map.of("respond", Map.of("status", 404)));
         run(match, body.steps(), outer.enter(body), (rest, end) -> respond(rest, keys, end));
     }
 

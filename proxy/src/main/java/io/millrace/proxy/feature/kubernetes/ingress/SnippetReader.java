@@ -5,6 +5,7 @@ import io.millrace.proxy.config.foreign.ImportException;
 import io.millrace.proxy.config.foreign.NginxParser;
 import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import io.millrace.proxy.config.value.EditableHeaders;
 import io.millrace.proxy.feature.kubernetes.ingress.HeaderEdit.Kind;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,29 +29,29 @@ final class SnippetReader {
 
     /** Whole directives that ask for what Millrace does anyway. */
     private static final Pattern DEFAULTS = Pattern.compile("""
-            (?x) (proxy_ssl_verify | grpc_ssl_verify | proxy_redirect | proxy_cookie_(path|domain) | proxy_intercept_errors
+            (?x) (proxy_ssl_verify | grpc_ssl_verify | proxy_redirect | proxy_cookie_(path|domain|flags) | proxy_intercept_errors
               | modsecurity | autoindex | expires | server_tokens | gzip | proxy_cache) \\s off
             | proxy_pass_request_(headers|body) \\s on | proxy_redirect \\s default | satisfy \\s all
-            | (proxy_http_version | proxy_pass_header) \\s .*""");
+            | (proxy_http_version | (proxy|grpc)_pass_header) \\s .*""");
 
     /** The names of those that tune nginx, its cache or its logs. */
     private static final Pattern TUNING = Pattern.compile("""
             (?x) (proxy_cache | gzip | brotli | keepalive | lingering | http2 | opentelemetry | opentracing | tcp
-              | (proxy|grpc)_next_upstream | proxy_headers_hash | sendfile) (_\\w+)?
-            | \\w+_(buffers?_size | buffers | timeout | socket_keepalive) | (access|error|rewrite)_log | log_not_found
+              | (proxy|grpc)_next_upstream | proxy_headers_hash | sendfile | ssl_session | ssl_stapling | resolver) (_\\w+)?
+            | \\w+_(buffers?_size | buffers | timeout | socket_keepalive | temp_path) | (access|error|rewrite)_log | log_not_found
             | proxy_(no_cache | ignore_headers | ignore_client_abort | max_temp_file_size | temp_file_write_size
-              | force_ranges | ssl_name | ssl_server_name | ssl_session_reuse)
+              | intercept_errors | force_ranges | ssl_name | ssl_server_name | ssl_session_reuse)
             | (absolute|port_in|server_name_in)_redirect | chunked_transfer_encoding | server_tokens | charset | etag
-            | ignore_invalid_headers | underscores_in_headers | if_modified_since | reset_timedout_connection""");
+            | ignore_invalid_headers | underscores_in_headers | if_modified_since | reset_timedout_connection
+            | limit_(req|conn)_(status|log_level) | merge_slashes""");
 
-    /** The headers that a login service gets anyway, and those that only trace a request. */
+    /** The headers that a login service gets anyway. */
     private static final Pattern LOGIN_HEADERS = Pattern.compile("""
             (?xi) proxy_pass_request_body \\s off | proxy_set_header \\s
             ( x-forwarded-host \\s \\$(best_)?(http_)?host | x-(forwarded|original)-method \\s \\$request_method
-            | x-forwarded-proto \\s \\$(pass_access_)?scheme | x-(forwarded|original)-uri \\s \\$request_uri
-            | x-original-url \\s \\$scheme://\\$(http_)?host\\$request_uri | (content-length|connection) \\s
-            | (x-forwarded-for|x-real-ip) \\s \\$(remote_addr|proxy_add_x_forwarded_for)
-            | (?<name>authorization|cookie) \\s \\$http_\\k<name> | \\S+ \\s \\$req(uest)?_id )""");
+            | x-forwarded-proto \\s (https|\\$(pass_access_)?scheme) | x-(forwarded|original)-uri \\s \\$request_uri
+            | x-original-url \\s (https|\\$scheme)://\\$(http_)?host\\$request_uri | (content-length|connection) \\s
+            | (x-forwarded-for|x-real-ip) \\s \\$(remote_addr|proxy_add_x_forwarded_for) )""");
 
     private static final Pattern TIME = Pattern.compile("\\+?([0-9]{1,8})([smhdwMy]?)");
     private static final long[] UNIT_SECONDS = {1, 60, 3600, 86_400, 604_800, 2_592_000, 31_536_000};
@@ -105,7 +106,10 @@ final class SnippetReader {
             boolean isKnown = DEFAULTS.matcher(whole).matches()
                     || (annotation.equals(Snippet.OF_LOGIN)
                             ? LOGIN_HEADERS.matcher(whole).matches()
-                                    || each.name().equals("auth_request_set")
+                                    || each.name().matches("auth_request_set|grpc_set_header")
+                                    || (each.name().equals("proxy_set_header")
+                                            && !EditableHeaders.describesRequest(each.arg(0))
+                                            && addHeaders(each, block.headers()))
                             : addRule(each, block, context)
                                     || addHeaders(each, block.headers())
                                     || addSetting(each, block.settings()));
@@ -181,8 +185,9 @@ final class SnippetReader {
             return new Snippet.If(Condition.ofPath(regex), body);
         }
         require(!context.inLocation(), "inside a location, it can only redirect");
-        require(UrlAnnotations.isPath(target), "its target is not " + UrlAnnotations.PATH_EXPECTED);
-        return new Snippet.Rewrite(regex, target, flag);
+        String path = UrlAnnotations.asPath(target);
+        require(UrlAnnotations.isPath(path), "its target is not " + UrlAnnotations.PATH_EXPECTED);
+        return new Snippet.Rewrite(regex, path, flag);
     }
 
     private Snippet.Location location(Directive directive) throws InvalidException {
@@ -220,7 +225,7 @@ final class SnippetReader {
                         "",
                         directive.arg(2).equals("always") ? List.of() : SUCCESSES));
             case "more_set_headers", "more_clear_headers", "more_set_input_headers", "more_clear_input_headers" -> {
-                Kind kind = directive.name().contains("input") ? Kind.REQUEST : Kind.SET;
+                Kind kind = directive.name().contains("input") ? Kind.INPUT : Kind.SET;
                 int start = first.equals("-s") ? 2 : 0;
                 for (String line : arguments(directive, start + 1, 32)
                         .subList(start, directive.args().size())) {
@@ -236,6 +241,20 @@ final class SnippetReader {
                         ? "no-cache"
                         : "max-age=" + seconds(first.equals("max") ? "10y" : first);
                 edits.add(new HeaderEdit(Kind.SET, "Cache-Control", value, "", SUCCESSES));
+            }
+            case "proxy_cookie_flags" -> {
+                List<String> flags =
+                        arguments(directive, 2, 4).subList(1, directive.args().size());
+                require(
+                        first.matches("~|~\\.\\*|[\\w.-]+")
+                                && flags.stream().allMatch(flag -> flag.matches("(?i)secure|httponly|samesite=\\w+")),
+                        "it can only add flags, to one cookie or with ~ to all");
+                // Of a repeated attribute, the last one counts (RFC 6265 section 5.3).
+                edits.add(HeaderEdit.replace(
+                        Kind.COOKIE_FLAGS,
+                        "Set-Cookie",
+                        first.startsWith("~") ? "^(.+)" : "(?i)^(" + Pcre.quote(first) + " *=.*)",
+                        "$1; " + String.join("; ", flags)));
             }
             case "proxy_cookie_path", "proxy_cookie_domain", "proxy_redirect" ->
                 edits.addAll(HeaderEdit.replacing(

@@ -4,8 +4,10 @@ import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.config.value.Cidr;
 import io.millrace.proxy.config.value.IpLiteral;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** nginx's {@code allow} and {@code deny}: the first rule that has the client decides. */
@@ -23,10 +25,15 @@ final class SourceRules {
     private int exceptions;
 
     SourceRules(List<Rule> rules) {
+        Set<Rule> earlier = new HashSet<>();
+        Set<Integer> lengths = new HashSet<>();
         for (Rule rule : rules) {
-            // Without the rules that an earlier one overrules, the first match is also the longest, which Millrace
-            // takes.
-            if ((rule.allows() ? denied : allowed).stream().noneMatch(earlier -> covers(earlier, rule.block()))) {
+            // Without the overruled rules, the first match is also the longest, which Millrace takes.
+            if (lengths.stream()
+                    .noneMatch(bits -> bits <= rule.block().prefixBits()
+                            && earlier.contains(new Rule(widened(rule.block(), bits), !rule.allows())))) {
+                earlier.add(rule);
+                lengths.add(rule.block().prefixBits());
                 (rule.allows() ? allowed : denied).add(rule.block());
                 exceptions = rule.allows() ? denied.size() : exceptions;
             }
@@ -83,11 +90,6 @@ final class SourceRules {
             bytes[at] = (byte) (bytes[at] & (0xff00 >> Math.max(0, prefixBits - at * Byte.SIZE)));
         }
         return new Cidr(IpLiteral.ofBytes(bytes), prefixBits);
-    }
-
-    private static boolean covers(Cidr outer, Cidr inner) {
-        return outer.prefixBits() <= inner.prefixBits()
-                && widened(inner, outer.prefixBits()).equals(outer);
     }
 
     static List<String> texts(List<Cidr> blocks) {

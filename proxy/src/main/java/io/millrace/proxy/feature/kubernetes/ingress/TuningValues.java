@@ -44,6 +44,10 @@ final class TuningValues {
                     "upstream-hash-by",
                     Balancing.HASH_BY,
                     "text with $request_uri, $uri, $remote_addr, $host, $http_NAME, $cookie_NAME or $arg_NAME"),
+            new Form(
+                    "x-forwarded-prefix proxy-cookie-path proxy-cookie-domain proxy-redirect-from proxy-redirect-to",
+                    ".{1,1024}",
+                    "one line of at most 1,024 characters"),
             new Form("satisfy", "any|all", "any or all"),
             new Form(
                     "custom-http-errors",

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record UrlAnnotations(Annotations annotations, HostShare.Entry entry) {
 
-    static final String PATH_EXPECTED = "a path with no variable but $1 to $9, and no final ?";
+    static final String PATH_EXPECTED = "a path with no variable but $1 to $9 and $uri, and no final ?";
 
     private static final Pattern GROUP = Pattern.compile("\\$([1-9])");
 
@@ -18,8 +18,14 @@ record UrlAnnotations(Annotations annotations, HostShare.Entry entry) {
         return target.matches("(?s)(?:https?|\\$scheme)://.*");
     }
 
+    /** The query is kept anyway, and group 0 of a {@link #spanning} expression is the whole path. */
+    static String asPath(String target) {
+        return target.replaceFirst("(?:[?&]|\\$is_args)\\$(?:args|query_string)\\??$", "")
+                .replaceAll("\\$uri\\b|\\$request_uri\\??$", "\\$0");
+    }
+
     static boolean isPath(String target) {
-        return GROUP.matcher(target).replaceAll("/").matches("/[^$\\\\]*(?<!\\?)");
+        return target.replaceAll("\\$[0-9]", "/").matches("/[^$\\\\]*(?<!\\?)");
     }
 
     /** nginx replaces the whole path, and reads a group that does not exist as empty. */
@@ -55,11 +61,11 @@ record UrlAnnotations(Annotations annotations, HostShare.Entry entry) {
     Map<String, Object> rewrite() throws InvalidException {
         Map<String, Object> keys = new HashMap<>();
         if (!target().isEmpty()) {
-            if (!isPath(target())) {
+            if (!isPath(asPath(target()))) {
                 throw annotations.invalid("rewrite-target", "a URL, or " + PATH_EXPECTED);
             }
             keys.put("regex", spanning("(?is)" + entry.path().text(), target()));
-            keys.put("to", target());
+            keys.put("to", asPath(target()));
         }
         if (annotations.has("upstream-vhost")) {
             keys.put("host", new Variables(entry).url(annotations.text("upstream-vhost"), false));

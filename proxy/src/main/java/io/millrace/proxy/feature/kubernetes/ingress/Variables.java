@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -20,8 +21,21 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
     private static final Pattern VARIABLE =
             Pattern.compile("\\$(is_args\\$(?:args|query_string)\\b|[1-9]|\\{\\w+}|\\w*)");
 
+    private static final Pattern USE = Pattern.compile("%\\{[\\w.-]+}");
+    private static final int MAX_USES = 16;
+
     Variables(HostShare.Entry entry) {
         this(entry, Map.of());
+    }
+
+    /** Each use can copy a part of the request, whose length the client chooses. */
+    static void requireFewUses(Map<String, Object> route) throws InvalidException {
+        Map<String, Integer> uses = new HashMap<>();
+        for (Matcher variable = USE.matcher(route.toString()); variable.find(); ) {
+            if (uses.merge(variable.group(), 1, Integer::sum) > MAX_USES) {
+                throw new InvalidException("it uses one variable more than " + MAX_USES + " times for a request");
+            }
+        }
     }
 
     /** For a URL or a host, in which the client must not choose more than the host that it asked for. */
@@ -55,14 +69,20 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
             case "args", "query_string" -> "%{query}";
             case "is_args$args", "is_args$query_string" -> "%{query_suffix}";
             case "request_method" -> "%{method}";
-            case "remote_addr", "proxy_add_x_forwarded_for" -> "%{real_client}";
+            case "remote_addr", "the_real_ip", "proxy_add_x_forwarded_for" -> "%{real_client}";
+            case "server_protocol" -> "%{protocol}";
             case "remote_user" -> "%{user}";
             case "req_id", "request_id" -> "%{request_id}";
             case "namespace" -> Fragments.literal(entry.ingress().namespace());
             case "ingress_name" -> Fragments.literal(entry.ingress().key().name());
             case "service_name" -> Fragments.literal(entry.path().service());
             case "service_port" -> Fragments.literal(entry.path().port().asText());
-            case "upstream_cache_status", "upstream_addr", "upstream_response_time", "request_time", "msec" -> "";
+            case "upstream_cache_status",
+                    "upstream_addr",
+                    "upstream_status",
+                    "upstream_response_time",
+                    "request_time",
+                    "msec" -> "";
             default -> {
                 if (!name.matches("http_\\w{1,64}")) {
                     throw new InvalidException("there is no variable " + Refused.quoted("$" + name));

@@ -63,6 +63,7 @@ public final class RouteMemory {
             // The expression of a rewrite-target is that of its path, whose estimate has room for both.
             bytes += Math.max(regexBytes(route.match()), regexBytesIn(keys.get("rewrite")) - REWRITE_BYTES)
                     + regexBytesIn(keys.get("redirect"))
+                    + regexBytesIn(keys.get("request-headers"))
                     + regexBytesIn(keys.get("response-headers"));
             for (MatchConfig excluded : route.match().not()) {
                 bytes += regexBytes(excluded)

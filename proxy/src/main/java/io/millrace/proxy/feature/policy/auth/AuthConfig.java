@@ -2,8 +2,10 @@ package io.millrace.proxy.feature.policy.auth;
 
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.value.ValueTemplate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ sealed interface AuthConfig extends PolicyConfig {
      *
      * @param path of the request to the service, with an optional query and variables
      * @param host of that request; null for the client's
+     * @param headers of that request, in place of the client's
      * @param copyHeaders from a 2xx response of the service to the client's request
      * @param signIn where the client is redirected after a 401; null to pass the 401 on
      * @param signInParameter the query parameter of that redirect that holds the original URL
@@ -50,6 +53,7 @@ sealed interface AuthConfig extends PolicyConfig {
             String pool,
             String path,
             @Nullable String host,
+            Map<String, ValueTemplate> headers,
             List<String> copyHeaders,
             @Nullable String signIn,
             String signInParameter,
@@ -66,7 +70,7 @@ sealed interface AuthConfig extends PolicyConfig {
         @Override
         public Object pageCheck(MatchConfig route) {
             // The same service has admitted the request to the page's usual address.
-            return List.of(pool, path, host == null ? "" : host);
+            return List.of(pool, path, host == null ? "" : host, headers);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.policy.auth;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.Template;
 import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -33,9 +34,12 @@ final class AuthRequest {
     /** The second slash of {@code //}, {@code /./} or {@code /../}. oauth2-proxy refuses these even in a query. */
     private static final Pattern SECOND_SLASH = Pattern.compile("(?<=/\\.{0,2})/");
 
+    /** An entry of {@code headers}. */
+    record Header(HeaderName name, boolean isPrefix, Template value) {}
+
     private AuthRequest() {}
 
-    static String head(Request request, AuthConfig.Forward config, String path) {
+    static String head(Request request, AuthConfig.Forward config, String path, List<Header> headers) {
         RequestHead head = request.head();
         String host = host(head);
         String method = text(head, head.methodStart(), head.methodEnd());
@@ -43,7 +47,7 @@ final class AuthRequest {
         StringBuilder text = new StringBuilder("GET " + path + " HTTP/1.1\r\n");
         line(text, "Host", config.host() == null ? host : config.host());
         for (int field = 0; field < head.fieldCount(); field++) {
-            if (isPassedOn(head, field)) {
+            if (isPassedOn(head, field, headers)) {
                 line(text, text(head, head.nameStart(field), head.nameEnd(field)), head.value(field));
             }
         }
@@ -57,6 +61,13 @@ final class AuthRequest {
         line(text, "X-Original-URI", target(head));
         line(text, "X-Original-URL", originalUrl(request));
         line(text, "X-Real-IP", client);
+        for (Header header : headers) {
+            String value =
+                    header.isPrefix() ? "" : header.value().render(request).toString();
+            if (!value.isEmpty()) {
+                line(text, header.name().toString(), value);
+            }
+        }
         return text.append("\r\n").toString();
     }
 
@@ -73,7 +84,14 @@ final class AuthRequest {
                 : parts[0] + "?" + SECOND_SLASH.matcher(parts[1]).replaceAll("%2F");
     }
 
-    private static boolean isPassedOn(RequestHead head, int field) {
+    private static boolean isPassedOn(RequestHead head, int field, List<Header> headers) {
+        for (Header header : headers) {
+            if (header.isPrefix()
+                    ? header.name().isPrefixOf(head, field)
+                    : header.name().matchesAlias(head, field)) {
+                return false;
+            }
+        }
         return !head.dropped(field)
                 && (head.kind(field) == FieldName.OTHER || head.kind(field) == FieldName.AUTHORIZATION)
                 && LEFT_OUT.stream().noneMatch(prefix -> prefix.isPrefixOf(head, field));

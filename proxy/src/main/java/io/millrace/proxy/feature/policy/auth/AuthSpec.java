@@ -15,9 +15,12 @@ import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.schema.Variables;
 import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.value.Addresses;
+import io.millrace.proxy.config.value.EditableHeaders;
 import io.millrace.proxy.config.value.FieldsType;
+import io.millrace.proxy.config.value.HeaderValuesType;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.config.value.Secret;
+import io.millrace.proxy.config.value.ValueTemplate;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
@@ -25,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +84,11 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
                     .expanding(Variables.Scope.ANYWHERE),
             "the client's",
             "Host header of that request");
+    private static final Key<Map<String, ValueTemplate>> HEADERS = Key.optional(
+            "headers",
+            new HeaderValuesType(EditableHeaders.nameOrPrefix(true), ValueTemplate.Phase.REQUEST, true),
+            "none",
+            "Headers to set in that request. An empty value, or a name with a final *, only removes the client's");
     private static final Key<List<Located<String>>> COPY_HEADERS = Key.optional(
             "copy-headers",
             ListType.of("header names", FieldsType.name(), 0, MAX_HEADERS),
@@ -112,7 +121,8 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
             "Time for the service to respond; then the client gets 504");
     private static final Key<Values> FORWARD = Key.optional(
             "forward",
-            new Section(List.of(POOL, PATH, HOST, COPY_HEADERS, SIGN_IN, SIGN_IN_PARAMETER, SIGN_IN_RETURN, TIMEOUT)),
+            new Section(List.of(
+                    POOL, PATH, HOST, HEADERS, COPY_HEADERS, SIGN_IN, SIGN_IN_PARAMETER, SIGN_IN_RETURN, TIMEOUT)),
             "none",
             "Ask a service such as oauth2-proxy or Authelia about each request");
 
@@ -163,6 +173,7 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
                 forward.of(POOL),
                 forward.of(PATH),
                 forward.of(HOST),
+                Objects.requireNonNullElse(forward.of(HEADERS), Map.of()),
                 forward.items(COPY_HEADERS).stream().map(Located::value).toList(),
                 forward.of(SIGN_IN),
                 forward.of(SIGN_IN_PARAMETER),
@@ -197,6 +208,14 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
             JwtSpec.check(auth.value().of(JwtSpec.KEY), reading);
         }
         Values forward = auth.value().of(FORWARD);
+        if (forward != null && forward.of(HEADERS) != null) {
+            forward.of(HEADERS).keySet().stream()
+                    .filter(EditableHeaders::describesRequest)
+                    .forEach(name -> reading.refuse(
+                            forward.located(HEADERS).spot(),
+                            new Refused("cannot set header", "one that does not describe the request"),
+                            name));
+        }
         List<Located<String>> names = forward == null ? List.of() : CrossChecks.present(forward.items(COPY_HEADERS));
         CrossChecks.refuseRepeated("header", names, name -> name.toLowerCase(Locale.ROOT), reading);
         for (Located<String> name : names) {
@@ -249,7 +268,8 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
     @Override
     public void compile(AuthConfig config, PolicyContext context, PlanBuilder plan) {
         if (config instanceof AuthConfig.Forward forward) {
-            plan.filterRequests(new ForwardAuth(forward, context.pool(forward.pool()), context.scope()));
+            plan.filterRequests(
+                    new ForwardAuth(forward, context.pool(forward.pool()), context.listener(), context.scope()));
         } else if (config instanceof AuthConfig.Jwt jwt) {
             plan.filterRequests(new JwtAuth(jwt, context.part(JwtPart.class), context.scope()));
         } else {

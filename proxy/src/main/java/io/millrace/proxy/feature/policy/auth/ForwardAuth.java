@@ -8,6 +8,7 @@ import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.policy.Decision;
+import io.millrace.proxy.traffic.policy.Escaping;
 import io.millrace.proxy.traffic.policy.Forward;
 import io.millrace.proxy.traffic.policy.Forwarding;
 import io.millrace.proxy.traffic.policy.LocalResponse;
@@ -18,6 +19,7 @@ import io.millrace.proxy.traffic.policy.RequestFilter;
 import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.policy.SubrequestResponse;
+import io.millrace.proxy.traffic.policy.Template;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import java.net.URLEncoder;
 import java.util.EnumMap;
@@ -49,19 +51,28 @@ final class ForwardAuth implements RequestFilter {
 
     private final AuthConfig.Forward config;
     private final Map<Priority, RoutePlan> service = new EnumMap<>(Priority.class);
+    private final List<AuthRequest.Header> headers;
+    private final boolean needsRecord;
     private final List<HeaderName> copied;
     private final List<HeaderName> hiddenFromService;
     private final PolicyCounter allowed;
     private final PolicyCounter denied;
     private final PolicyCounter failed;
 
-    ForwardAuth(AuthConfig.Forward config, Pool pool, PolicyScope scope) {
+    ForwardAuth(AuthConfig.Forward config, Pool pool, String listener, PolicyScope scope) {
         this.config = config;
         Tally tally = new Tally();
         for (Priority priority : Priority.values()) {
             Forwarding forwarding = Forwarding.of(RouteTimeouts.INHERITED, priority);
             service.put(priority, new RoutePlan("auth", tally, List.of(), 0, new Forward(pool), forwarding, List.of()));
         }
+        headers = config.headers().entrySet().stream()
+                .map(header -> new AuthRequest.Header(
+                        HeaderName.of(header.getKey().replace("*", "")),
+                        header.getKey().endsWith("*"),
+                        Template.of(header.getValue(), listener, Escaping.NONE)))
+                .toList();
+        needsRecord = config.headers().values().stream().anyMatch(Template::needsRecord);
         copied = config.copyHeaders().stream().map(HeaderName::of).toList();
         hiddenFromService = config.copyHeaders().stream()
                 .filter(name -> !CREDENTIALS.contains(name.toLowerCase(Locale.ROOT)))
@@ -83,6 +94,11 @@ final class ForwardAuth implements RequestFilter {
     }
 
     @Override
+    public boolean needsRecord() {
+        return needsRecord;
+    }
+
+    @Override
     public Decision apply(Request request) {
         String path = AuthTarget.of(config.path(), request);
         if (path == null) {
@@ -90,7 +106,7 @@ final class ForwardAuth implements RequestFilter {
             return UNSAFE_PATH;
         }
         hiddenFromService.forEach(request::removeHeader);
-        String head = AuthRequest.head(request, config, path);
+        String head = AuthRequest.head(request, config, path, headers);
         copied.forEach(request::removeHeader);
         return request.subrequest(
                 requireNonNull(service.get(request.plan().forwarding().priority())),

@@ -51,7 +51,7 @@ final class ValueReplacer {
         for (int field = 0, count = head.fieldCount(); field < count; field++) {
             if (!head.dropped(field) && name.matches(head, field)) {
                 String old = head.value(field);
-                String value = replaced(old, request);
+                String value = head.isOvergrown() ? "" : replaced(old, request);
                 moved |= !value.equals(old);
                 if (moved) {
                     head.replace(field, name, value);

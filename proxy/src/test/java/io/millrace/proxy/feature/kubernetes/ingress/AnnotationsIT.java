@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
 import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.ingress;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.BackendScript;
@@ -10,7 +11,6 @@ import io.millrace.proxy.testing.WireResponse;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.commons.codec.digest.Md5Crypt;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class AnnotationsIT extends IngressFixture {
 
     private static final List<String> SHOWN = Annotations.words("""
-            Host Origin X-A X-B X-User X-Forwarded-Prefix X-Forwarded-Proto Location Set-Cookie Cache-Control Content-Type""");
+            Host Origin X-A X-B X-User X-Forwarded-Prefix X-Forwarded-Proto Location Set-Cookie Cache-Control Content-Type
+            X-Forwarded-User Access-Control-Allow-Origin Access-Control-Allow-Credentials""");
 
     private static String show(String mark, Function<String, List<String>> headers) {
         return SHOWN.stream()
@@ -28,8 +29,9 @@ class AnnotationsIT extends IngressFixture {
     }
 
     /**
-     * A line without indentation has the annotations of an Ingress, with / for the Service echo and /b for b. Its requests follow as
-     * {@code [METHOD] TARGET [HEADER] -> TEXT, !ABSENT TEXT}. The pod's headers are marked with {@code >}, and the client's with {@code <}.
+     * A line without indentation has the annotations of an Ingress, with / for the Service echo and /b for b, or the paths
+     * after an at sign. Its requests follow as
+     * {@code [METHOD] TARGET [HEADER & HEADER] -> TEXT, !ABSENT TEXT}. The pod's headers are marked with {@code >}, and the client's with {@code <}.
      */
     private void check(String table) throws Exception {
         service(
@@ -44,17 +46,17 @@ class AnnotationsIT extends IngressFixture {
             service(
                     name,
                     BackendScript.http(request -> request.fields().has("Cookie")
-                            ? Answers.ok("", "X-User: ann\r\nX-B: " + request.target() + "\r\n")
+                            ? Answers.ok(
+                                    "",
+                                    "X-User: ann\r\nX-B: " + request.target()
+                                            + String.join("", request.fields().all("X-A")) + "\r\n")
                             : "HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n"));
         }
         String[] blocks = table.split("\n(?=\\S)", -1);
         for (int n = 0; n < blocks.length; n++) {
-            api.apply(ingress(
-                    "i" + n,
-                    "h" + n + ".test",
-                    blocks[n].lines().findFirst().orElseThrow(),
-                    "Prefix / echo",
-                    "Prefix /b b"));
+            String[] parts =
+                    (blocks[n].lines().findFirst().orElseThrow() + " @ Prefix / echo, Prefix /b b").split(" @ ", -1);
+            api.apply(ingress("i" + n, "h" + n + ".test", parts[0], parts[1].split(", ", -1)));
         }
         node = TestNode.start(file(
                 "path-form: decoded",
@@ -67,7 +69,7 @@ class AnnotationsIT extends IngressFixture {
                 String[] sides = line.strip().replaceFirst("^/", "GET /").split(" -> ", 2);
                 String[] words = sides[0].split(" ", 3);
                 WireResponse response =
-                        send(words[0], host + words[1], Stream.of(words).skip(2).toArray(String[]::new));
+                        send(words[0], host + words[1], words.length < 3 ? new String[0] : words[2].split(" & ", -1));
                 String seen = (" " + response.status() + " " + response.text().strip()
                                 + show("<", response.fields()::all) + " ")
                         .replace(host, "HOST");
@@ -100,6 +102,13 @@ class AnnotationsIT extends IngressFixture {
                   / -> <Location: https://HOST/app/x
                 proxy-redirect-from=~^http://(.*)/; proxy-redirect-to=/$1; proxy-cookie-path=/; x-forwarded-prefix=/$1
                   / -> 200, <Location: /inner
+                rewrite-target=/$2?$args; x-forwarded-prefix=/$1 @ ImplementationSpecific /(t.+)/app/(.*) echo
+                  /t1/app/x?q X-Forwarded-Prefix: /mine -> echo /x?q, >X-Forwarded-Prefix: /t1, !mine
+                  //b.test/../t1/app/x -> echo /x, !b.test
+                rewrite-target=/bucket$uri$is_args$args
+                  /a%20b?q -> echo /bucket/a%20b?q
+                rewrite-target=/run.php$request_uri?; modsecurity-snippet=SecRuleEngine Off
+                  /a?q -> echo /run.php/a?q
                 custom-http-errors=404, 500; default-backend=a
                   /fail -> 500, !trace
                   / -> echo /
@@ -125,10 +134,37 @@ class AnnotationsIT extends IngressFixture {
                 configuration-snippet=if ($request_uri ~* [.]css) { add_header X-A style;}
                   /a.CSS -> echo, <X-A: style
                   /a.js -> echo, !style
+                configuration-snippet=proxy_set_header X-Forwarded-User $http_x_forwarded_email;
+                  / X-Forwarded-User: root -> echo, !root
+                configuration-snippet=proxy_redirect http://inner/ /app/;proxy_redirect / /app/;
+                  / -> <Location: /app/x
+                configuration-snippet=proxy_cookie_flags t secure;proxy_cookie_flags S httponly;proxy_cookie_flags ~ samesite=lax;
+                  / -> Secure; httponly, !secure, !lax
+                configuration-snippet=proxy_cookie_flags ~ SameSite=None;proxy_cookie_path /in /out;
+                  / -> <Set-Cookie: s=1; Path=/out/x; domain=.inner; Secure; SameSite=None
+                enable-cors=true; configuration-snippet=more_set_headers "Access-Control-Allow-Origin: https://a.test";
+                  / Origin: https://a.test -> <Access-Control-Allow-Origin: https://a.test
+                  / Origin: https://b.test -> echo, !Allow-Origin
+                enable-cors=true; cors-allow-origin=https://c.test; server-snippet=more_set_headers "Access-Control-Allow-Origin: *";; \
+                configuration-snippet=if ($http_origin ~ /a.test$) { more_set_headers "Access-Control-Allow-Origin: $http_origin";}
+                  / Origin: https://a.test -> <Access-Control-Allow-Origin: https://a.test, <Access-Control-Allow-Credentials: true
+                  OPTIONS / Origin: https://a.test & Access-Control-Request-Method: PUT -> 204, <Access-Control-Allow-Origin: https://a.test
+                  OPTIONS / Origin: https://b.test & Access-Control-Request-Method: PUT -> 204, !Allow-Origin
+                  / Origin: https://b.test -> echo, !Allow-Origin
                 server-snippet=proxy_ssl_verify off;client_max_body_size 1k;; configuration-snippet=proxy_cache pages;
                   / -> echo
                   POST / Content-Length: 1025 -> 413
                 """);
+    }
+
+    @Test
+    void replacementsCannotMultiplyAResponseHead() throws Exception {
+        service(
+                "many",
+                BackendScript.http(request -> Answers.ok("", ("Location: " + "a".repeat(200) + "\r\n").repeat(60))));
+        start(ingress(
+                "app", "a.test", "proxy-redirect-from=~(.*); proxy-redirect-to=" + "$1".repeat(30), "Prefix / many"));
+        assertThat(send("GET", "a.test/").fields().all("Location")).hasSizeBetween(1, 44);
     }
 
     @Test
@@ -199,7 +235,15 @@ class AnnotationsIT extends IngressFixture {
                 auth-url=https://old.test/check
                   / -> 503
                 auth-url=http://sso.shop/; auth-signin=https://id.test/start?rd=$request_uri
-                  /a -> <Location: https://id.test/start?rd=%2Fa
+                  /a -> <Location: https://id.test/start?rd=http%3A%2F%2FHOST%2Fa
+                auth-url=http://sso.shop/; auth-signin=https://$host:8443/start?rd=$request_uri
+                  /a -> <Location: https://HOST:8443/start?rd=%2Fa
+                auth-url=http://sso.shop/; auth-response-headers=X-B; auth-snippet=proxy_set_header X-A "%{client}$uri";
+                  /a Cookie: s & X-A: mine -> >X-B: /%{client}/a
+                auth-url=http://sso.shop/; auth-response-headers=X-B; configuration-snippet=more_set_input_headers "X-A: staff";
+                  / Cookie: s & X-A: mine -> >X-B: /staff, !mine
+                auth-url=http://sso.shop/; auth-response-headers=X-B,X-User,X-Forwarded-User; configuration-snippet=more_clear_input_headers X-*;
+                  / Cookie: s & X-A: mine & X-Forwarded-User: mine -> >X-User: ann, !mine
                 auth-url=http://sso.shop.svc.corp.test/may$request_uri; auth-response-headers=X-B
                   /a?b Cookie: s -> >X-B: /may/a?b
                   /x/%2e%2e/a Cookie: s -> 400

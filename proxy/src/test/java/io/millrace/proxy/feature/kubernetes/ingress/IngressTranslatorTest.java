@@ -151,7 +151,8 @@ class IngressTranslatorTest {
             configuration-snippet=if (-f /HASH) { return 403;} | condition
             server-snippet=location /x { proxy_pass http://HASH;} | proxy_pass
             server-snippet=satisfy any; | other Ingresses
-            auth-snippet=proxy_set_header X-Group HASH; | could be a guard
+            auth-snippet=proxy_set_header X_Forwarded_Host HASH; | could be a guard
+            rewrite-target=/x?a=1? | final ?
             limit-rps=off | whole number
             upstream-vhost=${HOME} | no variable
             auth-type=digest; auth-secret=slow | basic
@@ -208,6 +209,7 @@ class IngressTranslatorTest {
             strings = {
                 "server-snippet=x",
                 "configuration-snippet=deny all;",
+                "auth-snippet=proxy_set_header X-Group staff;",
                 "auth-type=basic",
                 "canary-by-header=X; canary-by-header-pattern=("
             })
