@@ -38,7 +38,8 @@ service:
 
 # A Gateway that cannot share the Service above gets a copy of it. Each load balancer can cost money.
 gatewayServices:
-  max: 16                      # 0 creates none
+  max: 32                      # 0 creates none
+  requestAddresses: true       # ask the load balancer for a Gateway's spec.addresses
   skipAnnotations: []          # further service.annotations that belong to one load balancer
 
 # A Secret with the keys tokens, cookie-secrets, ca.crt, tls.crt and tls.key. Default: a generated one.

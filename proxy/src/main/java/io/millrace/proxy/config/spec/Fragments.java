@@ -7,6 +7,7 @@ import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Section;
@@ -124,7 +125,27 @@ public final class Fragments {
         return PoolSpec.build(own.over(defaults), !layer4, layer4, null);
     }
 
-    /** A listener in file order, without routes or certificates. One that passes TLS through sends no alerts. */
+    /** The keys of a listener that another can have, on a TCP port with this protocol. It gets no certificate. */
+    public static Values inheritable(Values listener, Protocol protocol) {
+        Values kept =
+                listener.without(Http3Spec.KEY).without(UnixSocketSpec.SOCKET).without(ListenerSpec.TLS);
+        Located<Values> tls = listener.located(ListenerSpec.TLS);
+        if (!protocol.speaksHttp()) {
+            kept = kept.without(ListenerSpec.ROUTES).without(ListenerSpec.POOL);
+            for (Key<?> key : ListenerSpec.HTTP_ONLY) {
+                kept = kept.without(key);
+            }
+        } else if (protocol.endsTls() && tls != null) {
+            Values settings = tls.value().without(TlsSpec.CERTIFICATES);
+            Values unmanaged = TlsSpec.source(settings)
+                    .map(source -> settings.without(source.certificateKey()))
+                    .orElse(settings);
+            kept = kept.with(ListenerSpec.TLS, new Located<>(unmanaged, SPOT));
+        }
+        return kept;
+    }
+
+    /** A listener in file order, without certificates. One that passes TLS through sends no alerts. */
     public static ListenerConfig listener(
             String name, List<InetSocketAddress> binds, Protocol protocol, Values defaults) {
         Values listener = defaults.with(ListenerSpec.NAME, new Located<>(name, SPOT))

@@ -53,7 +53,7 @@ public final class ListenerSpec {
             "refuse",
             "At max-connections or limits.connections: respond 503 or reset (refuse), or stop accepting until a"
                     + " connection ends (wait)");
-    public static final Key<Values> ACCESS = Key.optional(
+    static final Key<Values> ACCESS = Key.optional(
             "access",
             AccessSpec.SECTION,
             "all clients",
@@ -61,7 +61,7 @@ public final class ListenerSpec {
                     + " header");
     static final Key<Values> TIMEOUTS = Key.section("timeouts", HttpSpec.TIMEOUTS, "Client timeouts (http only)");
     static final Key<Values> LIMITS = Key.section("limits", HttpSpec.LIMITS, "Per-connection limits");
-    public static final Key<Values> FORWARDED =
+    static final Key<Values> FORWARDED =
             Key.section("forwarded", HttpSpec.FORWARDED, "Headers that describe the client to backends (http only)");
     static final Key<UnderscoreNames> UNDERSCORE_NAMES = Key.withDefault(
             "underscore-names",
@@ -81,7 +81,7 @@ public final class ListenerSpec {
             "none",
             "Certificates and TLS settings; required for https and tls, not allowed otherwise");
     static final Key<Values> HTTP2 = Key.section("http2", Http2Spec.SECTION, "HTTP/2 settings for clients (http only)");
-    public static final Key<Values> PROXY_PROTOCOL = Key.optional(
+    static final Key<Values> PROXY_PROTOCOL = Key.optional(
             "proxy-protocol",
             ProxyProtocolSpec.SECTION,
             "none",

@@ -1,6 +1,8 @@
 package io.millrace.proxy.feature.kubernetes;
 
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
 import io.millrace.proxy.config.schema.Located;
@@ -9,9 +11,12 @@ import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.ListenerSpec;
+import io.millrace.proxy.feature.kubernetes.model.FileRoutes;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +27,7 @@ final class GatewayServicesSpec {
     private static final Key<Integer> MAX = Key.withDefault(
             "max",
             Scalars.whole(0, 1000),
-            "16",
+            "32",
             "No Service is created beyond this number. One namespace gets at most three quarters of what the others leave");
     private static final Key<List<Located<String>>> SKIP_ANNOTATIONS = Key.optional(
             "skip-annotations",
@@ -30,10 +35,15 @@ final class GatewayServicesSpec {
                     "names", Scalars.text("the name of an annotation", 317, "[A-Za-z0-9./_-]+", text -> text), 0, 64),
             "none",
             "Further annotations of publish-service that are not copied, because they belong to one load balancer");
+    private static final Key<Boolean> REQUEST_ADDRESSES = Key.withDefault(
+            "request-addresses",
+            Scalars.bool(),
+            "true",
+            "Ask the load balancer for the IP address in a Gateway's spec.addresses");
 
     static final Key<Values> KEY = Key.optional(
             "gateway-services",
-            new Section(List.of(MAX, SKIP_ANNOTATIONS)),
+            new Section(List.of(MAX, SKIP_ANNOTATIONS, REQUEST_ADDRESSES)),
             "none",
             "Create a Service for each Gateway that cannot share publish-service");
 
@@ -48,23 +58,30 @@ final class GatewayServicesSpec {
                         keys.items(SKIP_ANNOTATIONS).stream()
                                 .map(Located::value)
                                 .toList(),
-                        inherit(defaults, ingressListeners, Protocol.HTTP),
-                        inherit(defaults, ingressListeners, Protocol.HTTPS));
+                        keys.of(REQUEST_ADDRESSES),
+                        inherit(defaults, ingressListeners));
     }
 
-    /** The load balancers are set up alike, so the listeners behind them must identify and admit clients alike. */
-    private static Fragments.Defaults inherit(Values defaults, List<Values> listeners, Protocol protocol) {
-        Values model = listeners.stream()
-                .min(Comparator.comparing(each -> each.of(ListenerSpec.PROTOCOL) != protocol))
-                .orElse(Values.NONE);
-        Values inherited = Values.NONE;
-        for (Key<?> key : List.of(ListenerSpec.PROXY_PROTOCOL, ListenerSpec.FORWARDED, ListenerSpec.ACCESS)) {
-            inherited = copy(key, model, inherited);
+    /** A tenant decides whether its Gateway gets a Service, so that must not remove a guard of the Ingress listeners. */
+    private static Map<Protocol, Fragments.Defaults> inherit(Values defaults, List<Values> listeners) {
+        Map<Protocol, Fragments.Defaults> byProtocol = new EnumMap<>(Protocol.class);
+        for (Protocol protocol : List.of(Protocol.HTTP, Protocol.HTTPS, Protocol.TLS_PASSTHROUGH)) {
+            Protocol alike = protocol == Protocol.HTTP ? protocol : Protocol.HTTPS;
+            Values model = listeners.stream()
+                    .min(Comparator.comparing(each -> each.of(ListenerSpec.PROTOCOL) != alike))
+                    .orElse(Values.NONE);
+            if (protocol.speaksHttp() || !checksRequests(Fragments.listener("", List.of(), alike, model))) {
+                byProtocol.put(
+                        protocol,
+                        Fragments.Defaults.ofListeners(defaults.over(Fragments.inheritable(model, protocol))));
+            }
         }
-        return Fragments.Defaults.ofListeners(defaults.over(inherited));
+        return byProtocol;
     }
 
-    private static <T> Values copy(Key<T> key, Values from, Values to) {
-        return from.says(key) ? to.with(key, from.located(key)) : to;
+    private static boolean checksRequests(ListenerConfig listener) {
+        return listener.tls().clientAuth() != null
+                || listener.policies().all().stream().anyMatch(PolicyConfig::protects)
+                || !FileRoutes.beforeCluster(listener).isEmpty();
     }
 }

@@ -54,6 +54,7 @@ final class OffKeysTest {
             entry("acme", "email: a@b.test, accept-terms: true"),
             entry("links", "name: k, source: 10.0.0.1"),
             entry("pools", "name: p, endpoints: a:1, tls: on, proxy-protocol: v2"),
+            entry("kubernetes", "publish-service: a/b"),
             entry("kubernetes.listener-defaults.access-log", "to: a.log"),
             entry("pools.hash", "on: source"),
             entry("pools.affinity", "cookie: c"),

@@ -129,6 +129,16 @@ class GatewayApiIT {
         CLUSTER.get()
                 .install("{ replicas: 1, config: { kubernetes: { addresses: [ %s ] } } }"
                         .formatted(Kubelet.GATEWAY_ADDRESSES));
+        checkStaticAddress("10.3.0.20");
+    }
+
+    @Test
+    void aGatewayGetsTheAddressThatItAsksForFromTheLoadBalancer() throws Exception {
+        CLUSTER.run();
+        checkStaticAddress("192.0.2.20").remove();
+    }
+
+    private static Scenario checkStaticAddress(String usable) throws Exception {
         Scenario s = new Scenario(
                 CLUSTER.get(),
                 balancers,
@@ -136,7 +146,7 @@ class GatewayApiIT {
                         .get(0)
                         .toString()
                         .replace("PLACEHOLDER_UNUSABLE_ADDRS", "10.3.1.1")
-                        .replace("PLACEHOLDER_USABLE_ADDRS", "10.3.0.20")));
+                        .replace("PLACEHOLDER_USABLE_ADDRS", usable)));
         s.apply();
         String gateway = s.only("Gateway");
         for (String condition : List.of("Accepted=False/UnsupportedAddress", "Programmed=False/AddressNotUsable")) {
@@ -145,8 +155,9 @@ class GatewayApiIT {
         }
         s.allValid();
         Client client = s.client(gateway, 8080, false);
-        assertThat(client.address()).isEqualTo("10.3.0.20");
+        assertThat(client.address()).isEqualTo(usable);
         client.expect("/ -> 404");
+        return s;
     }
 
     private static LabCluster startCluster() throws Exception {

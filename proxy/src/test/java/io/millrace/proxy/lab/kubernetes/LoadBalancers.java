@@ -65,7 +65,7 @@ final class LoadBalancers {
     private String addressOf(JsonNode service) {
         String address = service.at("/status/loadBalancer/ingress/0/ip").asText();
         if (address.isEmpty()) {
-            address = BLOCK + nextHost++;
+            address = service.at("/spec/loadBalancerIP").asText(BLOCK + nextHost++);
             api.patch(
                     SERVICES + "/" + Manifests.name(service) + "/status",
                     "status: { loadBalancer: { ingress: [ { ip: %s } ] } }".formatted(address));

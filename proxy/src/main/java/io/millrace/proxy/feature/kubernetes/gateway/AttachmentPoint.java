@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
@@ -28,7 +29,8 @@ record AttachmentPoint(
         List<ObjectKind> kinds,
         JsonNode namespaces,
         @Nullable String served,
-        @Nullable String shared) {
+        @Nullable String shared,
+        PathForm pathForm) {
 
     static final String ANY_HOST = "*";
 

@@ -2,14 +2,16 @@ package io.millrace.proxy.feature.kubernetes.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
-import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +43,16 @@ final class GatewayExposure {
 
     /** Whether it is on {@code publish-service} already, and could lose that address to another Gateway. */
     boolean isSharing(ApiObject gateway) {
-        List<String> shown = GatewaySockets.values(gateway.json().at("/status/addresses"));
         return services.isEnabled()
-                && (owners.hasPort(gateway.key()) || !Collections.disjoint(shown, sockets.sharedAddresses()));
+                && !(owners.portsOf(gateway.key()).isEmpty()
+                        && sharedInStatus(gateway).isEmpty());
+    }
+
+    /** For a Gateway that 0.4.0 served, these are the only record. */
+    private List<String> sharedInStatus(ApiObject gateway) {
+        return GatewaySockets.values(gateway.json().at("/status/addresses")).stream()
+                .filter(sockets.sharedAddresses()::contains)
+                .toList();
     }
 
     /** The condition Programmed, as far as {@code spec.addresses} and {@code kubernetes.addresses} decide it. */
@@ -57,7 +66,7 @@ final class GatewayExposure {
                 : StatusCondition.failed(
                         StatusCondition.PROGRAMMED,
                         "AddressNotUsable",
-                        "cannot use spec.addresses (expected: those of " + own.key() + ")");
+                        own.key() + " has not been assigned spec.addresses (see its Events)");
     }
 
     /** An address of its own stays reserved. The shared one would lead to another Gateway. */
@@ -66,44 +75,97 @@ final class GatewayExposure {
         if (own != null) {
             return own.addresses();
         }
-        return isServed || !inputs.settings().addresses().isEmpty() ? sockets.addressesOf(gateway.key()) : List.of();
+        List<String> addresses = sockets.addressesOf(gateway.key());
+        if (isServed) {
+            return addresses.isEmpty() ? sharedInStatus(gateway) : addresses;
+        }
+        return inputs.settings().addresses().isEmpty() ? List.of() : addresses;
     }
 
     /** Serves or refuses the accepted listeners. Returns why a Service that they need cannot be had, or else null. */
     @Nullable
     String expose(ApiObject gateway, Map<Integer, List<GatewayListener>> byPort) {
         GatewayService own = services.of(gateway);
-        if (own != null) {
-            String refusal = services.request(gateway, byPort.keySet());
-            byPort.forEach((port, listeners) -> bindPrivate(own, port, listeners));
-            return refusal;
-        }
+        boolean hasAddress = checkAddress(gateway).holds();
         String refusal = null;
-        if (needsService(gateway, byPort)) {
-            List<GatewayListener> usable = byPort.values().stream()
-                    .flatMap(List::stream)
-                    .filter(GatewayListener::isUsable)
-                    .toList();
-            refusal = usable.isEmpty() ? null : services.request(gateway, byPort.keySet());
-            if (refusal == null) {
-                usable.forEach(each -> each.setReachable(StatusCondition.waitingFor("a Service of its own")));
-                return null;
+        if (own != null || needsService(gateway, byPort)) {
+            refusal = exposeOnOwnService(gateway, own, byPort, hasAddress);
+            if (own != null || refusal == null) {
+                return refusal;
             }
         }
-        byPort.forEach((port, listeners) -> share(gateway.key(), port, listeners));
+        if (hasAddress) {
+            Set<Integer> recorded = owners.portsOf(gateway.key());
+            Set<Integer> kept = recorded.isEmpty() && isSharing(gateway) ? byPort.keySet() : recorded;
+            for (var each : byPort.entrySet()) {
+                int port = each.getKey();
+                if (refusal == null || isPublished(gateway.key(), port)) {
+                    share(gateway.key(), port, each.getValue(), kept.contains(port));
+                } else {
+                    // With an open port it would count as sharing, and never get its Service.
+                    each.getValue().forEach(listener -> listener.setReachable(unpublished(port)));
+                }
+            }
+        }
+        return refusal;
+    }
+
+    private @Nullable String exposeOnOwnService(
+            ApiObject gateway,
+            @Nullable GatewayService own,
+            Map<Integer, List<GatewayListener>> byPort,
+            boolean hasAddress) {
+        Set<Integer> ports = new HashSet<>();
+        byPort.forEach((port, listeners) -> {
+            Fragments.Defaults defaults =
+                    services.listenerDefaults(listeners.get(0).protocol());
+            if (defaults == null) {
+                GatewaySockets.refuse(
+                        listeners,
+                        "passthrough would bypass the checks of the Ingress listeners"
+                                + " (expected: a Gateway on a port of publish-service; in the chart, of service.extraPorts)");
+                return;
+            }
+            ports.add(port);
+            if (own != null && hasAddress) {
+                bindPrivate(own, port, listeners, defaults);
+            }
+        });
+        List<GatewayListener> usable = byPort.values().stream()
+                .flatMap(List::stream)
+                .filter(GatewayListener::isUsable)
+                .toList();
+        String refusal = own == null && usable.isEmpty() ? null : services.request(gateway, ports);
+        if (own == null && refusal == null) {
+            usable.forEach(each -> each.setReachable(StatusCondition.waitingFor("a Service of its own")));
+        }
         return refusal;
     }
 
     private boolean needsService(ApiObject gateway, Map<Integer, List<GatewayListener>> byPort) {
-        if (!services.mayCreate() || !GatewaySockets.requested(gateway).isEmpty()) {
+        if (!services.mayCreate()) {
             return false;
         }
-        long shareable = byPort.values().stream()
+        if (!GatewaySockets.requested(gateway).isEmpty()) {
+            return !isSharing(gateway) && services.addressToRequest(gateway).isPresent();
+        }
+        List<Integer> free = byPort.values().stream()
                 .map(listeners -> listeners.get(0))
-                .filter(each -> isPublished(gateway.key(), each.port())
-                        && sockets.conflict(gateway.key(), each.port(), each.protocol()) == null)
-                .count();
-        return isSharing(gateway) ? shareable == 0 : shareable < byPort.size();
+                .filter(each -> sockets.conflict(gateway.key(), each.port(), each.protocol()) == null)
+                .map(GatewayListener::port)
+                .toList();
+        // The operator may bring clients to an open port by other means than publish-service.
+        return isSharing(gateway)
+                ? free.isEmpty()
+                : free.size() < byPort.size() || !free.stream().allMatch(port -> isPublished(gateway.key(), port));
+    }
+
+    private StatusCondition unpublished(int port) {
+        return StatusCondition.failed(
+                StatusCondition.PROGRAMMED,
+                "Invalid",
+                inputs.settings().publishService() + " has no port " + port
+                        + " (add it; in the chart, to service.extraPorts)");
     }
 
     private boolean isPublished(ObjectKey gateway, int port) {
@@ -120,20 +182,18 @@ final class GatewayExposure {
                         each -> each.path("targetPort").asInt(each.path("port").asInt()) == port);
     }
 
-    private void share(ObjectKey gateway, int port, List<GatewayListener> listeners) {
+    private void share(ObjectKey gateway, int port, List<GatewayListener> listeners, boolean hadPort) {
         if (services.countTargeting(port) > 0
-                || (services.mayCreate() && port >= GatewayService.FIRST_PORT && !hasPublishedPort(port))) {
+                || (services.mayCreate() && !hadPort && port >= GatewayService.FIRST_PORT && !hasPublishedPort(port))) {
             GatewaySockets.refuse(listeners, "it is reserved for the Services of Gateways");
             return;
         }
+        services.reserve(port);
         sockets.bind(gateway, port, listeners);
         ObjectKey published = inputs.settings().publishService();
         for (GatewayListener listener : listeners) {
             if (!isPublished(gateway, port)) {
-                listener.setReachable(StatusCondition.failed(
-                        StatusCondition.PROGRAMMED,
-                        "Invalid",
-                        published + " has no port " + port + " (add it; in the chart, to service.extraPorts)"));
+                listener.setReachable(unpublished(port));
             } else if (!publishedPorts.isMissingNode()
                     && sockets.addressesOf(gateway).isEmpty()) {
                 listener.setReachable(StatusCondition.waitingFor("an address of " + published));
@@ -141,16 +201,13 @@ final class GatewayExposure {
         }
     }
 
-    private void bindPrivate(GatewayService service, int port, List<GatewayListener> listeners) {
+    private void bindPrivate(
+            GatewayService service, int port, List<GatewayListener> listeners, Fragments.Defaults defaults) {
         int target = service.privatePorts().getOrDefault(port, 0);
         // Until the holder of the Lease has corrected a collision, the port could get another Gateway's clients.
         boolean isMapped = services.isExclusive(target) && !hasPublishedPort(target);
         if (isMapped) {
-            sockets.bindPrivate(
-                    service.owner().key(),
-                    target,
-                    listeners,
-                    services.listenerDefaults(listeners.get(0).protocol()));
+            sockets.bindPrivate(service.owner().key(), target, listeners, defaults);
         }
         for (GatewayListener listener : listeners) {
             if (service.addresses().isEmpty()) {

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.kubernetes.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
@@ -32,6 +33,7 @@ final class GatewayListener {
     private boolean conflicted;
     private @Nullable String served;
     private @Nullable String shared;
+    private PathForm pathForm = PathForm.NORMALIZED;
 
     GatewayListener(Inputs inputs, ObjectKey gateway, JsonNode gatewaySpec, JsonNode spec) {
         this.gateway = gateway;
@@ -145,10 +147,11 @@ final class GatewayListener {
             refuse("HostnameConflict", "kubernetes.ingress.hosts reserves " + hostname() + " for other namespaces");
         }
         shared = isAccepted() ? listener : null;
-        serveOn(listener);
+        serveOn(listener, Objects.requireNonNull(ingress.listeners().get(listener)));
     }
 
-    void serveOn(String listener) {
+    void serveOn(String listener, PathForm form) {
+        pathForm = form;
         served = isUsable() ? listener : null;
     }
 
@@ -174,7 +177,8 @@ final class GatewayListener {
                 kinds,
                 spec.at("/allowedRoutes/namespaces"),
                 served,
-                shared);
+                shared,
+                pathForm);
     }
 
     List<StatusCondition> conditions() {

@@ -5,6 +5,8 @@ import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.config.spec.ListenerSpec;
+import io.millrace.proxy.config.spec.RouteSpec;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class GatewaySockets {
 
     private static final int MAX_LISTENERS = 1000;
+
+    /** This many routes that a listener inherits from the file count as one more listener. */
+    private static final int ROUTES_PER_LISTENER = 8;
 
     private final Inputs inputs;
     private final PortOwners ports;
@@ -184,12 +189,13 @@ final class GatewaySockets {
         if (problem != null || listeners.stream().noneMatch(GatewayListener::isUsable)) {
             return problem;
         }
-        if (!quota.take(gateway.namespace(), 1)) {
+        int inheritedRoutes = defaults.values().items(ListenerSpec.ROUTES).size();
+        if (!quota.take(gateway.namespace(), 1L + inheritedRoutes / ROUTES_PER_LISTENER)) {
             return "Gateways have opened too many ports";
         }
         String name = ObjectNames.of(gateway, listeners.get(0).port());
         opened.add(Fragments.listener(name, binds, listeners.get(0).protocol(), defaults.values()));
-        listeners.forEach(listener -> listener.serveOn(name));
+        listeners.forEach(listener -> listener.serveOn(name, defaults.values().of(RouteSpec.PATH_FORM)));
         return null;
     }
 

@@ -174,7 +174,7 @@ record Gateways(
                 .toList();
         StatusCondition accepted = ofClass.holds() ? checkSpec(spec) : ofClass;
         StatusCondition programmed = exposure.checkAddress(gateway);
-        String noService = accepted.holds() && programmed.holds() ? exposure.expose(gateway, byPort(listeners)) : null;
+        String noService = accepted.holds() ? exposure.expose(gateway, byPort(listeners)) : null;
         if (accepted.holds() && !listeners.stream().allMatch(GatewayListener::isAccepted)) {
             accepted = new StatusCondition(
                     StatusCondition.ACCEPTED,
@@ -183,7 +183,7 @@ record Gateways(
                     "");
         }
         boolean served = listeners.stream().anyMatch(GatewayListener::isServed);
-        if (programmed.holds()) {
+        if (programmed.holds() || noService != null) {
             programmed = programmed(listeners, noService);
         }
         Map<AttachmentPoint, List<StatusCondition>> points = new LinkedHashMap<>();

@@ -2,23 +2,28 @@ package io.millrace.proxy.feature.kubernetes.gateway;
 
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import io.millrace.proxy.feature.kubernetes.model.OwnSockets;
+import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +35,9 @@ final class OwnServices {
     private final KubernetesConfig.@Nullable GatewayServices settings;
     private final Map<GatewayService.Owner, GatewayService> existing = new LinkedHashMap<>();
     private final Map<GatewayService.Owner, Set<Integer>> wanted = new LinkedHashMap<>();
+    private final Map<GatewayService.Owner, String> addresses = new HashMap<>();
     private final Map<Integer, Integer> usesByTarget = new HashMap<>();
-    private final Set<Integer> filePorts;
+    private final Set<Integer> reservedPorts;
 
     /** The namespace of the Gateway for each Service that exists or is granted. One that is being deleted still counts. */
     private final List<String> counted = new ArrayList<>();
@@ -39,9 +45,9 @@ final class OwnServices {
     OwnServices(Inputs inputs, List<ApiObject> gateways) {
         this.inputs = inputs;
         settings = inputs.settings().gatewayServices();
-        filePorts = OwnSockets.ofFile(inputs.file(), Set.of()).stream()
+        reservedPorts = OwnSockets.ofFile(inputs.file(), Set.of()).stream()
                 .map(InetSocketAddress::getPort)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
         for (GatewayService service : inputs.get(new GatewayService.FindAll())) {
             existing.put(service.owner(), service);
             counted.add(service.owner().key().namespace());
@@ -86,7 +92,41 @@ final class OwnServices {
             counted.add(gateway.key().namespace());
         }
         wanted.put(owner, Set.copyOf(ports));
+        addressToRequest(gateway).ifPresent(address -> addresses.put(owner, address));
         return inputs.machine().serviceRefusals().get(owner);
+    }
+
+    /** Never an address of our Services, because some load balancers would give it to both. */
+    Optional<String> addressToRequest(ApiObject gateway) {
+        List<String> requested = GatewaySockets.requested(gateway);
+        ObjectKey key = inputs.settings().publishService();
+        ApiObject published = key == null ? null : inputs.object(key);
+        if (requested.size() != 1
+                || settings == null
+                || !settings.requestAddresses()
+                || published == null
+                || published.json().at("/status/loadBalancer/ingress").isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(IpLiteral.parseOrNull(requested.get(0)))
+                .filter(address -> Stream.concat(
+                                Stream.of(published.key()),
+                                existing.values().stream().map(GatewayService::key))
+                        .flatMap(this::allAddresses)
+                        .map(IpLiteral::parseOrNull)
+                        .noneMatch(address::equals))
+                .map(IpLiteral::text);
+    }
+
+    private Stream<String> allAddresses(ObjectKey service) {
+        return Stream.concat(
+                Stream.ofNullable(inputs.object(service)).flatMap(each -> PublishedAddresses.of(each.json()).stream()),
+                PublishedAddresses.clusterIps(inputs, service).stream());
+    }
+
+    /** Keeps a port of the pods from becoming a private one. */
+    void reserve(int port) {
+        reservedPorts.add(port);
     }
 
     /** How many ports of these Services lead to a port of the pods. */
@@ -95,12 +135,12 @@ final class OwnServices {
     }
 
     boolean isExclusive(int port) {
-        return port >= GatewayService.FIRST_PORT && countTargeting(port) == 1 && !filePorts.contains(port);
+        return port >= GatewayService.FIRST_PORT && countTargeting(port) == 1 && !reservedPorts.contains(port);
     }
 
-    Fragments.Defaults listenerDefaults(Protocol protocol) {
-        KubernetesConfig.GatewayServices enabled = Objects.requireNonNull(settings);
-        return protocol == Protocol.HTTP ? enabled.plainDefaults() : enabled.tlsDefaults();
+    /** Null if these Services may not carry the protocol. */
+    Fragments.@Nullable Defaults listenerDefaults(Protocol protocol) {
+        return Objects.requireNonNull(settings).listeners().get(protocol);
     }
 
     /** Null if there is no Service to write or to delete. */
@@ -109,6 +149,7 @@ final class OwnServices {
         ObjectKey published = inputs.settings().publishService();
         return settings == null || published == null || counted.isEmpty()
                 ? null
-                : new ServicePlan(published, settings, wanted, List.copyOf(existing.values()), filePorts);
+                : new ServicePlan(
+                        published, settings, wanted, addresses, List.copyOf(existing.values()), reservedPorts);
     }
 }

@@ -92,8 +92,10 @@ public final class PortOwners {
         return new Claim(port, gateway.namespace()).line() + " " + gateway.name();
     }
 
-    boolean hasPort(ObjectKey gateway) {
-        return holders.containsValue(gateway);
+    Set<Integer> portsOf(ObjectKey gateway) {
+        return holders.keySet().stream()
+                .filter(port -> gateway.equals(holders.get(port)))
+                .collect(Collectors.toSet());
     }
 
     boolean isFreeFor(int port, ObjectKey gateway) {

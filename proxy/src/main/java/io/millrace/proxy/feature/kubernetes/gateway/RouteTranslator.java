@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.kubernetes.gateway;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
@@ -315,8 +314,7 @@ final class RouteTranslator {
             Map<String, Object> keys = new HashMap<>(policies);
             keys.put("match", conditions);
             keys.put("name", ObjectNames.of(key, routesByListener.getOrDefault(listener, 0)));
-            RouteConfig built = memory.route(
-                    keys, inputs.settings().ingress().listeners().getOrDefault(listener, PathForm.NORMALIZED));
+            RouteConfig built = memory.route(keys, target.point().pathForm());
             Tier tier = tier(target);
             routes.add(new Contribution.RankedRoute(listener, built, tier, tier.rank(match.rank()), ""));
             routesByListener.merge(listener, 1, Integer::sum);

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
+import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.WarmUpMode;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.spec.Fragments;
@@ -38,11 +39,13 @@ public record KubernetesConfig(
     /**
      * The section {@code kubernetes.gateway-services}.
      *
-     * @param plainDefaults the settings of HTTP listeners behind such a Service
-     * @param tlsDefaults those of its other listeners
+     * @param listeners the settings of the listeners behind such a Service, for each protocol that they may have
      */
     public record GatewayServices(
-            int max, List<String> skipAnnotations, Fragments.Defaults plainDefaults, Fragments.Defaults tlsDefaults) {}
+            int max,
+            List<String> skipAnnotations,
+            boolean requestAddresses,
+            Map<Protocol, Fragments.Defaults> listeners) {}
 
     /**
      * The section {@code kubernetes.ingress}.

@@ -24,7 +24,7 @@ public record PublishedAddresses() implements Inputs.Query<List<String>> {
     }
 
     /** A load balancer that is still pending has none: its cluster IP must not get into public DNS. */
-    static List<String> of(JsonNode service) {
+    public static List<String> of(JsonNode service) {
         boolean isLoadBalancer = service.at("/spec/type").asText().equals("LoadBalancer");
         JsonNode addresses = Stream.of("/status/loadBalancer/ingress", "/spec/externalIPs")
                 .map(service::at)

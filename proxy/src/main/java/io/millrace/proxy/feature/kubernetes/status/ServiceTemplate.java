@@ -9,13 +9,15 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
+import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Builds the Service of a Gateway from {@code publish-service}. The Gateway supplies only its name and port numbers. */
+/** Builds the Service of a Gateway from {@code publish-service}. The Gateway supplies only its name, ports and address. */
 @NullMarked
 record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
 
@@ -59,7 +61,11 @@ record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
     }
 
     /** Returns the Service as it should be. It keeps what others have set in {@code current}, such as node ports. */
-    ObjectNode over(JsonNode current, GatewayService.Owner owner, Map<Integer, Integer> privatePorts) {
+    ObjectNode over(
+            JsonNode current,
+            GatewayService.Owner owner,
+            Map<Integer, Integer> privatePorts,
+            @Nullable String address) {
         ObjectKey parent = ObjectKey.of(ObjectKind.SERVICE, published);
         ObjectNode service = current.isObject()
                 ? current.deepCopy()
@@ -81,6 +87,12 @@ record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
         if (spec.path("type").asText().equals("ClusterIP")) {
             // It is valid there only with externalIPs.
             spec.remove("externalTrafficPolicy");
+        }
+        if (address != null) {
+            spec.put("loadBalancerIP", address);
+        } else if (!PublishedAddresses.of(current)
+                .contains(spec.path("loadBalancerIP").asText())) {
+            spec.remove("loadBalancerIP");
         }
         spec.withObject("/selector").put(LABEL, VERSION);
         Map<Integer, ObjectNode> before = new HashMap<>();

@@ -205,7 +205,11 @@ final class ServiceWriter {
                 return false;
             }
             JsonNode next = new ServiceTemplate(published, plan.settings().skipAnnotations())
-                    .over(current, owner, mapPorts(owner, current, ports));
+                    .over(
+                            current,
+                            owner,
+                            mapPorts(owner, current, ports),
+                            plan.addresses().get(owner));
             if (current.isMissingNode()) {
                 existing.put(owner, api.call("POST", collection, next));
             } else if (!next.equals(current)) {

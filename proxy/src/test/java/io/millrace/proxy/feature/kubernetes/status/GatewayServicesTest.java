@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The translation and the writer of Services together, on the objects of a fake server. */
@@ -197,13 +198,99 @@ class GatewayServicesTest {
         assertThat(state(FIRST)).isEqualTo("Pending []");
     }
 
+    private static String showing(String address, String gateway) {
+        return gateway.replace("spec:", "status: { addresses: [ { value: " + address + " } ] }, spec:");
+    }
+
+    private static String askingFor(String addresses, String gateway) {
+        return gateway.replace(
+                "listeners", "addresses: [ " + addresses.replaceAll("\\S+", "{ value: $0 },") + " ], listeners");
+    }
+
     @Test
     void aGatewayThatAnOlderReleaseServedStaysOnThePublishedService() {
-        cluster.storeHosts("port 80 shop\n");
-        apply(gateway("first", HTTP + "," + OTHER)
-                .replace("spec:", "status: { addresses: [ { value: 192.0.2.1 } ] }, spec:"));
+        cluster.storeHosts("");
+        apply(showing("192.0.2.1", gateway("first", HTTP + "," + OTHER)));
         assertThat(state(FIRST)).isEqualTo("Programmed [192.0.2.1]");
         assertThat(writes).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8080, 62_000})
+    void aPortThatAnOlderReleaseOpenedStaysOpenThoughThePublishedServiceLacksIt(int port) {
+        apply(showing("192.0.2.1", gateway("second", OTHER.replace("8080", "" + port))));
+        assertThat(writes).isEmpty();
+        apply(gateway("third", HTTP));
+        assertThat(cluster.listener("gateway.shop.second_" + port)
+                        .binds()
+                        .get(0)
+                        .getPort())
+                .isEqualTo(port);
+        assertThat(cluster.servicePlan().reservedPorts()).contains(port);
+    }
+
+    @Test
+    void aGatewayKeepsTheClusterIpThatAnOlderReleaseGaveIt() {
+        cluster.apply(PUBLISHED.replace("{ ip: 192.0.2.1 }", ""), showing("10.96.0.9", gateway("second", OTHER)));
+        assertThat(state(SECOND)).endsWith("[10.96.0.9]");
+    }
+
+    @Test
+    void aGatewayAboveTheLimitGetsItsServiceWhenThereIsRoom() {
+        apply(gateway("a", HTTP), gateway("b", HTTP), gateway("c", HTTP), gateway("second", OTHER));
+        assertThat(state(SECOND)).isEqualTo("NoResources []");
+        remove("a");
+        apply();
+        apply();
+        assertThat(serviceOf("second").at("/spec/ports/0/port").asInt()).isEqualTo(8080);
+    }
+
+    @Test
+    void aRequestedAddressIsServedOnlyOnceTheLoadBalancerHasAssignedIt() {
+        apply(askingFor("192.0.2.9", SECOND));
+        apply(SECOND);
+        assertThat(serviceOf("second").toString()).doesNotContain("192.0.2.9");
+        apply(askingFor("192.0.2.2", SECOND));
+        assertThat(state(SECOND)).isEqualTo("AddressNotUsable []");
+        assertThat(cluster.config().listeners()).hasSize(2);
+        assignAddress("second");
+        addPod("second");
+        assertThat(state(SECOND)).isEqualTo("Programmed [192.0.2.2]");
+        assertThat(serviceOf("second").at("/spec/loadBalancerIP").asText()).isEqualTo("192.0.2.2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.0.2.2, true", "10.96.0.9, true", "a.test, true", "192.0.2.8 192.0.2.9, true", "192.0.2.9, false"})
+    void onlyOneIpAddressThatIsNotOursIsRequestedAndOnlyIfAllowed(String addresses, boolean allowed) {
+        configure("gateway-services: { request-addresses: " + allowed + " }");
+        apply(gateway("third", HTTP));
+        assignAddress("third");
+        apply(askingFor(addresses, SECOND));
+        assertThat(state(SECOND)).isEqualTo("AddressNotUsable []");
+        assertThat(writes).containsExactly("POST");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "auth: { forward: { pool: login } }",
+                "routes: [ { match: { path: /admin }, respond: { status: 403 } } ]"
+            })
+    void aServiceOfItsOwnTakesNoGatewayPastTheGuardsOfTheIngressListener(String guard) {
+        cluster.reload("""
+                listeners: [ { name: web, bind: ":80", protocol: http, path-form: decoded, request-headers: { remove: [ X-Real-IP ] }, %s } ]
+                pools: [ { name: login, endpoints: 10.0.0.1:80 } ]
+                kubernetes: { server: "http://127.0.0.1:1", ingress: { listeners: web }, publish-service: system/edge, gateway-services: { max: 4 } }
+                """.formatted(guard));
+        apply(SECOND, gateway("third", PASSTHROUGH.replace("443", "8443")), """
+                { kind: HTTPRoute, metadata: { namespace: shop, name: app }, spec: {
+                  parentRefs: [ { name: first }, { name: second } ], rules: [ { matches: [ { path: { value: /a } } ] } ] } }
+                """);
+        ListenerConfig opened = cluster.listener("gateway.shop.second_80");
+        assertThat(opened.policies()).isEqualTo(cluster.listener("web").policies());
+        assertThat(opened.routes()).isNotEmpty().isEqualTo(cluster.routes("web"));
+        assertThat(writes).containsExactly("POST");
+        assertThat(cluster.warnings()).anyMatch(text -> text.matches("Gateway shop/third: .*bypass.*"));
     }
 
     @Test
