@@ -167,16 +167,28 @@ final class EpollOutput {
 
     /** As {@link TcpSocket#sendFile}. */
     int sendFile(SendableFile file, long position, int bytes) {
+        if (ended()) {
+            return refuseFile();
+        }
         try {
-            int sent = ended() ? -1 : nothingUnsent() ? descriptor().sendFile(file, position, bytes) : 0;
+            int sent = nothingUnsent() ? descriptor().sendFile(file, position, bytes) : 0;
             if (sent >= 0 && sent < bytes) {
                 becomeFull();
             }
             return sent;
         } catch (IOException e) {
             breakOff(e);
-            return -1;
+            return switch (Errno.of(e)) {
+                case EPIPE, ECONNRESET, ETIMEDOUT, EHOSTUNREACH, ENETUNREACH -> refuseFile();
+                default -> -1;
+            };
         }
+    }
+
+    /** The peer is gone, which is not the file's fault. The sender waits until the handler learns of it. */
+    private int refuseFile() {
+        saidFull = true;
+        return 0;
     }
 
     /** As {@link TcpSocket#awaitTransmitted}. */

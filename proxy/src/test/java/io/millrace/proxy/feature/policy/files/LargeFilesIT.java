@@ -150,6 +150,24 @@ final class LargeFilesIT {
         }
     }
 
+    @Test
+    void aClientThatLeavesIsNotAnUnreadableFile() throws IOException {
+        write("left", 6 * MIB);
+        String failed = "millrace.http.exchanges.failed";
+        node.requireIdle();
+        double unreadable = node.meter(failed, "reason", "body_unreadable");
+        for (int i = 0; i < 5; i++) {
+            double before = node.meter(failed);
+            try (RawClient client = beginDownload("web", "left")) {
+                client.readExactly(100_000);
+                client.reset();
+            }
+            Await.until("the request has ended", () -> node.meter(failed) > before);
+        }
+
+        assertThat(node.meter(failed, "reason", "body_unreadable")).isEqualTo(unreadable);
+    }
+
     @ParameterizedTest
     @EnumSource
     void aDownloadThatFitsIntoTheSendBufferIsCutOrUnchanged(Change change) throws IOException {
