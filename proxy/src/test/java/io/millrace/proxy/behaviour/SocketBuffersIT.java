@@ -57,8 +57,8 @@ final class SocketBuffersIT {
         assumeFalse(TestTransport.name().equals("nio"), "NIO has no such socket options");
         node = TestNode.startWithBudget(budget, """
                 listeners: [ { name: web, bind: "127.0.0.1:0", protocol: %s, pool: app } ]
-                pools: [ { name: app, endpoints: [ "127.0.0.1:%d" ] } ]
-                """.formatted(protocol, backend.getLocalPort()));
+                pools: [ { name: app, endpoints: [ "127.0.0.1:%d" ], limits: { per-endpoint: %d, queue-timeout: 1m } } ]
+                """.formatted(protocol, backend.getLocalPort(), downloads));
         for (int i = 0; i < downloads; i++) {
             threads.execute(this::serveEndlessly);
             RawClient client = RawClient.connect(node.web(), 128 * 1024);
@@ -112,6 +112,46 @@ final class SocketBuffersIT {
         assertThat(kernelBytes()).isBetween(2L * MIB, 32L * MIB);
         for (RawClient client : clients) {
             assertThat(client.readExactly(4 * MIB)).hasSize(4 * MIB);
+        }
+        assertThat(kernelBytes()).isLessThan(32L * MIB);
+    }
+
+    @Test
+    void countsWhatArrivesAfterReadingHasPaused() throws Exception {
+        start("tcp", "32MiB", 1);
+        for (int i = 0; i < 60; i++) {
+            RawClient queued = node.connect();
+            clients.add(queued);
+            queued.sendSeen("x".repeat(20_000));
+        }
+        for (RawClient queued : clients.subList(1, clients.size())) {
+            queued.send(new byte[60_000]);
+        }
+
+        Await.until("the queued clients' buffers are counted", () -> reportedBytes() > 60 * 60_000);
+        node.stop(Duration.ZERO);
+    }
+
+    @Test
+    @ExpectedLog("memory budget of 8 MiB reached")
+    void closesMovingDownloadsBeyondAThirdOfTheContainer() throws Exception {
+        start("http", "8MiB", 100);
+        node.node().context().workers().memory().sockets().containerBytes(12 * MIB);
+        List<RawClient> moving = new ArrayList<>(clients);
+
+        Await.until(Duration.ofSeconds(30), () -> "the buffers fit, with " + reportedBytes(), () -> {
+            moving.removeIf(client -> !readsMore(client));
+            return moving.size() < clients.size() && reportedBytes() <= (4 + 8) * MIB;
+        });
+
+        assertThat(moving).anyMatch(SocketBuffersIT::readsMore);
+    }
+
+    private static boolean readsMore(RawClient client) {
+        try {
+            return client.readExactly(32 * 1024).length > 0;
+        } catch (IOException closed) {
+            return false;
         }
     }
 

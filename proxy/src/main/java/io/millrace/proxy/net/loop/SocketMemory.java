@@ -57,9 +57,8 @@ public final class SocketMemory {
         return usedBytes() > budgetBytes.getAsLong() / 2;
     }
 
-    /** The size from which a receive buffer stops growing. The kernel's last step may have doubled it. */
+    /** The size from which a receive buffer stops growing. The kernel's last step may have gone well beyond it. */
     public long receiveLimitBytes(long roundTripMicros) {
-
         long needed = isShort()
                 ? roundTripMicros * REDUCED_BYTES_PER_MICRO
                 : Math.max(NEARBY_BYTES, roundTripMicros * FULL_BYTES_PER_MICRO);

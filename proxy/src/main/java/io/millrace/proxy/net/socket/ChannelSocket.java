@@ -165,7 +165,7 @@ final class ChannelSocket extends TcpSocket {
         if (worker.transport() == Transport.IO_URING && reading()) {
             footprint.add(channel.unsafe().recvBufAllocHandle().guess());
         }
-        measureKernelBuffers(footprint);
+        measureKernelBuffers(footprint, !reading());
         measureBacklog(footprint);
     }
 

@@ -65,6 +65,11 @@ final class EpollInput {
         return wanted;
     }
 
+    /** Whether the kernel has reported input that is not read yet. */
+    boolean ready() {
+        return ready && !done;
+    }
+
     /** As {@link TcpSocket#moreMayFollow}. */
     boolean moreMayFollow() {
         return moreMayFollow;

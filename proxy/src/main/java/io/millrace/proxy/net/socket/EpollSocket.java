@@ -213,7 +213,7 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     public void measure(Footprint footprint) {
         footprint.add(OBJECT_BYTES);
         output.measure(footprint);
-        measureKernelBuffers(footprint);
+        measureKernelBuffers(footprint, input.ready());
         measureBacklog(footprint);
     }
 

@@ -125,9 +125,9 @@ public abstract class TcpSocket implements Carrier {
         return kernelBuffers == null ? 0 : kernelBuffers.untransmittedLimitBytes();
     }
 
-    final void measureKernelBuffers(Footprint footprint) {
+    final void measureKernelBuffers(Footprint footprint, boolean inputMayWait) {
         // A buffer can also fill before much was read from it or written to it.
-        if (unsentBytes() > 0 || (!reading() && moreMayFollow())) {
+        if (unsentBytes() > 0 || inputMayWait) {
             watchKernelBuffers();
         }
         if (kernelBuffers != null) {
@@ -323,7 +323,7 @@ public abstract class TcpSocket implements Carrier {
      * Sends as much of a range of the file as the kernel takes now. If that is not all, the socket
      * is not {@link #writable}. The range must be in the page cache, or this waits for the disk.
      *
-     * @return how many bytes of the file were taken; -1 if it ends before {@code position}, or if the output has ended
+     * @return how many bytes of the file were taken; -1 if it ends before {@code position}, or cannot be read
      */
     public int sendFile(SendableFile file, long position, int bytes) {
         throw new UnsupportedOperationException("sendfile on " + getClass().getSimpleName());
