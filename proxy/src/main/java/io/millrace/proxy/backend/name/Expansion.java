@@ -59,7 +59,7 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
         return endpoint.address().isUnresolved();
     }
 
-    private static boolean hasName(PoolConfig pool) {
+    static boolean hasName(PoolConfig pool) {
         for (ZoneConfig zone : pool.zones()) {
             for (EndpointConfig endpoint : zone.endpoints()) {
                 if (named(endpoint)) {

@@ -54,6 +54,10 @@ public final class HostNames implements AutoCloseable {
     private static final int MAX_ADDRESSES_SHOWN = 64;
     private static final long WATCH_MILLIS = 1000;
 
+    private record Expanded(List<PoolConfig> written, Map<String, KnownName> known, List<PoolConfig> pools) {
+        static final Expanded NONE = new Expanded(List.of(), Map.of(), List.of());
+    }
+
     private final Names names;
     private final NodeHealth health;
     private final Journal journal;
@@ -66,6 +70,7 @@ public final class HostNames implements AutoCloseable {
     private volatile Map<String, Set<String>> poolsByName = Map.of();
     private volatile List<PoolConfig> followed = List.of();
     private Set<String> complaints = Set.of();
+    private Expanded last = Expanded.NONE;
 
     /** Null while the configuration has no host names. */
     private ScheduledFuture<?> watching;
@@ -113,10 +118,27 @@ public final class HostNames implements AutoCloseable {
         if (poolsByName.isEmpty() && Expansion.poolsByName(added).isEmpty()) {
             return written;
         }
+        List<PoolConfig> reused = reusedOrNull(written);
+        if (reused != null) {
+            return reused;
+        }
         // A tenant's silent name server must not delay the changes of the others.
         return Expansion.poolsByName(written).equals(poolsByName)
                 ? expanded(written)
                 : apply(policy, written, added.stream().anyMatch(Expansion::hasTrustedName));
+    }
+
+    /** Spares a pass over all pools if only those without names have changed. */
+    private synchronized List<PoolConfig> reusedOrNull(List<PoolConfig> written) {
+        ListChange<PoolConfig> change = ListChange.of(last.written(), written);
+        if (!complaints.isEmpty()
+                || !last.known().equals(names.known())
+                || change.middle(last.written()).stream().anyMatch(Expansion::hasName)
+                || change.middle(written).stream().anyMatch(Expansion::hasName)) {
+            return null;
+        }
+        last = new Expanded(written, last.known(), List.copyOf(change.splice(last.pools(), pool -> pool)));
+        return last.pools();
     }
 
     /** As {@link Names#inherit}. */
@@ -201,7 +223,9 @@ public final class HostNames implements AutoCloseable {
 
     /** The pools with the addresses that are known now. */
     private synchronized List<PoolConfig> expanded(List<PoolConfig> pools) {
-        Expansion expansion = Expansion.of(pools, names.known());
+        Map<String, KnownName> known = names.known();
+        Expansion expansion = Expansion.of(pools, known);
+        last = poolsByName.isEmpty() ? Expanded.NONE : new Expanded(pools, known, expansion.pools());
         expansion.complaints().stream()
                 .filter(complaint -> !complaints.contains(complaint))
                 .limit(MAX_LINES)

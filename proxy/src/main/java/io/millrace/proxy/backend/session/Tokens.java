@@ -49,7 +49,7 @@ public final class Tokens {
             for (int secret = 0; secret < secrets.count(); secret++) {
                 for (String pool : pools) {
                     ByteBuffer code = secrets.code(secret, pool, endpoints.get(endpoint));
-                    put(code.getLong(0), code.getLong(8), 1 + (endpoint << 1 | (secret == 0 ? 0 : 1)));
+                    put(code.getLong(0), code.getLong(8), 1 + (endpoint << 1 | (tokens[endpoint] == null ? 0 : 1)));
                     if (tokens[endpoint] == null) {
                         tokens[endpoint] = text(code);
                     }
@@ -115,7 +115,7 @@ public final class Tokens {
         return found >> 1;
     }
 
-    /** Whether what was found was made with a secret that makes no new ones. */
+    /** Whether what was found was made with a secret or pool name that makes no new ones. */
     public static boolean outdated(int found) {
         return (found & 1) != 0;
     }

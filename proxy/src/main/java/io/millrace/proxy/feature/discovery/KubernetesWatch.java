@@ -78,12 +78,15 @@ public final class KubernetesWatch implements AutoCloseable {
                 list();
             }
         } catch (IOException e) {
-            endWatch();
-            behind = true;
-            if (e instanceof RegistryClients.StatusException refused
-                    && refused.status() < FIRST_SERVER_ERROR
-                    && refused.status() != TOO_MANY_REQUESTS) {
+            // Only one try: during an outage, the server may be restored from a backup and then reuse versions.
+            if (behind
+                    || (e instanceof RegistryClients.StatusException refused
+                            && refused.status() < FIRST_SERVER_ERROR
+                            && refused.status() != TOO_MANY_REQUESTS)) {
                 reset();
+            } else {
+                endWatch();
+                behind = true;
             }
             throw e;
         } catch (RuntimeException | VirtualMachineError e) {
@@ -161,22 +164,16 @@ public final class KubernetesWatch implements AutoCloseable {
         if (number(version) < 0 || current < number(version)) {
             return false;
         }
-        try {
-            for (int i = 0; behind && i < MAX_CATCH_UP_WATCHES; i++) {
-                String before = version;
-                do {
-                    if (!awaitEvent(1)) {
-                        return false;
-                    }
-                } while (watch != null);
-                behind = !Objects.equals(version, before) && number(version) < current;
-            }
-            return !behind;
-        } catch (IOException e) {
-            // The server is back, so the cause may be an event that every watch would repeat.
-            reset();
-            throw e;
+        for (int i = 0; behind && i < MAX_CATCH_UP_WATCHES; i++) {
+            String before = version;
+            do {
+                if (!awaitEvent(1)) {
+                    return false;
+                }
+            } while (watch != null);
+            behind = !Objects.equals(version, before) && number(version) < current;
         }
+        return !behind;
     }
 
     /** Negative if the version is not a number. */

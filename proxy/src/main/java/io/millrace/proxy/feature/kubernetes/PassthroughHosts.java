@@ -4,6 +4,9 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.ingress.HealthzRoutes;
+import io.millrace.proxy.feature.kubernetes.ingress.ServiceHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.FileRoutes;
 import io.millrace.proxy.feature.kubernetes.model.HostClaim;
@@ -12,18 +15,20 @@ import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.Tier;
 import io.millrace.proxy.traffic.policy.ConnectionAction;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which hosts are passed through. It reads the finished routes, so it sees every guard, whatever has asked for it. A host
- * that is not passed through keeps its HTTP routes.
+ * that is not passed through keeps its HTTP routes. A client can send any Host header inside its connection, so the guards on
+ * all hosts of the Service count.
  */
 @NullMarked
 final class PassthroughHosts {
@@ -34,6 +39,12 @@ final class PassthroughHosts {
     /** By listener. */
     private final Map<String, List<RouteConfig>> relays = new HashMap<>();
 
+    private Map<ObjectKey, Set<String>> serviceHosts = Map.of();
+    private final Set<ObjectKey> servicesOfGateways = new HashSet<>();
+
+    /** By listener, Service and source ranges, since one Service can have thousands of hosts. */
+    private final Map<List<Object>, Optional<String>> serviceObstacles = new HashMap<>();
+
     PassthroughHosts(Inputs inputs, HostOwners owners) {
         this.inputs = inputs;
         this.owners = owners;
@@ -42,13 +53,23 @@ final class PassthroughHosts {
     /** Adds a warning to the report of each Ingress that is turned down, and returns further HTTP routes. */
     List<Contribution.RankedRoute> decide(
             List<Contribution> reports, Map<String, List<Contribution.RankedRoute>> routes) {
+        Set<ObjectKey> services = new HashSet<>();
+        reports.forEach(report -> report.passthroughs().forEach(each -> services.add(each.service())));
+        if (services.isEmpty()) {
+            return List.of();
+        }
+        serviceHosts = inputs.get(new ServiceHosts(services));
         Set<String> hosts = new HashSet<>();
-        reports.forEach(report ->
-                report.passthroughs().forEach(each -> hosts.add(each.relay().host())));
+        serviceHosts.values().forEach(hosts::addAll);
+        reports.stream()
+                .filter(report -> report.object().key().kind().isRoute())
+                .flatMap(report -> report.pools().stream())
+                .filter(pool -> !pool.layer4() && services.contains(pool.service()))
+                .forEach(pool -> servicesOfGateways.add(pool.service()));
         List<Contribution.RankedRoute> added = new ArrayList<>();
         for (ListenerConfig listener : inputs.ingressListeners()) {
-            if (!hosts.isEmpty() && listener.tls() != null) {
-                var byHost = firstTiers(hosts, routes.getOrDefault(listener.name(), List.of()));
+            if (listener.tls() != null) {
+                var byHost = byHost(hosts, routes.getOrDefault(listener.name(), List.of()));
                 reports.replaceAll(report -> report.passthroughs().isEmpty()
                         ? report
                         : report.withWarnings(decide(report, listener, byHost, added)));
@@ -67,8 +88,7 @@ final class PassthroughHosts {
             if (each.misdirected().listener().equals(listener.name())) {
                 var claim = HostClaim.ofIngress(
                         each.relay().host(), report.object().key().namespace());
-                String obstacle =
-                        obstacle(claim, each.misdirected(), listener, byHost.getOrDefault(claim.host(), List.of()));
+                String obstacle = obstacle(claim, each, listener, byHost);
                 if (obstacle == null) {
                     relays.computeIfAbsent(listener.name(), unused -> new ArrayList<>())
                             .add(each.relay());
@@ -81,13 +101,13 @@ final class PassthroughHosts {
         return warnings;
     }
 
-    /** Later tiers do not count: the owner's path / leaves them no request. */
-    private static Map<String, List<Contribution.RankedRoute>> firstTiers(
+    private static Map<String, List<Contribution.RankedRoute>> byHost(
             Set<String> hosts, List<Contribution.RankedRoute> routes) {
         Map<String, List<Contribution.RankedRoute>> byHost = new HashMap<>();
         for (Contribution.RankedRoute each : routes) {
-            for (String host : each.route().match().hosts()) {
-                if (hosts.contains(host) && each.tier().number() == 0) {
+            for (String host : hostsOf(each.route())) {
+                if (hosts.contains(host)
+                        && !HealthzRoutes.NAME.equals(each.route().name())) {
                     byHost.computeIfAbsent(host, unused -> new ArrayList<>()).add(each);
                 }
             }
@@ -95,11 +115,16 @@ final class PassthroughHosts {
         return byHost;
     }
 
+    private static List<String> hostsOf(RouteConfig route) {
+        return route.match().hosts().isEmpty() ? List.of("") : route.match().hosts();
+    }
+
     private @Nullable String obstacle(
             HostClaim claim,
-            Contribution.RankedRoute own,
+            Contribution.Passthrough wanted,
             ListenerConfig listener,
-            List<Contribution.RankedRoute> ofHost) {
+            Map<String, List<Contribution.RankedRoute>> byHost) {
+        Contribution.RankedRoute own = wanted.misdirected();
         List<PolicyConfig> sourceRanges = guards(own.route().policies());
         if (own.tier().number() > 0 || !owners.mayCertify(claim, claim.host(), listener.name())) {
             return "another namespace had this host first";
@@ -109,22 +134,63 @@ final class PassthroughHosts {
         } else if (!sourceRanges.isEmpty()
                 && !listener.forwarded().trustedProxies().isEmpty()) {
             return "its source ranges need the header X-Forwarded-For of trusted proxies";
-        } else if (FileRoutes.beforeCluster(listener).stream()
-                .map(route -> route.match().hosts())
-                .anyMatch(
-                        hosts -> hosts.isEmpty() || !Collections.disjoint(hosts, HostClaim.patternsOf(claim.host())))) {
-            return "a route of the configuration file can match this host";
+        } else if (byHost.getOrDefault(claim.host(), List.of()).stream()
+                .anyMatch(each -> each.tier().number() == 0 && each.tier().holder() != Tier.Holder.INGRESS)) {
+            return "a Gateway route serves this host too";
+        } else if (servicesOfGateways.contains(wanted.service())) {
+            return "its Service also serves a Gateway route";
         }
-        for (Contribution.RankedRoute each : ofHost) {
-            if (each.tier().holder() != Tier.Holder.INGRESS) {
-                return "a Gateway route serves this host too";
-            } else if (!sourceRanges.containsAll(guards(each.route().policies()))) {
-                return "the route " + each.route().name() + " checks or refuses requests";
-            } else if (respondsItself(each.route())) {
-                return "the route " + each.route().name() + " keeps requests from the pods";
+        return guardOn(claim, sourceRanges, listener, byHost)
+                .or(() -> serviceObstacles.computeIfAbsent(
+                        List.of(listener.name(), wanted.service(), sourceRanges),
+                        unused -> guardOfService(wanted.service(), sourceRanges, listener, byHost)))
+                .orElse(null);
+    }
+
+    private Optional<String> guardOfService(
+            ObjectKey service,
+            List<PolicyConfig> sourceRanges,
+            ListenerConfig listener,
+            Map<String, List<Contribution.RankedRoute>> byHost) {
+        for (String host : Objects.requireNonNull(serviceHosts.get(service))) {
+            Optional<String> guard =
+                    guardOn(HostClaim.ofIngress(host, service.namespace()), sourceRanges, listener, byHost);
+            if (guard.isPresent()) {
+                return Optional.of("its Service also serves " + (host.isEmpty() ? "unknown hosts" : host) + ", and "
+                        + guard.get());
             }
         }
-        return null;
+        return Optional.empty();
+    }
+
+    /** A guard other than these source ranges. Those of other tenants do not count, or they could end passthrough. */
+    private Optional<String> guardOn(
+            HostClaim claim,
+            List<PolicyConfig> sourceRanges,
+            ListenerConfig listener,
+            Map<String, List<Contribution.RankedRoute>> byHost) {
+        String host = claim.host();
+        if (!inputs.settings().ingress().allows(host, claim.namespace())
+                || (owners.ignoredHosts(claim.namespace()).contains(host) && !owners.isGranted(claim))) {
+            return Optional.of("the rules for this host are ignored");
+        } else if (FileRoutes.beforeCluster(listener).stream()
+                .flatMap(route -> hostsOf(route).stream())
+                .anyMatch(other -> HostClaim.patternsOf(host).contains(other)
+                        || HostClaim.patternsOf(other).contains(host))) {
+            return Optional.of("a route of the configuration file can match this host");
+        }
+        int tenant = Math.max(0, owners.tenants(host).indexOf(claim.namespace()));
+        for (Contribution.RankedRoute each : byHost.getOrDefault(host, List.of())) {
+            if (each.tier().holder() != Tier.Holder.INGRESS || each.tier().number() % Tier.DEFAULT_BACKENDS != tenant) {
+                continue;
+            }
+            if (!sourceRanges.containsAll(guards(each.route().policies()))) {
+                return Optional.of("the route " + each.route().name() + " checks or refuses requests");
+            } else if (respondsItself(each.route())) {
+                return Optional.of("the route " + each.route().name() + " keeps requests from the pods");
+            }
+        }
+        return Optional.empty();
     }
 
     /** A redirect or a fixed response can hide a path as well as a deny does. That of app-root hides nothing. */

@@ -64,10 +64,8 @@ class KubernetesWatchTest {
     }
 
     @Test
-    void afterAnOutageOneCallDeliversAllMissedChangesWithoutAList() throws Exception {
+    void afterABrokenConnectionOneCallDeliversAllMissedChangesWithoutAList() throws Exception {
         breakAtVersion7();
-        failWith(503, "{}");
-        failWith(429, "{}");
         page("20", "x", "unread");
         api.reply(200, event("ADDED", 8, "b") + event("DELETED", 9, "a"));
         api.reply(200, event("ADDED", 10, "c"));
@@ -109,10 +107,12 @@ class KubernetesWatchTest {
         expectList();
     }
 
-    @Test
-    void aKindThatWasRemovedNeedsAList() throws Exception {
+    /** After an outage, a restored server may have passed the known version with other changes. */
+    @ParameterizedTest
+    @ValueSource(ints = {404, 503})
+    void aRemovedKindOrAnOutageNeedsAList(int status) throws Exception {
         breakAtVersion7();
-        failWith(404, "{}");
+        failWith(status, "{}");
 
         expectList();
     }

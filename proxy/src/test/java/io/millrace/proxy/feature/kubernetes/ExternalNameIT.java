@@ -48,6 +48,10 @@ class ExternalNameIT {
                     object("Service", "app", "spec: { type: ExternalName, externalName: x.test }"),
                     ingress("app", "a.test", "", "Prefix / app").replace("\"name\":\"http\"", "number: 80"));
             Await.until("the first address", () -> get(node).equals("204 [192.0.2.1]"));
+
+            api.apply(Manifests.service("other"), ingress("other", "b.test", "", "Prefix / other"));
+            Await.until("another pool", () -> node.meters().contains("shop.other.80"));
+            assertThat(get(node)).isEqualTo("204 [192.0.2.1]");
             dns.knows("x.test", "127.0.0.1");
             Await.until("no address", () -> get(node).equals("503 []"));
             dns.knows("x.test", "127.0.0.1", "192.0.2.2");

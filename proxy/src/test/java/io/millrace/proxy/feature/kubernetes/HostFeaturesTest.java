@@ -145,6 +145,58 @@ class HostFeaturesTest {
         assertThat(cluster.warnings()).anyMatch(text -> text.contains("ssl-passthrough is ignored"));
     }
 
+    /** The client chooses the Host header inside the connection. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            b.test | app | denylist-source-range=10.0.0.1
+            b.test | app | auth-type=basic
+            b.test | api | auth-tls-secret=ca
+            b.test | api | temporal-redirect=https://c.test/
+            *.test | api | configuration-snippet=deny all;
+            '' | app | limit-rps=1
+            """)
+    void aGuardOnAnotherHostOfTheServiceEndsPassthrough(String host, String service, String guard) {
+        String site = ingress("bank/site", host, GUARD, "Prefix / app");
+        cluster.apply(
+                service("bank/api"),
+                secureIngress("bank/own", "a.test", PASS + "; " + GUARD, "/"),
+                site,
+                ingress("bank/unrelated", "c.test", guard, "Prefix / api"),
+                ingress("guest/later", host, guard, "Prefix /admin app"));
+        assertThat(outcomes().passthrough("a.test")).hasSize(1);
+
+        String admin = ingress("bank/admin", host, guard, "Prefix /admin " + service);
+        assertThat(cluster.apply(admin).warnings()).anyMatch(text -> text.contains("its Service also serves"));
+        assertThat(outcomes().passthrough("a.test")).isEmpty();
+
+        cluster.delete(admin);
+        assertThat(outcomes().passthrough("a.test")).hasSize(1);
+    }
+
+    @Test
+    void soDoesAGuardThatNoRouteOfThatHostShows() {
+        String own = secureIngress("bank/own", "a.test", PASS, "/");
+        for (String other : List.of(
+                route("HTTPRoute", "bank/x", "b.test", "/"),
+                ingress("bank/x", "reserved.test", GUARD, "Prefix / app"),
+                ingress("bank/x", "*.file.test", "", "Prefix / app"),
+                withSpec(
+                        "defaultBackend: { service: { name: app, port: { number: 80 } } }",
+                        ingress("bank/x", "", GUARD)))) {
+            cluster.apply(edge("bank", ""), own)
+                    .reload(FILE.formatted(
+                            other.contains("file.test")
+                                    ? "routes: [ { match: { host: x.file.test }, respond: { status: 403 } } ]"
+                                    : "",
+                            "hosts: [ { host: reserved.test, namespaces: guest } ]"));
+            assertThat(outcomes().passthrough("a.test")).hasSize(1);
+
+            cluster.apply(other);
+            assertThat(outcomes().passthrough("a.test")).as(other).isEmpty();
+            cluster.delete(other);
+        }
+    }
+
     @Test
     void aPathThatPassthroughHidesIsReported() {
         cluster.apply(

@@ -8,6 +8,7 @@ import static io.millrace.proxy.feature.kubernetes.Tenants.secureIngress;
 import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.ingress;
 import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.withSpec;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.feature.kubernetes.ingress.Ingresses;
 import io.millrace.proxy.testing.Answers;
@@ -100,7 +101,7 @@ class IngressBackendsIT {
                 listeners:
                   - { name: web, bind: "127.0.0.1:0", protocol: http, path-form: decoded }
                   - { name: secure, bind: "127.0.0.1:0", protocol: https, path-form: decoded, %s }
-                kubernetes: { server: "%s", ingress: { listeners: [ web, secure ] } }
+                kubernetes: { server: "%s", ingress: { listeners: [ web, secure ] }, pool-defaults: { overload: on } }
                 """.formatted(secureKeys, api.url());
     }
 
@@ -174,6 +175,20 @@ class IngressBackendsIT {
     }
 
     @Test
+    void anOpenConnectionOutlivesTheAnnotationAndTheListenersAccessListApplies() throws Exception {
+        start(tlsPod(), secureIngress("app", "a.test", PASS, "/"));
+        try (RawClient open = RawClient.over(TlsClients.connect(node.address("secure"), "a.test"))) {
+            node.reload(file("access: { deny: 127.0.0.1 }"));
+            assertThatThrownBy(() -> secure("a.test")).isInstanceOf(UncheckedIOException.class);
+
+            node.reload(file(""));
+            api.apply(secureIngress("app", "a.test", "backend-protocol=HTTPS", "/"));
+            Await.until("TLS ends at the node", () -> secure("a.test").equals("node 200 app"));
+            assertThat(result(open.exchange(request("a.test", "/")))).isEqualTo("200 app");
+        }
+    }
+
+    @Test
     void sourceRangesSeeTheClientInAProxyHeader() throws Exception {
         api.apply(
                 tlsPod(),
@@ -187,10 +202,12 @@ class IngressBackendsIT {
     @Test
     void anUnreadyPodGetsNoRequestAndATerminatingOneDoes() throws Exception {
         int port = pod("app");
-        start(slice("app", port), app(""));
+        start(slice("app", port), app("affinity=cookie"));
+        String cookie = sessions().keySet().iterator().next();
         for (String conditions : List.of("serving: true, terminating: true, ready: false", "ready: true")) {
             api.apply(slice("app", port, "{ addresses: [ 127.0.0.1 ], conditions: { ready: false, serving: false } }"));
             Await.until("a refusal", () -> get("a.test", "/").equals("503"));
+            assertThat(get("a.test", "/", cookie)).isEqualTo("503");
             api.apply(slice("app", port, "{ addresses: [ 127.0.0.1 ], conditions: { " + conditions + " } }"));
             Await.until("the pod", () -> get("a.test", "/").equals("200 app"));
         }
@@ -200,7 +217,7 @@ class IngressBackendsIT {
     private Map<String, String> sessions() throws IOException {
         Map<String, String> sessions = new HashMap<>();
         for (int n = 0; n < 12; n++) {
-            WireResponse response = node.exchange(request("a.test", "/"));
+            WireResponse response = node.exchange(request("a.test", "/x"));
             sessions.put(
                     "Cookie: n=" + n + "; "
                             + response.fields().all("Set-Cookie").get(0).replaceFirst(";.*", ""),
@@ -229,15 +246,26 @@ class IngressBackendsIT {
     }
 
     @Test
-    void aCookieThatIsSignedWithAReleasedPoolNameKeepsItsPod() throws Exception {
-        node = TestNode.start("""
+    void cookiesKeepTheirPodsInBothDirectionsBetweenReleases() throws Exception {
+        String released = """
                 listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: shop.app.80.c980fdbf } ]
                 pools: [ { name: shop.app.80.c980fdbf, affinity: { cookie: { name: INGRESSCOOKIE } }, endpoints: %s } ]
-                """.formatted(fourPods()));
+                """.formatted(fourPods());
+        node = TestNode.start(released);
         Map<String, String> sessions = sessions();
         node.reload(file(""));
         expectKept(sessions, "session-cookie-max-age=60");
+        Map<String, String> newer = sessions();
         expectKept(sessions, "session-cookie-max-age=60; proxy-connect-timeout=9");
+        assertThat(node.exchange(request(
+                                "a.test", "/x", sessions.keySet().iterator().next()))
+                        .fields()
+                        .all("Set-Cookie"))
+                .as("a cookie for nodes that never saw the earlier settings")
+                .hasSize(1);
+
+        node.reload(released);
+        newer.forEach((cookie, pod) -> assertThat(get("a.test", "/x", cookie)).isEqualTo(pod));
     }
 
     @Test

@@ -51,7 +51,7 @@ public enum ObjectKind {
                 && reference.path("kind").asText(title).equals(title);
     }
 
-    boolean isRoute() {
+    public boolean isRoute() {
         return this == HTTP_ROUTE || this == GRPC_ROUTE || this == TLS_ROUTE;
     }
 

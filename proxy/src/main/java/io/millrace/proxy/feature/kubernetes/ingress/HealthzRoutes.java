@@ -20,10 +20,12 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record HealthzRoutes() implements Inputs.Query<List<Contribution.RankedRoute>> {
 
+    public static final String NAME = "kubernetes.healthz";
+
     private static final String PATH = "/healthz";
     private static final Map<String, Object> KEYS = Map.of(
             "name",
-            "kubernetes.healthz",
+            NAME,
             "match",
             Map.of("path", "=" + PATH, "host-regex", "^(?:[0-9.]*|\\[.*|localhost)$"),
             "respond",

@@ -223,7 +223,7 @@ final class HostConflicts {
         boolean isLast = host.isEmpty()
                 && entry.path().type() == IngressPath.Type.DEFAULT
                 && !tenant(entry.ingress()).serverSnippet.mayGuard();
-        return tenant(entry.ingress()).position + (isLast ? Tier.LAST / 2 : 0);
+        return tenant(entry.ingress()).position + (isLast ? Tier.DEFAULT_BACKENDS : 0);
     }
 
     private void warnOfHiddenPaths() {

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.kubernetes.model;
 
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ public record Contribution(
      * @param relay the route for those connections
      * @param misdirected the route of the same name for requests that come on other TLS connections
      */
-    public record Passthrough(RouteConfig relay, RankedRoute misdirected) {
+    public record Passthrough(ObjectKey service, RouteConfig relay, RankedRoute misdirected) {
         public static String refusal(String host, String reason) {
             return "ssl-passthrough is ignored" + (host.isEmpty() ? "" : " for " + host) + ", because " + reason
                     + ". Millrace ends TLS, which needs a certificate, and uses TLS to the pods";

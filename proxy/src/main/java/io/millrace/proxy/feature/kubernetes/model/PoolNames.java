@@ -1,6 +1,8 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,16 @@ import org.jspecify.annotations.NullMarked;
 record PoolNames(ObjectKey service, int port) {
 
     private static final int VARIANT_LENGTH = 8;
+    private static final int MAX_RECENT = 16;
+
+    /** The latest pools with one Service port and cookie name. This memory lasts while there is any such pool. */
+    private record Recent(String plainName) implements Inputs.Query<Deque<String>> {
+
+        @Override
+        public Deque<String> compute(Inputs inputs) {
+            return new ArrayDeque<>();
+        }
+    }
 
     String of(Map<String, Object> keys, boolean layer4) {
         Map<String, Object> named = new HashMap<>(keys);
@@ -22,10 +34,7 @@ record PoolNames(ObjectKey service, int port) {
                 service.namespace() + "." + service.name() + "." + port + (layer4 ? ".tls" : variant(named)));
     }
 
-    /**
-     * The names whose cookies a pool accepts; empty if it has no cookie. The first signs new ones, and depends on no setting but
-     * the cookie's name. Release 0.4.0 signs with the pool's own name, which may have gained timeouts since.
-     */
+    /** The names of a pool with no setting but the cookie's name, and without timeouts; empty if it has no cookie. */
     List<String> forCookies(Map<String, Object> keys) {
         if (!(keys.get("affinity") instanceof Map<?, ?> affinity
                 && affinity.get("cookie") instanceof Map<?, ?> cookie)) {
@@ -35,8 +44,27 @@ record PoolNames(ObjectKey service, int port) {
                 Map.of("name", String.valueOf(cookie.get("name")), "path", "/", "same-site", "lax", "secure", "auto");
         Map<String, Object> withoutTimeouts = new HashMap<>(keys);
         withoutTimeouts.remove("timeouts");
-        return Stream.of(Map.<String, Object>of("affinity", Map.of("cookie", plain)), keys, withoutTimeouts)
+        return Stream.of(Map.<String, Object>of("affinity", Map.of("cookie", plain)), withoutTimeouts)
                 .map(each -> of(each, false))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * All names whose cookies a pool accepts. Its own goes first and signs, because release 0.4.0 accepts no other.
+     *
+     * @param simpler from {@link #forCookies}
+     */
+    static List<String> accepted(Inputs inputs, String own, List<String> simpler) {
+        Deque<String> recent = inputs.get(new Recent(simpler.get(0)));
+        if (!recent.contains(own)) {
+            recent.addFirst(own);
+        }
+        if (recent.size() > MAX_RECENT) {
+            recent.removeLast();
+        }
+        return Stream.of(List.of(own), simpler, List.copyOf(recent))
+                .flatMap(List::stream)
                 .distinct()
                 .toList();
     }

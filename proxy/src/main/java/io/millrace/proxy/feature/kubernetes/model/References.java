@@ -37,7 +37,7 @@ public final class References {
     /** The pair of a Secret. The warning is empty, unless this is the last usable one of a Secret that is now unusable. */
     public record Certificate(KeyedChain chain, String warning) {}
 
-    /** The one step with a memory. It lasts while any object uses this Secret, and a new Secret of its name has another UID. */
+    /** A step with a memory. It lasts while any object uses this Secret, and a new Secret of its name has another UID. */
     private record LastUsable(ObjectKey secret, String uid)
             implements Inputs.Query<AtomicReference<@Nullable KeyedChain>> {
         @Override

@@ -19,6 +19,9 @@ public record Tier(String host, int number, Holder holder) {
 
     public static final int LAST = (1 << 20) - 1;
 
+    /** Added to a tenant's number for its backend for unknown hosts, which goes after the paths of all tenants. */
+    public static final int DEFAULT_BACKENDS = LAST / 2;
+
     private static final int EXACT_HOST = 255;
     private static final int MATCH_BITS = 34;
 
