@@ -78,6 +78,11 @@ public interface PolicyConfig {
         return List.of();
     }
 
+    /** Whether it may keep the client's value of this header from the backend. */
+    default boolean withholds(String header) {
+        return false;
+    }
+
     /** Whether it replaces the path prefix that the route matched. */
     default boolean replacesPrefix() {
         return false;

@@ -15,6 +15,9 @@ public sealed interface LogPart {
     /** The first field of that name of the request's head; {@code name} is in lower case. */
     record RequestField(String name) implements LogPart {}
 
+    /** A request header after the listener's edits. Only a {@link ValueTemplate} has it. */
+    record BackendHeader(String name) implements LogPart {}
+
     /** A claim of the request's verified token. */
     record Claim(String name) implements LogPart {
         public static final int MAX_NAME = 128;

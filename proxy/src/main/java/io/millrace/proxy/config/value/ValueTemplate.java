@@ -80,6 +80,10 @@ public record ValueTemplate(String text, List<LogPart> parts) {
     }
 
     private static LogPart variable(String name, Phase phase) throws Refused {
+        if (name.startsWith("backend_header.")
+                && LogFormat.part(name.substring("backend_".length())) instanceof LogPart.RequestField header) {
+            return new LogPart.BackendHeader(header.name());
+        }
         LogPart part = LogFormat.part(name);
         if (part instanceof LogPart.Known known) {
             if (AT_END.contains(known.field())) {
@@ -94,6 +98,10 @@ public record ValueTemplate(String text, List<LogPart> parts) {
 
     public boolean usesClaims() {
         return parts.stream().anyMatch(LogPart.Claim.class::isInstance);
+    }
+
+    public boolean usesBackendHeaders() {
+        return parts.stream().anyMatch(LogPart.BackendHeader.class::isInstance);
     }
 
     public boolean isConstant() {

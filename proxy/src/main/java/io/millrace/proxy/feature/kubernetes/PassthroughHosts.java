@@ -22,13 +22,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which hosts are passed through. It reads the finished routes, so it sees every guard, whatever has asked for it. A host
  * that is not passed through keeps its HTTP routes. A client can send any Host header inside its connection, so the guards on
- * all hosts of the Service count.
+ * all hosts of its pods count.
  */
 @NullMarked
 final class PassthroughHosts {
@@ -39,8 +40,7 @@ final class PassthroughHosts {
     /** By listener. */
     private final Map<String, List<RouteConfig>> relays = new HashMap<>();
 
-    private Map<ObjectKey, Set<String>> serviceHosts = Map.of();
-    private final Set<ObjectKey> servicesOfGateways = new HashSet<>();
+    private Map<ObjectKey, ServiceHosts.Group> groups = Map.of();
 
     /** By listener, Service and source ranges, since one Service can have thousands of hosts. */
     private final Map<List<Object>, Optional<String>> serviceObstacles = new HashMap<>();
@@ -58,14 +58,17 @@ final class PassthroughHosts {
         if (services.isEmpty()) {
             return List.of();
         }
-        serviceHosts = inputs.get(new ServiceHosts(services));
-        Set<String> hosts = new HashSet<>();
-        serviceHosts.values().forEach(hosts::addAll);
+        Set<String> namespaces = services.stream().map(ObjectKey::namespace).collect(Collectors.toSet());
+        Set<ObjectKey> servicesOfGateways = new HashSet<>();
         reports.stream()
                 .filter(report -> report.object().key().kind().isRoute())
                 .flatMap(report -> report.pools().stream())
-                .filter(pool -> !pool.layer4() && services.contains(pool.service()))
+                .filter(pool ->
+                        !pool.layer4() && namespaces.contains(pool.service().namespace()))
                 .forEach(pool -> servicesOfGateways.add(pool.service()));
+        groups = inputs.get(new ServiceHosts(services, servicesOfGateways));
+        Set<String> hosts = new HashSet<>();
+        groups.forEach((service, group) -> hosts.addAll(service.equals(group.first()) ? group.hosts() : Set.of()));
         List<Contribution.RankedRoute> added = new ArrayList<>();
         for (ListenerConfig listener : inputs.ingressListeners()) {
             if (listener.tls() != null) {
@@ -125,6 +128,7 @@ final class PassthroughHosts {
             ListenerConfig listener,
             Map<String, List<Contribution.RankedRoute>> byHost) {
         Contribution.RankedRoute own = wanted.misdirected();
+        ServiceHosts.Group group = Objects.requireNonNull(groups.get(wanted.service()));
         List<PolicyConfig> sourceRanges = guards(own.route().policies());
         if (own.tier().number() > 0 || !owners.mayCertify(claim, claim.host(), listener.name())) {
             return "another namespace had this host first";
@@ -137,27 +141,27 @@ final class PassthroughHosts {
         } else if (byHost.getOrDefault(claim.host(), List.of()).stream()
                 .anyMatch(each -> each.tier().number() == 0 && each.tier().holder() != Tier.Holder.INGRESS)) {
             return "a Gateway route serves this host too";
-        } else if (servicesOfGateways.contains(wanted.service())) {
-            return "its Service also serves a Gateway route";
+        } else if (group.servesGateway()) {
+            return "its pods also serve a Gateway route";
         }
         return guardOn(claim, sourceRanges, listener, byHost)
                 .or(() -> serviceObstacles.computeIfAbsent(
-                        List.of(listener.name(), wanted.service(), sourceRanges),
-                        unused -> guardOfService(wanted.service(), sourceRanges, listener, byHost)))
+                        List.of(listener.name(), group.first(), sourceRanges),
+                        unused -> guardOfService(group, sourceRanges, listener, byHost)))
                 .orElse(null);
     }
 
     private Optional<String> guardOfService(
-            ObjectKey service,
+            ServiceHosts.Group group,
             List<PolicyConfig> sourceRanges,
             ListenerConfig listener,
             Map<String, List<Contribution.RankedRoute>> byHost) {
-        for (String host : Objects.requireNonNull(serviceHosts.get(service))) {
+        for (String host : group.hosts()) {
             Optional<String> guard =
-                    guardOn(HostClaim.ofIngress(host, service.namespace()), sourceRanges, listener, byHost);
+                    guardOn(HostClaim.ofIngress(host, group.first().namespace()), sourceRanges, listener, byHost);
             if (guard.isPresent()) {
-                return Optional.of("its Service also serves " + (host.isEmpty() ? "unknown hosts" : host) + ", and "
-                        + guard.get());
+                return Optional.of(
+                        "its pods also serve " + (host.isEmpty() ? "unknown hosts" : host) + ", and " + guard.get());
             }
         }
         return Optional.empty();

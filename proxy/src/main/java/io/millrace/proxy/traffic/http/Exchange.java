@@ -479,6 +479,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     @Override
+    public void previewForwarding(RequestHead copy) {
+        ForwardingPreview.apply(copy, settings.forwarded(), request, recorder.requestId(request));
+    }
+
+    @Override
     public boolean willSend(HeaderName name) {
         return settings.forwarded().sends(request.head(), name, request.trusted());
     }

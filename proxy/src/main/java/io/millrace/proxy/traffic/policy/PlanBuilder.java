@@ -17,6 +17,7 @@ public final class PlanBuilder {
     private final List<ResponseFilter> responseFilters = new ArrayList<>();
     private final List<RequestBodyStage.Factory> bodyStages = new ArrayList<>();
     private int rateLimitsEnd = -1;
+    private boolean keepsBackendHead;
     private @Nullable Action action;
     private RouteTimeouts timeouts = RouteTimeouts.INHERITED;
     private @Nullable Retries retries;
@@ -39,6 +40,11 @@ public final class PlanBuilder {
 
     public void editRequests(RequestEdit edit) {
         requestEdits.add(edit);
+    }
+
+    /** See {@link RequestEdit#KEEP_BACKEND_HEAD}. */
+    public void keepBackendHeadIf(boolean needed) {
+        keepsBackendHead |= needed;
     }
 
     public void filterResponses(ResponseFilter filter) {
@@ -84,6 +90,7 @@ public final class PlanBuilder {
         }
         requestFilters.addAll(shared.requestFilters);
         requestEdits.addAll(shared.requestEdits);
+        keepsBackendHead |= shared.keepsBackendHead;
         responseFilters.addAll(shared.responseFilters);
     }
 
@@ -105,6 +112,9 @@ public final class PlanBuilder {
     }
 
     public RoutePlan build(String label, Tally tally) {
+        if (keepsBackendHead) {
+            requestEdits.add(0, RequestEdit.KEEP_BACKEND_HEAD);
+        }
         RoutePlan plan = new RoutePlan(
                 label, tally, requestFilters, rateLimitsEnd, action, forwarding(requestEdits), responseFilters);
         if (buffering != null) {

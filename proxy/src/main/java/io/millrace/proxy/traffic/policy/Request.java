@@ -61,6 +61,9 @@ public final class Request {
         /** Whether the backend gets a header of this name as things stand, also if the proxy generates it. */
         boolean willSend(HeaderName name);
 
+        /** Gives a copy of the head the forwarding headers that a backend would get. */
+        void previewForwarding(RequestHead copy);
+
         /** Whether the client has a sticky session with this pool. */
         boolean hasSession(Pool pool);
 
@@ -90,6 +93,10 @@ public final class Request {
     private @Nullable EndActions endActions;
     private @Nullable Deque<ResponseReview> reviews;
     private int heldBytes;
+    private @Nullable RequestHead backendHead;
+
+    /** The value of {@link #nextFilter} when {@link #backendHead} was made. */
+    private int backendHeadFilter;
 
     /** The headers from this index on were added by header edits. */
     private int firstEdit;
@@ -117,6 +124,7 @@ public final class Request {
         nextFilter = 0;
         anonymousResponse = null;
         origin = null;
+        backendHead = null;
         firstEdit = Integer.MAX_VALUE;
         realClient = null;
         user = null;
@@ -135,6 +143,7 @@ public final class Request {
     /** The head goes back to its pool, so no further request filter runs. Cancels a pause. */
     public void releaseHead() {
         head = null;
+        backendHead = null;
         Pause cancelled = pause;
         if (cancelled != null) {
             pause = null;
@@ -157,12 +166,13 @@ public final class Request {
     }
 
     public int heldBytes() {
-        return heldBytes;
+        return heldBytes + (backendHead == null ? 0 : backendHead.heldBytes());
     }
 
     /** The request is over. A second call does nothing. */
     public void end() {
         heldBytes = 0;
+        backendHead = null;
         reviews = null;
         if (endActions != null) {
             endActions.run();
@@ -311,11 +321,13 @@ public final class Request {
     }
 
     public void addHeader(HeaderName name, String value) {
+        backendHead = null;
         head().add(name, value);
     }
 
     /** Removes all headers with this name or an alias of it, also from the view of later filters and variables. */
     public void removeHeader(HeaderName name) {
+        backendHead = null;
         RequestHead edited = head();
         for (int field = 0; field < edited.fieldCount(); field++) {
             if (name.matchesAlias(edited, field)) {
@@ -335,6 +347,28 @@ public final class Request {
             head = original;
             firstEdit = Integer.MAX_VALUE;
         }
+    }
+
+    /** A copy of the head with the headers that a backend would get if the route had no edits of its own. */
+    public RequestHead backendHead() {
+        if (backendHead != null && backendHeadFilter == nextFilter) {
+            return backendHead;
+        }
+        RequestHead original = head();
+        int originalFirstEdit = firstEdit;
+        RequestHead copy = original.copy();
+        backendHead = copy;
+        backendHeadFilter = nextFilter;
+        head = copy;
+        firstEdit = Math.min(firstEdit, copy.fieldCount());
+        try {
+            plan().forwarding().edits().forEach(edit -> edit.preview(this));
+            owner.previewForwarding(copy);
+        } finally {
+            head = original;
+            firstEdit = originalFirstEdit;
+        }
+        return copy;
     }
 
     /** Header edits follow, which variables do not see. */

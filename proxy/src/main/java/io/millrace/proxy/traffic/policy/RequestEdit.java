@@ -6,8 +6,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface RequestEdit {
 
+    /** Goes before the edits of a route that reads {@link Request#backendHead} during or after them. */
+    RequestEdit KEEP_BACKEND_HEAD = Request::backendHead;
+
     void apply(Request request);
 
+    /** Applies it without counting it, if it is the listener's. */
+    default void preview(Request request) {}
+
     /** See {@link RequestFilter#needsRecord}. */
-    boolean needsRecord();
+    default boolean needsRecord() {
+        return false;
+    }
 }

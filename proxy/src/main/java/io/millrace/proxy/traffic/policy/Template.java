@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A {@link ValueTemplate} that is ready to be filled in without allocation. Immutable.
+ * A {@link ValueTemplate} that is ready to be filled in without allocation, except for backend headers. Immutable.
  *
  * <p>Variables show the request as it was before rewrites and header edits. A missing value is empty.
  */
@@ -47,16 +47,20 @@ public final class Template {
     }
 
     private final Part[] parts;
+    private final boolean usesBackendHeaders;
 
-    private Template(Part[] parts) {
+    private Template(ValueTemplate template, Part[] parts) {
+        this.usesBackendHeaders = template.usesBackendHeaders();
         this.parts = parts;
     }
 
     /** A template whose variables are all escaped in one way. */
     public static Template of(ValueTemplate template, String listener, Escaping escaping) {
-        return new Template(template.parts().stream()
-                .map(part -> part(part, listener, escaping))
-                .toArray(Part[]::new));
+        return new Template(
+                template,
+                template.parts().stream()
+                        .map(part -> part(part, listener, escaping))
+                        .toArray(Part[]::new));
     }
 
     /** A template for a URL, whose variables are escaped for the part of the URL that they are in. */
@@ -72,7 +76,7 @@ public final class Template {
             Escaping escaping = inQuery ? Escaping.QUERY_VALUE : urlText ? Escaping.URL : Escaping.PATH_VALUE;
             parts.add(part(part, listener, query ? Escaping.URL : escaping));
         }
-        return new Template(parts.toArray(Part[]::new));
+        return new Template(template, parts.toArray(Part[]::new));
     }
 
     /** Whether requests need a log record for this template, even if the listener has no access log. */
@@ -83,6 +87,10 @@ public final class Template {
 
     /** Fills in the template. The result is valid until the worker's buffer is used again. */
     public TextBuffer render(Request request) {
+        if (usesBackendHeaders && request.hasHead()) {
+            // First, because the listener's edits use the same buffer.
+            request.backendHead();
+        }
         TextBuffer out = TextBuffer.of(request.worker());
         for (Part part : parts) {
             part.write(request, out);
@@ -97,6 +105,15 @@ public final class Template {
         if (part instanceof LogPart.RequestField header) {
             HeaderName name = HeaderName.of(header.name());
             return (request, out) -> writeHeader(name, request, escaping, out);
+        }
+        if (part instanceof LogPart.BackendHeader header) {
+            HeaderName name = HeaderName.of(header.name());
+            return (request, out) -> {
+                int field = request.hasHead() ? request.backendHead().find(name) : -1;
+                if (field >= 0) {
+                    escaping.write(request.backendHead().value(field), out);
+                }
+            };
         }
         if (part instanceof LogPart.Claim claim) {
             return (request, out) -> escaping.write(Objects.requireNonNullElse(request.claim(claim.name()), ""), out);

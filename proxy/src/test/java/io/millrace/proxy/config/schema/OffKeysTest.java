@@ -39,6 +39,8 @@ final class OffKeysTest {
             entry("listeners.auth", "forward: { pool: p }"),
             entry("listeners.routes", "pool: p"),
             entry("listeners.routes.auth", "forward: { pool: p }"),
+            entry("listeners.auth.forward", "pool: p"),
+            entry("listeners.routes.auth.forward", "pool: p"),
             entry("listeners.cors", "origins: https://a.test"),
             entry("listeners.routes.cors", "origins: https://a.test"),
             entry("listeners.rewrite", "host: a"),

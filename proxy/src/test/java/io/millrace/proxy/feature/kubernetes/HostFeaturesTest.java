@@ -166,11 +166,34 @@ class HostFeaturesTest {
         assertThat(outcomes().passthrough("a.test")).hasSize(1);
 
         String admin = ingress("bank/admin", host, guard, "Prefix /admin " + service);
-        assertThat(cluster.apply(admin).warnings()).anyMatch(text -> text.contains("its Service also serves"));
+        assertThat(cluster.apply(admin).warnings()).anyMatch(text -> text.contains("its pods also serve"));
         assertThat(outcomes().passthrough("a.test")).isEmpty();
 
         cluster.delete(admin);
         assertThat(outcomes().passthrough("a.test")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            bank | app: cd, part: ui | 8080 | 0
+            bank | app: cd | web | 0
+            bank | app: cd, part: ui, role: active | 8080 | 0
+            bank | app: cd, part: ui | 9090 | 1
+            bank | app: cd, part: db | 8080 | 1
+            guest | app: cd, part: ui | 8080 | 1
+            """)
+    void soDoesAGuardOnAnotherServiceOfThePods(String namespace, String selector, String port, int relays) {
+        String service = "{ kind: Service, metadata: { namespace: %s, name: %s },"
+                + " spec: { selector: { %s }, ports: [ { name: http, port: 80, targetPort: %s } ] } }";
+        cluster.apply(
+                service.formatted("bank", "app", "app: cd, part: ui", 8080),
+                secureIngress("bank/own", "a.test", PASS, "/"),
+                service.formatted(namespace, "ui", "app: other", port),
+                ingress(namespace + "/ui", "b.test", GUARD, "Prefix / ui"));
+        assertThat(outcomes().passthrough("a.test")).hasSize(1);
+
+        cluster.apply(service.formatted(namespace, "ui", selector, port));
+        assertThat(outcomes().passthrough("a.test")).hasSize(relays);
     }
 
     @Test

@@ -38,6 +38,7 @@ final class RelevantFields {
                 whole,
                 "/spec/type",
                 "/spec/externalName",
+                "/spec/selector",
                 "/spec/ports",
                 "/spec/clusterIPs",
                 "/spec/externalIPs",

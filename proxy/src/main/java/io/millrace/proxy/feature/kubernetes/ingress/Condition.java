@@ -1,7 +1,11 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import io.millrace.proxy.traffic.http.ForwardedPolicy;
+import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.HeaderName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -92,6 +96,23 @@ record Condition(String key, Object value, boolean negated) {
                     "the expression is not valid (expected: RE2 syntax, without lookaround or backreferences)");
         }
         return regex;
+    }
+
+    /** A match sees the client's header, which could be forged or secret if pods do not get it. */
+    void requireForwardedBy(List<ListenerConfig> listeners) throws InvalidException {
+        if (!key.equals("headers")) {
+            return;
+        }
+        String header = ((Map<?, ?>) value).keySet().iterator().next().toString();
+        FieldName kind = HeaderName.of(header).kind();
+        if (ForwardedPolicy.needsTrust(kind)
+                || kind == FieldName.PROXY_AUTHORIZATION
+                || listeners.stream()
+                        .flatMap(each -> each.policies().all().stream())
+                        .anyMatch(policy -> policy.withholds(header))) {
+            throw new InvalidException(
+                    "a snippet tests the header " + header + ", which the listener removes or replaces");
+        }
     }
 
     /** Empty if it does not test the path. */

@@ -201,6 +201,7 @@ public final class IngressTranslator {
             for (ListenerConfig listener : inputs.ingressListeners()) {
                 for (Map<String, Object> keys : path.on(listener, share.hasTls())) {
                     Variables.requireFewUses(keys);
+                    Variables.requireOwnUser(keys, listener);
                     add(listener, keys, Place.of(claim), true);
                 }
             }

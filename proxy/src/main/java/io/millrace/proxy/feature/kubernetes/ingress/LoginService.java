@@ -39,7 +39,11 @@ record LoginService(Inputs inputs, Annotations annotations, ObjectKey ingress, B
         }
         String path = url.group("path").isEmpty() ? "/" : url.group("path");
         Map<String, Object> keys = new HashMap<>(signIn(host));
-        keys.put("pool", pool(url, path, host));
+        String plain = url.group("scheme") + "://" + url.group("authority") + path;
+        String ofOperator = operatorsPool(plain);
+        keys.put("pool", ofOperator == null ? tenantsPool(url, plain, path, host) : ofOperator);
+        // The operator's own login may need credentials that the listener keeps from tenants.
+        keys.put("listener-edits", ofOperator == null);
         keys.put("path", template(path + url.group("query")));
         if (!url.group("host").startsWith("$")) {
             keys.put("host", url.group("authority").replaceFirst("\\.(?=:|$)", ""));
@@ -54,19 +58,20 @@ record LoginService(Inputs inputs, Annotations annotations, ObjectKey ingress, B
                 .replaceAll("\\$request_method\\b", "%{method}");
     }
 
-    private String pool(Matcher url, String path, String ownHost) throws InvalidException, UnresolvedException {
-        String plain = url.group("scheme") + "://" + url.group("authority") + path;
+    private @Nullable String operatorsPool(String plain) throws InvalidException, UnresolvedException {
         String listed = inputs.settings().ingress().authPools().get(plain);
         if (listed != null) {
             return listed;
         }
+        ServiceUrl shared = inputs.settings().ingress().sharedLogins().get(ServiceUrl.canonical(plain));
+        return shared == null ? null : backends.sharedLogin(shared);
+    }
+
+    private String tenantsPool(Matcher url, String plain, String path, String ownHost)
+            throws InvalidException, UnresolvedException {
         // Within its namespace, a Service can also be written as NAME.NAMESPACE.
         ServiceUrl service = ServiceUrl.of(plain.replaceFirst(
                 "^[^/]*//[a-z0-9-]+\\." + Pattern.quote(ingress.namespace()) + "(?=[:/$])", "$0.svc"));
-        ServiceUrl shared = inputs.settings().ingress().sharedLogins().get(ServiceUrl.canonical(plain));
-        if (shared != null) {
-            return backends.sharedLogin(shared);
-        }
         String host = url.group("host").startsWith("$") ? ownHost : url.group("host");
         boolean isInternal = service != null && host.matches(".*\\.svc(?:\\.cluster\\.local\\.?)?");
         HostShare.Entry target =

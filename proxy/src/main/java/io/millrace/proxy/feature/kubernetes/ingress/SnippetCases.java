@@ -89,6 +89,7 @@ final class SnippetCases {
         if (steps.get(0) instanceof Snippet.Return response) {
             respond(match, action(response, state), state);
         } else if (steps.get(0) instanceof Snippet.If test) {
+            test.condition().requireForwardedBy(inputs.ingressListeners());
             var inside = new State(state.block(), state.ofBlock(), test.body().headers(), state.rewrite());
             List<Step> all =
                     Stream.concat(test.body().steps().stream(), later.stream()).toList();

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
+import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.policy.PolicyConfig.Protection;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
@@ -38,6 +40,13 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
         }
     }
 
+    static void requireOwnUser(Map<String, Object> route, ListenerConfig listener) throws InvalidException {
+        if (listener.policies().all().stream().anyMatch(each -> each.protection() == Protection.AUTHENTICATION)
+                && route.toString().contains("%{user}")) {
+            throw new InvalidException("$remote_user would reveal the login of the listener " + listener.name());
+        }
+    }
+
     /** For a URL or a host, in which the client must not choose more than the host that it asked for. */
     String url(String text, boolean hasGroups) throws InvalidException {
         return template(text.replaceAll("\\$(?:best_)?http_host\\b", "\\$host"), hasGroups);
@@ -57,12 +66,13 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
     private String value(String name) throws InvalidException {
         String copied = authHeaders.get(name);
         if (copied != null) {
-            return copied.isEmpty() ? "" : "%{header." + copied + "}";
+            return copied.isEmpty() ? "" : "%{backend_header." + copied + "}";
         }
         return switch (name) {
             case "scheme", "pass_access_scheme", "http_x_forwarded_proto" -> "%{scheme}";
             case "host", "server_name" -> "%{host}";
             case "http_host", "best_http_host" -> "%{header.host}";
+            case "http_upgrade" -> "%{header.upgrade}";
             case "server_port", "pass_port", "pass_server_port" -> "%{listener_port}";
             case "request_uri" -> "%{target}";
             case "uri" -> "%{path}";
@@ -72,7 +82,7 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
             case "remote_addr", "the_real_ip", "proxy_add_x_forwarded_for" -> "%{real_client}";
             case "server_protocol" -> "%{protocol}";
             case "remote_user" -> "%{user}";
-            case "req_id", "request_id" -> "%{request_id}";
+            case "req_id", "request_id" -> "%{backend_header.x-request-id}";
             case "namespace" -> Fragments.literal(entry.ingress().namespace());
             case "ingress_name" -> Fragments.literal(entry.ingress().key().name());
             case "service_name" -> Fragments.literal(entry.path().service());
@@ -87,7 +97,7 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
                 if (!name.matches("http_\\w{1,64}")) {
                     throw new InvalidException("there is no variable " + Refused.quoted("$" + name));
                 }
-                yield "%{header." + name.substring("http_".length()).replace('_', '-') + "}";
+                yield "%{backend_header." + name.substring("http_".length()).replace('_', '-') + "}";
             }
         };
     }

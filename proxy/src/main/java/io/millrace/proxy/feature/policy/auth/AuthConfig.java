@@ -54,6 +54,7 @@ sealed interface AuthConfig extends PolicyConfig {
             String path,
             @Nullable String host,
             Map<String, ValueTemplate> headers,
+            boolean listenerEdits,
             List<String> copyHeaders,
             @Nullable String signIn,
             String signInParameter,
@@ -70,7 +71,12 @@ sealed interface AuthConfig extends PolicyConfig {
         @Override
         public Object pageCheck(MatchConfig route) {
             // The same service has admitted the request to the page's usual address.
-            return List.of(pool, path, host == null ? "" : host, headers);
+            return List.of(pool, path, host == null ? "" : host, headers, listenerEdits);
+        }
+
+        @Override
+        public boolean withholds(String header) {
+            return copyHeaders.stream().anyMatch(header::equalsIgnoreCase);
         }
 
         @Override

@@ -40,7 +40,7 @@ final class AuthRequest {
     private AuthRequest() {}
 
     static String head(Request request, AuthConfig.Forward config, String path, List<Header> headers) {
-        RequestHead head = request.head();
+        RequestHead head = config.listenerEdits() ? request.backendHead() : request.head();
         String host = host(head);
         String method = text(head, head.methodStart(), head.methodEnd());
         String client = new String(request.realClient().addressText(), ISO_8859_1);

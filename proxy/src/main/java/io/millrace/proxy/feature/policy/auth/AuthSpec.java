@@ -89,6 +89,11 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
             new HeaderValuesType(EditableHeaders.nameOrPrefix(true), ValueTemplate.Phase.REQUEST, true),
             "none",
             "Headers to set in that request. An empty value, or a name with a final *, only removes the client's");
+    private static final Key<Boolean> LISTENER_EDITS = Key.withDefault(
+            "listener-edits",
+            Scalars.bool(),
+            "false",
+            "Apply the listener's request-headers to the client's headers in that request");
     private static final Key<List<Located<String>>> COPY_HEADERS = Key.optional(
             "copy-headers",
             ListType.of("header names", FieldsType.name(), 0, MAX_HEADERS),
@@ -122,7 +127,16 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
     private static final Key<Values> FORWARD = Key.optional(
             "forward",
             new Section(List.of(
-                    POOL, PATH, HOST, HEADERS, COPY_HEADERS, SIGN_IN, SIGN_IN_PARAMETER, SIGN_IN_RETURN, TIMEOUT)),
+                    POOL,
+                    PATH,
+                    HOST,
+                    HEADERS,
+                    LISTENER_EDITS,
+                    COPY_HEADERS,
+                    SIGN_IN,
+                    SIGN_IN_PARAMETER,
+                    SIGN_IN_RETURN,
+                    TIMEOUT)),
             "none",
             "Ask a service such as oauth2-proxy or Authelia about each request");
 
@@ -174,6 +188,7 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
                 forward.of(PATH),
                 forward.of(HOST),
                 Objects.requireNonNullElse(forward.of(HEADERS), Map.of()),
+                forward.of(LISTENER_EDITS),
                 forward.items(COPY_HEADERS).stream().map(Located::value).toList(),
                 forward.of(SIGN_IN),
                 forward.of(SIGN_IN_PARAMETER),

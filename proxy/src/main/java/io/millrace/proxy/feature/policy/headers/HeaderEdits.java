@@ -3,8 +3,8 @@ package io.millrace.proxy.feature.policy.headers;
 import com.google.re2j.Pattern;
 import io.millrace.proxy.feature.policy.headers.HeaderEditsConfig.Operation;
 import io.millrace.proxy.traffic.policy.Escaping;
+import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
-import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RequestEdit;
 import io.millrace.proxy.traffic.policy.Response;
@@ -64,10 +64,14 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
     private final Edit[] edits;
     private final PolicyCounter applied;
     private final boolean needsRecord;
+    private final boolean ofListener;
 
-    HeaderEdits(HeaderEditsConfig config, String listener, PolicyScope scope) {
-        this.edits = config.edits().stream().map(each -> edit(each, listener)).toArray(Edit[]::new);
-        this.applied = scope.counter(config.key(), "applied");
+    HeaderEdits(HeaderEditsConfig config, PolicyContext context) {
+        this.ofListener = context.route() == null;
+        this.edits = config.edits().stream()
+                .map(each -> edit(each, context.listener()))
+                .toArray(Edit[]::new);
+        this.applied = context.scope().counter(config.key(), "applied");
         this.needsRecord = config.edits().stream()
                 .flatMap(HeaderEditsConfig.Edit::templates)
                 .anyMatch(Template::needsRecord);
@@ -134,6 +138,18 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
     /** Edits a request that is about to be forwarded. */
     @Override
     public void apply(Request request) {
+        editRequest(request);
+        request.record(applied);
+    }
+
+    @Override
+    public void preview(Request request) {
+        if (ofListener) {
+            editRequest(request);
+        }
+    }
+
+    private void editRequest(Request request) {
         RequestHead head = request.head();
         for (Edit edit : edits) {
             if (edit.operation() == Operation.REPLACE) {
@@ -155,7 +171,6 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
                 add(edit, request, head);
             }
         }
-        request.record(applied);
     }
 
     private static void remove(Edit edit, Head head) {

@@ -59,7 +59,19 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
 
         boolean readsHeaders() {
             return operation == Operation.REPLACE
+                    || value.usesBackendHeaders()
                     || value.parts().stream().anyMatch(LogPart.RequestField.class::isInstance);
+        }
+
+        boolean withholds(String header) {
+            if (names != null) {
+                return names.matcher(header).find();
+            }
+            return operation != Operation.ADD
+                    && operation != Operation.DEFAULT
+                    && (name.endsWith("*")
+                            ? name.regionMatches(true, 0, header, 0, name.length() - 1)
+                            : name.equalsIgnoreCase(header));
         }
 
         /** Without the value, which may be a credential. */
@@ -75,6 +87,15 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
 
     HeaderEditsConfig {
         edits = List.copyOf(edits);
+    }
+
+    boolean usesBackendHeaders() {
+        return edits.stream().flatMap(Edit::templates).anyMatch(ValueTemplate::usesBackendHeaders);
+    }
+
+    @Override
+    public boolean withholds(String header) {
+        return key.equals(REQUEST) && edits.stream().anyMatch(edit -> edit.withholds(header));
     }
 
     @Override

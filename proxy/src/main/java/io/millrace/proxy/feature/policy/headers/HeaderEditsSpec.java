@@ -176,7 +176,8 @@ public final class HeaderEditsSpec {
         @Override
         public void compile(HeaderEditsConfig config, PolicyContext context, PlanBuilder plan) {
             if (!config.edits().isEmpty()) {
-                plan.editRequests(new HeaderEdits(config, context.listener(), context.scope()));
+                plan.editRequests(new HeaderEdits(config, context));
+                plan.keepBackendHeadIf(config.usesBackendHeaders());
             }
         }
 
@@ -219,7 +220,8 @@ public final class HeaderEditsSpec {
         @Override
         public void compile(HeaderEditsConfig config, PolicyContext context, PlanBuilder plan) {
             if (!config.edits().isEmpty()) {
-                plan.filterResponses(new HeaderEdits(config, context.listener(), context.scope()));
+                plan.filterResponses(new HeaderEdits(config, context));
+                plan.keepBackendHeadIf(config.usesBackendHeaders());
             }
         }
 

@@ -9,11 +9,15 @@ import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.commons.codec.digest.Md5Crypt;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients and pods see of annotations and snippets, of the kinds that popular charts advise. */
 class AnnotationsIT extends IngressFixture {
@@ -34,6 +38,10 @@ class AnnotationsIT extends IngressFixture {
      * {@code [METHOD] TARGET [HEADER & HEADER] -> TEXT, !ABSENT TEXT}. The pod's headers are marked with {@code >}, and the client's with {@code <}.
      */
     private void check(String table) throws Exception {
+        check("", table);
+    }
+
+    private void check(String listenerKeys, String table) throws Exception {
         service(
                 "echo",
                 BackendScript.http(
@@ -59,7 +67,7 @@ class AnnotationsIT extends IngressFixture {
             api.apply(ingress("i" + n, "h" + n + ".test", parts[0], parts[1].split(", ", -1)));
         }
         node = TestNode.start(file(
-                "path-form: decoded",
+                "path-form: decoded, " + listenerKeys,
                 "shared-logins: [ { url: 'http://sso.auth.svc/check' },"
                         + " { url: 'https://sso.test/check', service: 'http://sso.auth.svc:80' } ]"));
         var softly = new SoftAssertions();
@@ -155,6 +163,68 @@ class AnnotationsIT extends IngressFixture {
                   / -> echo
                   POST / Content-Length: 1025 -> 413
                 """);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", cache: {}"})
+    @ExpectedLog("kubernetes: ")
+    void aTenantReadsOnlyTheHeadersThatItsPodWouldGet(String cache) throws Exception {
+        check("request-headers: { remove: [ X-A, X-In-* ], set: { X-Real-IP: '%{real_client}' } }" + cache, """
+                configuration-snippet=proxy_set_header X-B a$http_x_a$http_x_in_b$http_proxy_authorization/$http_x_real_ip;
+                  / X-A: secret & X-In-B: secret & Proxy-Authorization: secret & X-Real-IP: forged -> >X-B: a/127.0.0.1
+                configuration-snippet=proxy_set_header Origin "";add_header X-User $http_origin$http_x_a/$http_x_real_ip;
+                  / X-A: secret & Origin: o & X-Real-IP: forged -> <X-User: o/127.0.0.1
+                configuration-snippet=return 200 "$http_x_forwarded_for $http_x_forwarded_host$http_x_forwarded_prefix$http_client_cert";
+                  / X-Forwarded-For: forged & X-Forwarded-Host: forged & X-Forwarded-Prefix: forged & Client-Cert: forged -> 127.0.0.1 HOST
+                configuration-snippet=proxy_set_header X-B $http_x_request_id;
+                  / X-Request-Id: forged -> >X-B:, !forged
+                temporal-redirect=https://b.test/a$http_x_a/$http_x_real_ip
+                  / X-A: secret -> <Location: https://b.test/a/127.0.0.1
+                auth-url=http://sso.shop.svc/own; auth-response-headers=X-B
+                  / Cookie: a & X-A: secret -> >X-B: /own
+                auth-url=http://sso.shop.svc/own; auth-response-headers=X-B; auth-snippet=proxy_set_header X-A $http_x_a/$http_x_real_ip;
+                  / Cookie: a & X-A: secret & X-Real-IP: forged -> >X-B: /own/127.0.0.1
+                auth-url=http://sso.auth.svc/check; auth-response-headers=X-B
+                  / Cookie: a & X-A: /for-operator -> >X-B: /check/for-operator
+                configuration-snippet=if ($http_x_real_ip != 10.0.0.1) { return 403;}
+                  / X-Real-IP: 10.0.0.1 -> 503
+                server-snippet=if ($http_x_in_b ~ ^s) { return 403;}
+                  / X-In-B: secret -> 503
+                configuration-snippet=if ($http_x_ssl_client_verify != SUCCESS) { return 403;}
+                  / X-SSL-Client-Verify: SUCCESS -> 503
+                configuration-snippet=if ($http_x_b) { return 403;}
+                  / X-B: 1 -> 403
+                """);
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void theListenersLoginStaysHiddenFromSnippetsAndMirrors() throws Exception {
+        var mirrored = new CompletableFuture<List<String>>();
+        service("copy", BackendScript.http(request -> {
+            mirrored.complete(request.fields().all("Authorization"));
+            return Answers.ok("");
+        }));
+        String login = service("login", BackendScript.http(request -> Answers.ok("", "X-User: ann\r\n")));
+        api.apply(
+                ingress("a", "a.test", "mirror-target=http://copy.shop.svc$request_uri", "Prefix / a"),
+                ingress(
+                        "b",
+                        "b.test",
+                        "configuration-snippet=return 200 $http_x_user$http_authorization;",
+                        "Prefix / a"),
+                ingress("c", "c.test", "configuration-snippet=if ($http_x_user != root) { return 403;}", "Prefix / a"),
+                ingress("d", "d.test", "configuration-snippet=return 200 $remote_user;", "Prefix / a"));
+        node = TestNode.start(file(
+                        "auth: { forward: { pool: login, copy-headers: [ X-User ] } },"
+                                + " request-headers: { remove: [ Authorization ] }",
+                        "")
+                + "pools: [ { name: login, endpoints: [ '" + login + "' ] } ]");
+
+        assertThat(List.of("a", "b", "c", "d"))
+                .map(name -> get(name + ".test/", "Authorization: secret", "X-User: root"))
+                .containsExactly("a /ann", "ann", "503", "503");
+        assertThat(mirrored.get(30, TimeUnit.SECONDS)).isEmpty();
     }
 
     @Test
