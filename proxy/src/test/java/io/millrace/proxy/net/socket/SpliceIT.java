@@ -31,6 +31,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.AfterEach;
@@ -200,11 +201,14 @@ class SpliceIT {
     void hasMoreTurnsBeforeTheKernelIsAskedForEventsWhereMuchComes(int piece, int most) throws Exception {
         int all = 30 * piece;
         Map<Long, Integer> turns = new HashMap<>();
+        AtomicLong taken = new AtomicLong();
         begin();
         onLoop(() -> {
             PollRounds rounds = EpollShare.of(worker).rounds;
             left.end.onceSpliced = () -> {
                 turns.merge(rounds.current(), 1, Integer::sum);
+                // On the loop, so that a late reader cannot fill the sink and end a round early.
+                taken.addAndGet(right.discardsNow());
                 if (left.end.spliced < all) {
                     left.sendsNow(new byte[piece]);
                 }
@@ -212,7 +216,10 @@ class SpliceIT {
             left.end.socket.splice(right.end.socket, Long.MAX_VALUE);
         });
         left.sendsNow(new byte[piece]);
-        assertThat(right.client.getInputStream().readNBytes(all)).hasSize(all);
+        Await.until("all bytes", () -> {
+            onLoop(() -> taken.addAndGet(right.discardsNow()));
+            return taken.get() == all;
+        });
         onLoop(() -> assertThat(Collections.max(turns.values())).isEqualTo(most));
     }
 
@@ -367,6 +374,14 @@ class SpliceIT {
     private record Sum(long bytes, long crc) {}
 
     private record Peer(Socket client, End end) {
+
+        long discardsNow() {
+            try {
+                return client.getInputStream().skip(client.getInputStream().available());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
 
         void sendsNow(byte[] bytes) {
             try {
