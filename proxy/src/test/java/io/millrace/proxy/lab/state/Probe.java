@@ -63,6 +63,7 @@ final class Probe {
                         ClientProbes.all(),
                         PoolProbes.all(),
                         SourceProbes.all(),
+                        IngressProbes.all(),
                         OperatorProbes.all())
                 .flatMap(List::stream)
                 .toList();

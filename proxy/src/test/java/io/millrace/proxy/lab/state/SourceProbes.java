@@ -147,6 +147,7 @@ final class SourceProbes {
                 ingress("deleted"));
         JsonApi site = new JsonApi("http://" + sample.node().host, null);
         sample.await("both routes", node -> site.status("/stays") == 200 && site.status("/deleted") == 200);
+        sample.lab.kubernetesUsers.arriveAndAwaitAdvance();
         api.fail(".*", 503);
         api.delete(ingress("deleted"));
         return node -> {

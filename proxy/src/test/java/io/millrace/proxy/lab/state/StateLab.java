@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Phaser;
 
 /** The nodes of one run, with their backends and sources, on fixed ports of an {@link OwnNetwork}. */
 final class StateLab implements Closeable {
@@ -40,6 +41,10 @@ final class StateLab implements Closeable {
     final Background threads = closing(new Background());
     final NameServer names = closing(new NameServer());
     final FakeApi kubernetes = closing(new FakeApi());
+
+    /** The samples that need the API server to create their state, and the one that then makes it fail. */
+    final Phaser kubernetesUsers = new Phaser(1);
+
     final ForwardedClients forwarded = closing(new ForwardedClients());
     final FakeCa ca = new FakeCa(closing(TlsFront.start(Certificates.ecdsa("127.0.0.1"), "127.0.0.1:8000")));
 

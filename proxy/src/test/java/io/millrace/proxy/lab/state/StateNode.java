@@ -37,9 +37,10 @@ final class StateNode implements Closeable {
             admin: { bind: "$HOST:9900" }
             dns: { servers: [ "%s" ], search: [], negative-ttl: 250ms }
             acme: { directory: "%s/directory", ca-file: ca.pem, accept-terms: true }
-            kubernetes: { server: "%s", ingress: { listeners: ingress } }
+            kubernetes: { server: "%s", ingress: { listeners: [ ingress, secure ] } }
             listeners:
               - { name: ingress, bind: "$HOST:80", protocol: http, access-log: off }
+              - { name: secure, bind: "$HOST:443", protocol: https, access-log: off }
               - { name: revision, bind: "$HOST:81", protocol: http, respond: { body: "%d" } }
             links: %s
             gtm:
