@@ -225,16 +225,17 @@ final class Scenario {
         }
     }
 
-    Client http(String gateway) {
+    Client http(String gateway) throws Exception {
         return client(gateway, 80, false);
     }
 
-    Client tls(String gateway) {
+    Client tls(String gateway) throws Exception {
         return client(gateway, 443, true);
     }
 
-    /** A client of the address in the Gateway's status. */
-    Client client(String gateway, int port, boolean secure) {
+    /** A client of the address in the Gateway's status, which comes when its Service has one. */
+    Client client(String gateway, int port, boolean secure) throws Exception {
+        gateway(gateway, "Programmed");
         List<String> addresses = addresses(gateway);
         assertThat(addresses).as("addresses of %s", gateway).hasSize(1);
         return new Client(addresses.get(0), port, secure);
