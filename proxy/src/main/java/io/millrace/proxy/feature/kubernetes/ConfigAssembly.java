@@ -18,6 +18,7 @@ import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
 import io.millrace.proxy.feature.kubernetes.model.ServicePool;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
+import io.millrace.proxy.feature.kubernetes.model.WithheldHeaders;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -141,15 +142,16 @@ final class ConfigAssembly {
         if (hosts.isFull()) {
             warnings.add("the ConfigMap of hosts has no room for some, so reserve them in kubernetes.ingress.hosts");
         }
+        List<ListenerConfig> bare = Stream.concat(inputs.file().listeners().stream(), ofGateways.stream())
+                .toList();
         reports.replaceAll(dropped::closeGaps);
+        reports.replaceAll(new WithheldHeaders(bare)::hideFrom);
         reports.forEach(each -> each.routes().forEach(this::addRoute));
         closed.routes().forEach(this::addRoute);
         passthrough.decide(reports, routes).forEach(this::addRoute);
         serviceWarnings.forEach((service, texts) ->
                 reports.add(Contribution.report(Objects.requireNonNull(inputs.object(service)), null, texts)));
-        List<ListenerConfig> listeners = Stream.concat(inputs.file().listeners().stream(), ofGateways.stream())
-                .map(this::complete)
-                .toList();
+        List<ListenerConfig> listeners = bare.stream().map(this::complete).toList();
         return new Translation(
                 inputs.file().with(listeners, List.copyOf(pools.values())), reports, warnings, hosts, services);
     }

@@ -4,9 +4,8 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
-import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.ingress.HealthzRoutes;
-import io.millrace.proxy.feature.kubernetes.ingress.ServiceHosts;
+import io.millrace.proxy.feature.kubernetes.ingress.NamespaceHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.FileRoutes;
 import io.millrace.proxy.feature.kubernetes.model.HostClaim;
@@ -29,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which hosts are passed through. It reads the finished routes, so it sees every guard, whatever has asked for it. A host
  * that is not passed through keeps its HTTP routes. A client can send any Host header inside its connection, so the guards on
- * all hosts of its pods count.
+ * all hosts of its namespace count: any Service there may reach the same pods. Comparing endpoints would not do, because a new
+ * pod appears in one Service before another, and a connection opened in between would stay open.
  */
 @NullMarked
 final class PassthroughHosts {
@@ -40,10 +40,11 @@ final class PassthroughHosts {
     /** By listener. */
     private final Map<String, List<RouteConfig>> relays = new HashMap<>();
 
-    private Map<ObjectKey, ServiceHosts.Group> groups = Map.of();
-
-    /** By listener, Service and source ranges, since one Service can have thousands of hosts. */
-    private final Map<List<Object>, Optional<String>> serviceObstacles = new HashMap<>();
+    private Map<String, Set<String>> hostsByNamespace = Map.of();
+    /** The namespaces with a Service that an HTTP or gRPC route uses. */
+    private final Set<String> behindGateways = new HashSet<>();
+    /** By listener, namespace and source ranges, since one namespace can have thousands of hosts. */
+    private final Map<List<Object>, Optional<String>> namespaceObstacles = new HashMap<>();
 
     PassthroughHosts(Inputs inputs, HostOwners owners) {
         this.inputs = inputs;
@@ -53,22 +54,21 @@ final class PassthroughHosts {
     /** Adds a warning to the report of each Ingress that is turned down, and returns further HTTP routes. */
     List<Contribution.RankedRoute> decide(
             List<Contribution> reports, Map<String, List<Contribution.RankedRoute>> routes) {
-        Set<ObjectKey> services = new HashSet<>();
-        reports.forEach(report -> report.passthroughs().forEach(each -> services.add(each.service())));
-        if (services.isEmpty()) {
+        Set<String> namespaces = reports.stream()
+                .filter(report -> !report.passthroughs().isEmpty())
+                .map(report -> report.object().key().namespace())
+                .collect(Collectors.toSet());
+        if (namespaces.isEmpty()) {
             return List.of();
         }
-        Set<String> namespaces = services.stream().map(ObjectKey::namespace).collect(Collectors.toSet());
-        Set<ObjectKey> servicesOfGateways = new HashSet<>();
         reports.stream()
                 .filter(report -> report.object().key().kind().isRoute())
                 .flatMap(report -> report.pools().stream())
-                .filter(pool ->
-                        !pool.layer4() && namespaces.contains(pool.service().namespace()))
-                .forEach(pool -> servicesOfGateways.add(pool.service()));
-        groups = inputs.get(new ServiceHosts(services, servicesOfGateways));
+                .filter(pool -> !pool.layer4())
+                .forEach(pool -> behindGateways.add(pool.service().namespace()));
+        hostsByNamespace = inputs.get(new NamespaceHosts(namespaces));
         Set<String> hosts = new HashSet<>();
-        groups.forEach((service, group) -> hosts.addAll(service.equals(group.first()) ? group.hosts() : Set.of()));
+        hostsByNamespace.values().forEach(hosts::addAll);
         List<Contribution.RankedRoute> added = new ArrayList<>();
         for (ListenerConfig listener : inputs.ingressListeners()) {
             if (listener.tls() != null) {
@@ -128,7 +128,6 @@ final class PassthroughHosts {
             ListenerConfig listener,
             Map<String, List<Contribution.RankedRoute>> byHost) {
         Contribution.RankedRoute own = wanted.misdirected();
-        ServiceHosts.Group group = Objects.requireNonNull(groups.get(wanted.service()));
         List<PolicyConfig> sourceRanges = guards(own.route().policies());
         if (own.tier().number() > 0 || !owners.mayCertify(claim, claim.host(), listener.name())) {
             return "another namespace had this host first";
@@ -141,27 +140,26 @@ final class PassthroughHosts {
         } else if (byHost.getOrDefault(claim.host(), List.of()).stream()
                 .anyMatch(each -> each.tier().number() == 0 && each.tier().holder() != Tier.Holder.INGRESS)) {
             return "a Gateway route serves this host too";
-        } else if (group.servesGateway()) {
-            return "its pods also serve a Gateway route";
+        } else if (behindGateways.contains(claim.namespace())) {
+            return "a Service of its namespace serves a Gateway route";
         }
         return guardOn(claim, sourceRanges, listener, byHost)
-                .or(() -> serviceObstacles.computeIfAbsent(
-                        List.of(listener.name(), group.first(), sourceRanges),
-                        unused -> guardOfService(group, sourceRanges, listener, byHost)))
+                .or(() -> namespaceObstacles.computeIfAbsent(
+                        List.of(listener.name(), claim.namespace(), sourceRanges),
+                        unused -> guardOfNamespace(claim.namespace(), sourceRanges, listener, byHost)))
                 .orElse(null);
     }
 
-    private Optional<String> guardOfService(
-            ServiceHosts.Group group,
+    private Optional<String> guardOfNamespace(
+            String namespace,
             List<PolicyConfig> sourceRanges,
             ListenerConfig listener,
             Map<String, List<Contribution.RankedRoute>> byHost) {
-        for (String host : group.hosts()) {
-            Optional<String> guard =
-                    guardOn(HostClaim.ofIngress(host, group.first().namespace()), sourceRanges, listener, byHost);
+        for (String host : Objects.requireNonNull(hostsByNamespace.get(namespace))) {
+            Optional<String> guard = guardOn(HostClaim.ofIngress(host, namespace), sourceRanges, listener, byHost);
             if (guard.isPresent()) {
-                return Optional.of(
-                        "its pods also serve " + (host.isEmpty() ? "unknown hosts" : host) + ", and " + guard.get());
+                return Optional.of("its namespace also serves " + (host.isEmpty() ? "unknown hosts" : host) + ", and "
+                        + guard.get());
             }
         }
         return Optional.empty();

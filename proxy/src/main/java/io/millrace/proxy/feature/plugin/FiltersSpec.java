@@ -34,6 +34,11 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
         }
 
         @Override
+        public boolean mayEditAnyHeader() {
+            return true;
+        }
+
+        @Override
         public String requestEdits() {
             return uses.stream().map(PluginUse::fingerprint).collect(Collectors.joining(" "));
         }

@@ -161,12 +161,12 @@ class HostFeaturesTest {
                 service("bank/api"),
                 secureIngress("bank/own", "a.test", PASS + "; " + GUARD, "/"),
                 site,
-                ingress("bank/unrelated", "c.test", guard, "Prefix / api"),
+                ingress("infra/unrelated", "c.test", guard, "Prefix / app"),
                 ingress("guest/later", host, guard, "Prefix /admin app"));
         assertThat(outcomes().passthrough("a.test")).hasSize(1);
 
         String admin = ingress("bank/admin", host, guard, "Prefix /admin " + service);
-        assertThat(cluster.apply(admin).warnings()).anyMatch(text -> text.contains("its pods also serve"));
+        assertThat(cluster.apply(admin).warnings()).anyMatch(text -> text.contains("its namespace also serves"));
         assertThat(outcomes().passthrough("a.test")).isEmpty();
 
         cluster.delete(admin);
@@ -175,25 +175,33 @@ class HostFeaturesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            bank | app: cd, part: ui | 8080 | 0
-            bank | app: cd | web | 0
-            bank | app: cd, part: ui, role: active | 8080 | 0
-            bank | app: cd, part: ui | 9090 | 1
-            bank | app: cd, part: db | 8080 | 1
-            guest | app: cd, part: ui | 8080 | 1
+            bank | app: cd | 0
+            bank | tier: front | 0
+            bank | '' | 0
+            guest | app: cd | 1
             """)
-    void soDoesAGuardOnAnotherServiceOfThePods(String namespace, String selector, String port, int relays) {
-        String service = "{ kind: Service, metadata: { namespace: %s, name: %s },"
-                + " spec: { selector: { %s }, ports: [ { name: http, port: 80, targetPort: %s } ] } }";
+    void soDoesAGuardOnAnotherServiceOfTheNamespace(String namespace, String selector, int relays) {
         cluster.apply(
-                service.formatted("bank", "app", "app: cd, part: ui", 8080),
+                service("bank/app").replace("spec: {", "spec: { selector: { app: cd },"),
                 secureIngress("bank/own", "a.test", PASS, "/"),
-                service.formatted(namespace, "ui", "app: other", port),
-                ingress(namespace + "/ui", "b.test", GUARD, "Prefix / ui"));
+                service(namespace + "/ui").replace("spec: {", "spec: { selector: { " + selector + " },"),
+                ingress(namespace + "/ui", "b.test", "", "Prefix / ui"));
         assertThat(outcomes().passthrough("a.test")).hasSize(1);
 
-        cluster.apply(service.formatted(namespace, "ui", selector, port));
+        cluster.apply(ingress(namespace + "/ui", "b.test", GUARD, "Prefix / ui"));
         assertThat(outcomes().passthrough("a.test")).hasSize(relays);
+    }
+
+    @Test
+    void argoCdIsPassedThroughBesideItsWebInterfaceAndWebhook() {
+        String redirect = "force-ssl-redirect=true; backend-protocol=HTTPS";
+        cluster.apply(
+                service("bank/hook"),
+                secureIngress("bank/grpc", "a.test", PASS + "; " + redirect, "/"),
+                secureIngress("bank/ui", "b.test", redirect, "/"),
+                ingress("bank/hook", "c.test", "", "Prefix /api/webhook hook"));
+
+        assertThat(outcomes().passthrough("a.test")).containsExactly("bank.app.80.tls");
     }
 
     @Test

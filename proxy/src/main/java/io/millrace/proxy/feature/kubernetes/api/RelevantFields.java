@@ -38,7 +38,6 @@ final class RelevantFields {
                 whole,
                 "/spec/type",
                 "/spec/externalName",
-                "/spec/selector",
                 "/spec/ports",
                 "/spec/clusterIPs",
                 "/spec/externalIPs",

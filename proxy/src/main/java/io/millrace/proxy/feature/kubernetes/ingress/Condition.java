@@ -2,9 +2,10 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.foreign.Pcre;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import io.millrace.proxy.feature.kubernetes.model.WithheldHeaders;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;
-import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,14 +105,12 @@ record Condition(String key, Object value, boolean negated) {
             return;
         }
         String header = ((Map<?, ?>) value).keySet().iterator().next().toString();
-        FieldName kind = HeaderName.of(header).kind();
-        if (ForwardedPolicy.needsTrust(kind)
-                || kind == FieldName.PROXY_AUTHORIZATION
+        if (ForwardedPolicy.needsTrust(HeaderName.of(header).kind())
                 || listeners.stream()
-                        .flatMap(each -> each.policies().all().stream())
-                        .anyMatch(policy -> policy.withholds(header))) {
-            throw new InvalidException(
-                    "a snippet tests the header " + header + ", which the listener removes or replaces");
+                        .anyMatch(each -> WithheldHeaders.isWithheld(each, header)
+                                || each.policies().all().stream().anyMatch(PolicyConfig::mayEditAnyHeader))) {
+            throw new InvalidException("a snippet tests the header " + header
+                    + ", which the listener or its filters may remove or replace");
         }
     }
 

@@ -4,8 +4,6 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
-import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
-import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.HostClaim;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
@@ -76,10 +74,6 @@ record SslPassthrough(Inputs inputs, Ingress ingress, Backends backends, RouteMe
                 PathForm form = Objects.requireNonNull(
                         inputs.settings().ingress().listeners().get(listener.name()));
                 all.add(new Contribution.Passthrough(
-                        new ObjectKey(
-                                ObjectKind.SERVICE,
-                                ingress.namespace(),
-                                root.main().path().service()),
                         relay,
                         new Contribution.RankedRoute(
                                 listener.name(),

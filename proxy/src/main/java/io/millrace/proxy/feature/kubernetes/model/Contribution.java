@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.kubernetes.model;
 
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
-import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,7 +31,7 @@ public record Contribution(
      * @param relay the route for those connections
      * @param misdirected the route of the same name for requests that come on other TLS connections
      */
-    public record Passthrough(ObjectKey service, RouteConfig relay, RankedRoute misdirected) {
+    public record Passthrough(RouteConfig relay, RankedRoute misdirected) {
         public static String refusal(String host, String reason) {
             return "ssl-passthrough is ignored" + (host.isEmpty() ? "" : " for " + host) + ", because " + reason
                     + ". Millrace ends TLS, which needs a certificate, and uses TLS to the pods";
@@ -82,6 +81,10 @@ public record Contribution(
                         status,
                         Stream.concat(warnings.stream(), more.stream()).toList(),
                         passthroughs);
+    }
+
+    public Contribution withRoutes(List<RankedRoute> others) {
+        return new Contribution(object, others, certificates, pools, status, warnings, passthroughs);
     }
 
     /** Of an object that adds nothing. */
