@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         showDefaultValues = true)
 public final class CompareMain implements Callable<Integer> {
     private static final String CONTENDERS =
-            "millrace, haproxy, nginx, current, haproxy-current, nginx-current, nginx-h3, "
+            "millrace, previous, copier, haproxy, nginx, current, haproxy-current, nginx-current, nginx-h3, "
                     + "caddy, traefik, varnish, undertow, vertx, reactor-netty";
 
     @Option(
@@ -44,7 +44,7 @@ public final class CompareMain implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "What to measure or report; --list shows all. Sets: production, production-latency, content, buffering,"
-                            + " minimal, goodput, recovery.")
+                            + " minimal, peak, goodput, recovery.")
     private List<String> studies = Studies.names();
 
     @Option(
@@ -53,7 +53,7 @@ public final class CompareMain implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "Who takes part: " + CONTENDERS + ". \"current\" is all that bench/install-peers.sh has installed.")
-    private List<String> contenders = List.of("millrace", "haproxy", "nginx", "current");
+    private List<String> contenders = List.of("millrace", "previous", "copier", "haproxy", "nginx", "current");
 
     @Mixin
     private final MillraceOptions millraces = new MillraceOptions();
@@ -146,9 +146,9 @@ public final class CompareMain implements Callable<Integer> {
     }
 
     private List<Run> measure(ResultFile file) {
-        List<Contender> wanted = contenders();
         List<Study> chosen = Studies.named(studies);
         Settings chosenSettings = settings.settings();
+        List<Contender> wanted = contenders();
         requireLogs(chosenSettings, wanted);
         Tools.requireFor(wanted);
         List<Integer> allowedCores = Cores.allowed();
@@ -194,9 +194,13 @@ public final class CompareMain implements Callable<Integer> {
         List<Contender> all = new ArrayList<>();
         List<Contender> byPath = peers.contenders();
         CurrentPeers current = CurrentPeers.ofThisUser();
+        PrintWriter err = spec.commandLine().getErr();
         for (String name : contenders) {
             switch (name) {
                 case "millrace" -> all.addAll(millraces.contenders(place.tree()));
+                case "previous" ->
+                    PreviousRelease.find(place.tree(), err::println).ifPresent(all::add);
+                case "copier" -> Copier.find(err::println).ifPresent(all::add);
                 case "haproxy" -> all.add(Peer.HAPROXY);
                 case "nginx" -> all.add(Peer.NGINX);
                 case "current" -> all.addAll(installed(current, byPath));

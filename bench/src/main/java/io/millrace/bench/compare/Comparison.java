@@ -1,7 +1,9 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.compare.host.Jvm;
 import io.millrace.bench.compare.host.Machine;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +16,9 @@ import java.util.stream.Collectors;
  * contender; then those that start a proxy each; then goodput and recovery, in one round; then each number of workers.
  */
 final class Comparison {
+    /** A cold JVM can need over a second for its handshakes, and h2load hangs if one ends after its time is over. */
+    private static final int PRIME_SECONDS = 3;
+
     private final Lab lab;
     private final List<Study> studies;
     private final List<Contender> contenders;
@@ -47,6 +52,7 @@ final class Comparison {
             progress.accept("backend runs as process " + backend.pid());
             of(Study.OnRunning.class).stream()
                     .filter(study -> !(study instanceof WorkersStudy))
+                    .filter(study -> !(study instanceof QuotaStudy) || canSetQuota(study))
                     .collect(Collectors.groupingBy(
                             study -> study.door().group(), LinkedHashMap::new, Collectors.toList()))
                     .forEach(this::measureRunning);
@@ -63,6 +69,17 @@ final class Comparison {
         RecoveryStudy.measure(lab, of(RecoveryStudy.class), contenders)
                 .forEach(result -> record(result.study(), result.contender(), 1, result.measured(), loadAverage));
         of(WorkersStudy.class).forEach(study -> measureWorkers(study, allowedCores));
+    }
+
+    private boolean canSetQuota(Study study) {
+        try {
+            lab.quota();
+            return true;
+        } catch (CannotCompare | UncheckedIOException e) {
+            progress.accept(
+                    study.name() + ": left out, because it needs root or a delegated cgroup: " + e.getMessage());
+            return false;
+        }
     }
 
     @SuppressWarnings("try") // The backend only has to run.
@@ -108,7 +125,7 @@ final class Comparison {
     private void prime(Study.OnRunning study, Map<Contender, Server> servers) {
         servers.forEach((contender, server) -> {
             if (study instanceof RequestsPerCpuSecond requests && study.suits(contender) && contender.runsOnJvm()) {
-                requests.load(lab, server, 1);
+                requests.load(lab, server, PRIME_SECONDS);
             }
         });
     }

@@ -9,7 +9,9 @@ interface Contender {
     enum Side {
         OURS,
         PEER,
-        JAVA_PEER
+        JAVA_PEER,
+        /** Not a proxy, but the least work that one could do. */
+        LIMIT
     }
 
     /** The name in tables: lower case, digits and hyphens. */
@@ -42,6 +44,6 @@ interface Contender {
 
     /** True when it runs on a JVM, which wants a longer warm-up and another way of counting memory. */
     default boolean runsOnJvm() {
-        return side() != Side.PEER;
+        return side() == Side.OURS || side() == Side.JAVA_PEER;
     }
 }

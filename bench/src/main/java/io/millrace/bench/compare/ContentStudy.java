@@ -47,6 +47,8 @@ record ContentStudy(String name, String title, Door door, String file, List<Stri
                 Figure.USER_MICROS,
                 Figure.SYSTEM_MICROS,
                 Figure.PER_SECOND,
+                Figure.CORE_PERCENT,
+                Figure.LOAD_CORE_PERCENT,
                 Figure.RESIDENT_MIB,
                 Figure.ERRORS);
     }

@@ -5,6 +5,7 @@ import io.millrace.bench.compare.fixture.ServerCertificate;
 import io.millrace.bench.compare.fixture.Template;
 import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.compare.host.Commands;
+import io.millrace.bench.compare.host.CpuQuota;
 import io.millrace.bench.compare.host.Jvm;
 import io.millrace.bench.compare.host.Ports;
 import java.io.IOException;
@@ -55,6 +56,7 @@ final class Lab implements AutoCloseable {
     private final Map<String, Integer> firstPorts = new HashMap<>();
     private final Map<String, Jvm> jvms = new LinkedHashMap<>();
     private Cores cores;
+    private volatile CpuQuota quotaOrNull;
     private Fleet lastFleet = Fleet.SITES;
 
     /**
@@ -122,6 +124,14 @@ final class Lab implements AutoCloseable {
     /** Applies to the servers that start from now on. */
     void use(Cores next) {
         cores = next;
+    }
+
+    /** The cgroup of the peak studies, created at the first call. */
+    CpuQuota quota() {
+        if (quotaOrNull == null) {
+            quotaOrNull = CpuQuota.create(settings.quotaPercent());
+        }
+        return quotaOrNull;
     }
 
     /** A file in the folder of this run. */
@@ -319,8 +329,9 @@ final class Lab implements AutoCloseable {
                                 + " contenders, before them)"));
     }
 
+    /** Synchronized, because a signal makes both the shutdown hook and the main thread call it. */
     @Override
-    public void close() {
+    public synchronized void close() {
         started.forEach(Server::close);
         try (lock;
                 Stream<Path> files = Files.walk(work)) {
@@ -328,6 +339,9 @@ final class Lab implements AutoCloseable {
                     .forEach(file -> file.toFile().delete());
         } catch (IOException ignored) {
             // What cannot be deleted from a temporary folder does no harm.
+        }
+        if (quotaOrNull != null) {
+            quotaOrNull.close();
         }
     }
 }

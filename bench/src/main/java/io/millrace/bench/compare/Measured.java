@@ -8,6 +8,12 @@ import java.util.Map;
 /** What one run of one contender gave: its figures, and the errors that were seen, by kind. */
 record Measured(Map<Figure, Double> figures, Map<String, Long> errors) {
 
+    Measured with(Figure figure, double value) {
+        Map<Figure, Double> all = new LinkedHashMap<>(figures);
+        all.put(figure, value);
+        return new Measured(all, errors);
+    }
+
     /** Figures without an error. */
     static Measured of(Map<Figure, Double> figures) {
         return new Measured(figures, Map.of());

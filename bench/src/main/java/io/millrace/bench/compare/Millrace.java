@@ -3,7 +3,8 @@ package io.millrace.bench.compare;
 import io.millrace.bench.compare.fixture.Template;
 import io.millrace.bench.compare.host.Commands;
 import io.millrace.proxy.net.loop.Transport;
-import java.nio.file.Files;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.ZipFile;
 
 /**
  * A Millrace that takes part: a source tree with its build, the Java to run it on, further flags, and the transport.
@@ -75,22 +77,22 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         if (hasPolicies()) {
             doors.add(Door.POLICIES);
         }
-        if (Files.isDirectory(tree.resolve("proxy/src/main/java/io/millrace/proxy/feature/cache"))) {
+        if (jarHas("feature/cache/")) {
             doors.addAll(Door.select(EnumSet.allOf(Door.class), Door.Group.CONTENT));
         }
-        if (Files.exists(tree.resolve("docs/traffic/HTTP3.md"))) {
+        if (jarHas("traffic/h3/")) {
             doors.add(Door.HTTP3);
         }
-        if (Files.exists(tree.resolve("proxy/src/main/java/io/millrace/proxy/feature/policy/auth/JwtAuth.java"))) {
+        if (jarHas("feature/policy/auth/JwtAuth.class")) {
             doors.add(Door.API);
         }
-        if (Files.isDirectory(tree.resolve("proxy/src/main/java/io/millrace/proxy/backend/overload"))) {
+        if (jarHas("backend/overload/")) {
             doors.addAll(Set.of(Door.GOODPUT, Door.GOODPUT_TUNED, Door.RECOVERY, Door.RECOVERY_TUNED));
         }
-        if (Files.exists(tree.resolve("docs/traffic/BUFFERING.md"))) {
+        if (jarHas("feature/policy/buffering/")) {
             doors.add(Door.BUFFERING);
         }
-        if (Files.isDirectory(tree.resolve("plugin-api"))) {
+        if (jarHas("feature/plugin/")) {
             doors.addAll(Set.of(Door.FILTER, Door.FILTER_BLOCKING));
         }
         return doors;
@@ -98,13 +100,23 @@ record Millrace(String name, Path tree, String java, String flags, String transp
 
     /** An older checkout that takes part would refuse the keys of route policies. */
     private boolean hasPolicies() {
-        Path sources = tree.resolve("proxy/src/main/java/io/millrace/proxy");
-        return Files.isDirectory(sources.resolve("feature/policy")) || Files.isDirectory(sources.resolve("policy"));
+        return jarHas("feature/policy/") || jarHas("policy/");
+    }
+
+    /** The build of a release has no sources, so its jar shows which features it has. */
+    private boolean jarHas(String entry) {
+        try (ZipFile jar = new ZipFile(tree + "/proxy/target/millrace-proxy.jar")) {
+            return jar.getEntry("io/millrace/proxy/" + entry) != null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(name + " is not built", e);
+        }
     }
 
     @Override
     public String version() {
-        String commit = Commands.firstLine(tree, "unknown", "git", "rev-parse", "--short", "HEAD");
+        // The build of a release is no checkout. Its directory is named after the commit.
+        String commit =
+                Commands.firstLine(tree, String.valueOf(tree.getFileName()), "git", "rev-parse", "--short", "HEAD");
         String changed = Commands.firstLine(tree, "", "git", "status", "--porcelain", "--untracked-files=no");
         return "Millrace " + commit + (changed.isEmpty() ? "" : " with changes") + " (" + transportAndNode()
                 + (pool.isEmpty() ? "" : ", " + pool) + ")";

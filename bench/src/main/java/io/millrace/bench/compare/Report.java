@@ -75,16 +75,27 @@ final class Report {
         List<String> header = new ArrayList<>(List.of("work", "figure"));
         header.addAll(summary.contenders());
         ours.forEach(each -> header.add(each + " / best peer"));
+        List<String> references = references();
+        references.forEach(each -> header.add("millrace / " + each));
         Table table = new Table(header);
         for (Study study : studies) {
             for (Figure figure : study.compared()) {
                 List<String> row = new ArrayList<>(List.of(study.title(), figure.title()));
                 summary.contenders().forEach(each -> row.add(cell(figure, summary.median(study.name(), each, figure))));
                 ours.forEach(each -> row.add(ratio(summary.ratio(study.name(), each, figure))));
+                references.forEach(each -> row.add(ratio(summary.ratio(study.name(), "millrace", each, figure))));
                 table.row(row);
             }
         }
         return table.toString();
+    }
+
+    /** The previous release and the limit, if they took part. */
+    private List<String> references() {
+        return summary.contenders().stream()
+                .filter(each -> each.equals(PreviousRelease.NAME)
+                        || summary.firstRun(each).side() == Contender.Side.LIMIT)
+                .toList();
     }
 
     /** One row for each contender with all figures of a study, the ratios to each variant and peer, and the runs with errors or a rate that was not held. */
@@ -106,6 +117,7 @@ final class Report {
         for (int index = 0; index < ours.size(); index++) {
             List<String> others = new ArrayList<>(ours.subList(index + 1, ours.size()));
             others.addAll(summary.contenders(Contender.Side.PEER));
+            others.addAll(summary.contenders(Contender.Side.LIMIT));
             for (String other : others) {
                 text.append(ratios(study, ours.get(index), other));
             }

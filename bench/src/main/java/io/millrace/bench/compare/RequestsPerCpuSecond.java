@@ -18,6 +18,8 @@ interface RequestsPerCpuSecond extends Study.OnRunning {
                 Figure.SYSTEM_MICROS,
                 Figure.MACHINE_MICROS,
                 Figure.PER_SECOND,
+                Figure.CORE_PERCENT,
+                Figure.LOAD_CORE_PERCENT,
                 Figure.RESIDENT_MIB,
                 Figure.ERRORS);
     }
@@ -31,9 +33,17 @@ interface RequestsPerCpuSecond extends Study.OnRunning {
     default Measured measure(Lab lab, Server server) {
         CpuTime before = Proc.cpuTime(server.pid());
         double machineBefore = Proc.machineSeconds();
+        double loadBefore = Proc.meanBusySeconds(lab.cores().load());
+        long startNanos = System.nanoTime();
         Load load = load(lab, server, lab.settings().seconds());
+        double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
+        double loadSeconds = Proc.meanBusySeconds(lab.cores().load()) - loadBefore;
         double machine = Proc.machineSeconds() - machineBefore;
         CpuTime used = Proc.cpuTime(server.pid()).minus(before);
-        return Measured.of(load, used, machine, Proc.residentBytes(server.pid()));
+        // A generator's own start and warm-up are outside the counted seconds.
+        double countedShare = (double) load.completed() / Math.max(1, load.answeredInAll());
+        return Measured.of(load, used, machine, Proc.residentBytes(server.pid()))
+                .with(Figure.CORE_PERCENT, 100 * used.seconds() * countedShare / load.seconds())
+                .with(Figure.LOAD_CORE_PERCENT, 100 * loadSeconds / elapsedSeconds);
     }
 }

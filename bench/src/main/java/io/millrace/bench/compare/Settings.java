@@ -11,6 +11,7 @@ package io.millrace.bench.compare;
  * @param idleConnections how many connections the study of idle ones opens
  * @param pauseSeconds length of the runs that count pauses or scrape metrics
  * @param accessLogs whether every proxy writes an access log
+ * @param quotaPercent the share of a core that each proxy gets in the peak studies
  */
 record Settings(
         int rounds,
@@ -20,7 +21,8 @@ record Settings(
         int rate,
         int idleConnections,
         int pauseSeconds,
-        boolean accessLogs) {
+        boolean accessLogs,
+        int quotaPercent) {
 
     int warmupSecondsOf(Contender contender) {
         return Math.max(1, contender.runsOnJvm() ? warmupSeconds : warmupSeconds / 10);

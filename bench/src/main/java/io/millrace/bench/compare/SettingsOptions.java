@@ -1,5 +1,6 @@
 package io.millrace.bench.compare;
 
+import io.millrace.bench.compare.host.CannotCompare;
 import picocli.CommandLine.Option;
 
 /** The part of the command line that says how long and how hard to measure. */
@@ -27,6 +28,9 @@ final class SettingsOptions {
     @Option(names = "--pause-seconds", description = "Length of a run of the studies pauses and endpoints.")
     private int pauseSeconds = 60;
 
+    @Option(names = "--quota", description = "Percent of a core for each proxy in the peak studies.")
+    private int quotaPercent = 25;
+
     @Option(names = "--logs", description = "Whether every proxy writes an access log: ${COMPLETION-CANDIDATES}.")
     private Logs logs = Logs.off;
 
@@ -37,7 +41,18 @@ final class SettingsOptions {
     }
 
     Settings settings() {
+        if (quotaPercent < 10 || quotaPercent > 100) {
+            throw new CannotCompare("--quota: " + quotaPercent + " (expected: 10 to 100)");
+        }
         return new Settings(
-                rounds, seconds, warmupSeconds, connections, rate, idleConnections, pauseSeconds, logs == Logs.on);
+                rounds,
+                seconds,
+                warmupSeconds,
+                connections,
+                rate,
+                idleConnections,
+                pauseSeconds,
+                logs == Logs.on,
+                quotaPercent);
     }
 }

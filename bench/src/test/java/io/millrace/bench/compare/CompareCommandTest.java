@@ -34,7 +34,7 @@ class CompareCommandTest {
         assertThat(Studies.named(List.of("production-latency")))
                 .extracting(Study::name)
                 .containsExactly("latency-30", "latency-60", "latency-90");
-        assertThat(Studies.named(List.of("production", "content", "buffering", "workers", "minimal")))
+        assertThat(Studies.named(List.of("production", "content", "buffering", "workers", "peak", "minimal")))
                 .filteredOn(study -> !(study instanceof RouteCostStudy))
                 .containsExactlyElementsOf(Studies.all().stream()
                         .filter(RequestsPerCpuSecond.class::isInstance)
@@ -80,6 +80,12 @@ class CompareCommandTest {
     }
 
     @Test
+    void refusesAQuotaBelowTheKernelsMinimum() {
+        assertThat(execute("--quota=9")).isEqualTo(1);
+        assertThat(err.toString()).isEqualTo("compare: --quota: 9 (expected: 10 to 100)\n");
+    }
+
+    @Test
     void refusesAnUnknownOption() {
         assertThat(execute("--fast")).isEqualTo(2);
     }
@@ -95,7 +101,7 @@ class CompareCommandTest {
                 "Millrace abc",
                 "25",
                 List.of(),
-                new Settings(3, 6, 15, 64, 0, 9000, 60, true),
+                new Settings(3, 6, 15, 64, 0, 9000, 60, true, 25),
                 1,
                 Map.of("firstByteMillis", 612.0),
                 Map.of(),

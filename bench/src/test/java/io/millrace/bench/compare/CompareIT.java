@@ -45,7 +45,7 @@ class CompareIT {
                 "--tree=..",
                 "--results=" + results,
                 "--studies=" + String.join(",", STUDIES),
-                "--contenders=millrace,haproxy,nginx,current,varnish,undertow",
+                "--contenders=millrace,copier,haproxy,nginx,current,varnish,undertow",
                 "--port=19400",
                 "--rounds=1",
                 "--seconds=1",

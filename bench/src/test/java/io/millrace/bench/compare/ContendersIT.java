@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.bench.compare.host.Proc;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("benchmarks")
 class ContendersIT {
     private static final Path TREE = Path.of("..").toAbsolutePath().normalize();
-    private static final Settings LOGGED = new Settings(1, 1, 1, 1, 0, 1, 1, true);
+    private static final Settings LOGGED = new Settings(1, 1, 1, 1, 0, 1, 1, true, 25);
     private static final int FILE_BYTES = 65_536;
 
     @ParameterizedTest
@@ -58,6 +62,34 @@ class ContendersIT {
                     .isPositive()
                     .isGreaterThanOrEqualTo(load.completed());
             assertThat(logs.contains("Sec-Fetch-Mode")).isFalse();
+        }
+    }
+
+    @Test
+    void theCopierLosesNothingWhenItsWritesArePartial() throws Exception {
+        byte[] bytes = new byte[16 << 20];
+        new Random(1).nextBytes(bytes);
+        try (Lab lab = new Lab(LOGGED, TREE, 0, 1, 19400);
+                ServerSocket backend = new ServerSocket();
+                Socket client = new Socket()) {
+            backend.setReceiveBufferSize(4096);
+            backend.setSoTimeout(10_000);
+            backend.bind(Server.address(0));
+            Server copier = lab.start(new Copier(), Door.Group.PRODUCTION, backend.getLocalPort());
+            // The connection that checked whether it listens.
+            backend.accept().close();
+            client.connect(Server.address(copier.port(Door.PRODUCTION)));
+            FutureTask<Void> upload = new FutureTask<>(() -> {
+                client.getOutputStream().write(bytes);
+                client.shutdownOutput();
+                return null;
+            });
+            new Thread(upload).start();
+            try (Socket accepted = backend.accept()) {
+                accepted.setSoTimeout(10_000);
+                assertThat(accepted.getInputStream().readAllBytes()).isEqualTo(bytes);
+            }
+            upload.get();
         }
     }
 

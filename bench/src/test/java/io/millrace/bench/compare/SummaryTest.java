@@ -23,7 +23,7 @@ import org.xml.sax.InputSource;
 class SummaryTest {
     private static final Figure MORE = Figure.PER_CPU_SECOND;
     private static final Figure LESS = Figure.FIRST_BYTE_MILLIS;
-    private static final Settings SETTINGS = new Settings(3, 6, 15, 64, 0, 9000, 60, false);
+    private static final Settings SETTINGS = new Settings(3, 6, 15, 64, 0, 9000, 60, false, 25);
 
     private final List<Run> runs = new ArrayList<>();
 
@@ -63,6 +63,20 @@ class SummaryTest {
         assertThat(summary.ratio("work", "millrace", MORE).median()).isEqualTo(1.2, within(1e-9));
         assertThat(summary.ratio("start", "millrace", LESS).median()).isEqualTo(14);
         assertThat(summary.ratio("nothing", "millrace", LESS).median()).isNaN();
+    }
+
+    @Test
+    void theCopierAndThePreviousReleaseHaveTheirOwnRatiosAndAreNoPeers() {
+        runs.add(run("production-http1", "millrace", OURS, 1, MORE, 150));
+        runs.add(run("production-http1", "previous", OURS, 1, MORE, 120));
+        runs.add(run("production-http1", "copier", Contender.Side.LIMIT, 1, MORE, 200));
+        runs.add(run("production-http1", "nginx", PEER, 1, MORE, 100));
+
+        assertThat(new Report(Studies.all(), new Summary(runs)).text().replaceAll(" +", " "))
+                .contains(
+                        "| millrace / best peer | previous / best peer | millrace / previous | millrace / copier |",
+                        "| 1.50 | 1.20 | 1.25 | 0.75 |",
+                        "previous / copier: 0.60");
     }
 
     @Test

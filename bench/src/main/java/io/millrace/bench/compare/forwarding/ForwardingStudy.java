@@ -5,7 +5,6 @@ import io.millrace.bench.compare.host.Commands;
 import io.millrace.bench.compare.host.Jvm;
 import io.millrace.bench.compare.host.Machine;
 import io.millrace.bench.compare.host.NginxBuild;
-import io.millrace.bench.compare.host.Proc;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
@@ -22,7 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -146,7 +145,7 @@ public final class ForwardingStudy implements Callable<Integer> {
                         new InetSocketAddress(route.vip(), Testbed.PORT),
                         route.source(bed));
                 load.run(5);
-                // Long enough for the connections to be copied.
+                // Time as input: the connections' lifetime keeps the traffic light, and only lasting ones are copied.
                 Thread.sleep(250);
                 load.disconnect();
             }
@@ -171,16 +170,10 @@ public final class ForwardingStudy implements Callable<Integer> {
             }
             all.add(new Contender(route, load, pids));
         }
-        CpuMeter known = new CpuMeter(Stream.of(
-                        all.stream().flatMap(each -> each.pids().stream()).toList(),
-                        List.of(ProcessHandle.current().pid()),
-                        CpuMeter.softirqThreads(),
-                        CpuMeter.kernelWorkers())
-                .flatMap(List::stream)
-                .toList());
-        double machineSeconds = Proc.machineSeconds();
+        Supplier<Accounting> meter = Accounting.start(
+                all.stream().flatMap(each -> each.pids().stream()).toList());
         Costs costs = measure(all);
-        double percent = 100 * ((double) known.nanos() / 1e9) / (Proc.machineSeconds() - machineSeconds);
+        Accounting accounting = meter.get();
         for (Contender each : all) {
             each.load().disconnect();
         }
@@ -192,11 +185,7 @@ public final class ForwardingStudy implements Callable<Integer> {
                         workload.unit,
                         rounds,
                         costs.table());
-        out().printf(
-                        Locale.ROOT,
-                        "The study accounts for %.0f %% of the machine's CPU time%s.%n",
-                        percent,
-                        percent < 90 ? ", so it is not valid" : "");
+        out().println(accounting.text());
     }
 
     private Costs measure(List<Contender> all) throws IOException {

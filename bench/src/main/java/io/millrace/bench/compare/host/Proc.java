@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -46,6 +47,15 @@ public final class Proc {
     /** Processor time that everything on the machine has used so far. */
     public static double machineSeconds() {
         return busySeconds(read("/proc/stat"), "cpu");
+    }
+
+    /** The mean busy time of some cores so far. */
+    public static double meanBusySeconds(List<Integer> cores) {
+        String stat = read("/proc/stat");
+        return cores.stream()
+                .mapToDouble(core -> busySeconds(stat, "cpu" + core))
+                .average()
+                .orElseThrow();
     }
 
     /** Busy time out of the text of {@code /proc/stat}, of the line that begins with {@code name}. */
@@ -109,7 +119,7 @@ public final class Proc {
         }
     }
 
-    private static LongStream tree(long pid) {
+    static LongStream tree(long pid) {
         Stream<ProcessHandle> children = ProcessHandle.of(pid).stream().flatMap(ProcessHandle::descendants);
         return LongStream.concat(LongStream.of(pid), children.mapToLong(ProcessHandle::pid));
     }
