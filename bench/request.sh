@@ -22,7 +22,8 @@ trap 'clean_up "$work"' EXIT
 
 # Runs the benchmark on the jar $1, with the compiler options of bin/millrace.
 measure() {
-  exec "$java" "${jvm_options[@]}" -XX:+UseParallelGC -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000 -Djmh.ignoreLock=true \
+  exec "$java" "${jvm_options[@]}" -XX:+UseParallelGC -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000 \
+    -XX:LoopUnrollLimit=0 -XX:-RangeCheckElimination -Djmh.ignoreLock=true \
     -cp "$1:$classpath" org.openjdk.jmh.Main listener.RequestBenchmark -p "workload=$workload" -f 0 -foe true \
     -wi "$warm_up" -i 8
 }

@@ -38,7 +38,13 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 @Fork(
         value = 1,
-        jvmArgsAppend = {"-XX:+UseParallelGC", "-XX:FreqInlineSize=150", "-XX:InlineSmallCode=1000"})
+        jvmArgsAppend = {
+            "-XX:+UseParallelGC",
+            "-XX:FreqInlineSize=150",
+            "-XX:InlineSmallCode=1000",
+            "-XX:LoopUnrollLimit=0",
+            "-XX:-RangeCheckElimination"
+        })
 public class RequestBenchmark {
 
     /** Totals of an iteration. Unlike elapsed time, CPU time holds on a shared core. */
