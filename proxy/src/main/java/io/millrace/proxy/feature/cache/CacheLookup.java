@@ -296,7 +296,8 @@ final class CacheLookup implements Interception.Handler {
             int status = arrived.backendStatus();
             CacheOutcome outcome = status == 304 ? CacheOutcome.REVALIDATED : CacheOutcome.MISS;
             String suffix = arrived.stored() ? "; stored" : "";
-            serve(opened, outcome, forwarded(status) + ttl(arrived.response()) + suffix, arrived.age());
+            long ttl = ttlSeconds(arrived.response(), client.worker().nowNanos());
+            serve(opened, outcome, new CacheHeaders(forwarded(status), ttl, suffix, arrived.age()));
         } else if (tryCoverError(result)) {
             return;
         } else if (result instanceof FillEvent.Failed failed) {
@@ -350,14 +351,17 @@ final class CacheLookup implements Interception.Handler {
     private boolean tryServe(StoredResponse response, CacheOutcome outcome, String cacheStatus, String suffix) {
         StoredSender opened = StoredSender.open(client, response);
         if (opened != null) {
-            long age = TimeUnit.NANOSECONDS.toSeconds(
-                    response.ageNanos(client.worker().nowNanos()));
-            serve(opened, outcome, cacheStatus + ttl(response) + suffix, Long.toString(age));
+            long nowNanos = client.worker().nowNanos();
+            long age = TimeUnit.NANOSECONDS.toSeconds(response.ageNanos(nowNanos));
+            serve(
+                    opened,
+                    outcome,
+                    new CacheHeaders(cacheStatus, ttlSeconds(response, nowNanos), suffix, Long.toString(age)));
         }
         return opened != null;
     }
 
-    private void serve(StoredSender opened, CacheOutcome outcome, String cacheStatus, @Nullable String age) {
+    private void serve(StoredSender opened, CacheOutcome outcome, CacheHeaders added) {
         sender = opened;
         count(outcome);
         if (outcome == CacheOutcome.STALE_ON_ERROR) {
@@ -370,12 +374,11 @@ final class CacheLookup implements Interception.Handler {
         if (outcome != CacheOutcome.MISS && outcome != CacheOutcome.REVALIDATED) {
             pool.counters().cacheServed().increment();
         }
-        opened.start(cacheStatus, age, outcome == CacheOutcome.MISS ? null : store.counters.servedBytes);
+        opened.start(added, outcome == CacheOutcome.MISS ? null : store.counters.servedBytes);
     }
 
-    private String ttl(StoredResponse response) {
-        return "; ttl="
-                + Math.floorDiv(response.leftNanos(config, client.worker().nowNanos()), TimeUnit.SECONDS.toNanos(1));
+    private long ttlSeconds(StoredResponse response, long nowNanos) {
+        return Math.floorDiv(response.leftNanos(config, nowNanos), TimeUnit.SECONDS.toNanos(1));
     }
 
     private void fail(Failure failure) {

@@ -67,10 +67,9 @@ final class StoredSender {
     /**
      * Sends the response, or what the client's conditions and range leave of it.
      *
-     * @param age the value of Age; null for none
      * @param bytesCounter counts the body; null if the backend has sent it for this client
      */
-    void start(String cacheStatus, @Nullable String age, @Nullable LongAdder bytesCounter) {
+    void start(CacheHeaders added, @Nullable LongAdder bytesCounter) {
         servedBytes = bytesCounter;
         resumesStall = bytesCounter != null;
         resumesCut = bytesCounter != null;
@@ -78,12 +77,37 @@ final class StoredSender {
         long length = response.body.length();
         boolean notModified = Conditions.notModified(request, response);
         ByteRange range = notModified ? null : Conditions.range(request, response, length);
+        if (notModified || range != null) {
+            buildHead(notModified, range, length, added);
+        } else {
+            reuseHead(length, added);
+        }
+        remaining = length < 0 ? Long.MAX_VALUE : length;
+        if (range != null) {
+            Objects.requireNonNull(reader).skip(range.start());
+            remaining = range.length();
+        }
+        if (client.sendHead()) {
+            ready = true;
+            resume();
+        }
+    }
+
+    private void reuseHead(long length, CacheHeaders added) {
+        RecentHeads heads = RecentHeads.of(client.worker());
+        ResponseHead recent = heads.find(response, length, added);
+        if (recent == null) {
+            heads.put(response, added, buildHead(false, null, length, added));
+        } else {
+            client.copyHead(recent);
+        }
+    }
+
+    private ResponseHead buildHead(boolean notModified, @Nullable ByteRange range, long length, CacheHeaders added) {
         int status = notModified ? 304 : range == null ? response.status : range.length() == 0 ? 416 : 206;
         long sentLength = range == null ? length : range.length();
-
-        String last = (sentLength < 0 || notModified ? "" : "Content-Length: " + sentLength + "\r\n")
-                + (age == null ? "" : "Age: " + age + "\r\n")
-                + "Cache-Status: " + cacheStatus + "\r\n\r\n";
+        String last = (sentLength < 0 || notModified ? "" : "Content-Length: " + sentLength + "\r\n") + added.lines()
+                + "\r\n";
         // A 416 with the stored headers could be cached by the client in place of the response.
         byte[] headers = status == 416 ? ("Date: " + HttpDate.now() + "\r\n").getBytes(ISO_8859_1) : response.headers;
         ResponseHead head =
@@ -97,13 +121,8 @@ final class StoredSender {
         }
         if (range != null) {
             head.add(CONTENT_RANGE, range.contentRange(length));
-            Objects.requireNonNull(reader).skip(range.start());
         }
-        remaining = sentLength < 0 ? Long.MAX_VALUE : sentLength;
-        if (client.sendHead()) {
-            ready = true;
-            resume();
-        }
+        return head;
     }
 
     private static byte[] statusLine(int status) {

@@ -215,6 +215,11 @@ public final class Interception {
         return head;
     }
 
+    /** In place of {@link #parseHead}, takes a copy of a head that it has returned before. */
+    public void copyHead(ResponseHead parsed) {
+        response = parsed.copyTo(http.takeResponseHead());
+    }
+
     /** Sends the head of {@link #parseHead}. Returns whether the body is to follow; if not, the request is over. */
     public boolean sendHead() {
         ResponseHead head = requireNonNull(response);

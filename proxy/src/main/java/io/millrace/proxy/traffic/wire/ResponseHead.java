@@ -34,7 +34,11 @@ public final class ResponseHead extends Head {
 
     /** A copy of this COMPLETE head, with its edits, that belongs to no pool. */
     public ResponseHead copy() {
-        ResponseHead copy = new ResponseHead(this);
+        return copyTo(new ResponseHead(this));
+    }
+
+    /** Makes {@code copy} equal to this COMPLETE head, and returns it. */
+    public ResponseHead copyTo(ResponseHead copy) {
         copy.copyFrom(this);
         copy.status = status;
         copy.reasonStart = reasonStart;

@@ -60,6 +60,22 @@ final class CacheIT {
         return Stream.of(lines(cell)).map(line -> line + "\r\n").collect(Collectors.joining());
     }
 
+    @Test
+    void repeatedHitsKeepTheirOwnHeadersAmongManyResponsesOfOneSize() throws IOException {
+        EachVersion version = EachVersion.HTTP_1;
+        for (int page = 0; page < 70; page++) {
+            site.respond("one", FRESH + "X-Page: " + page + "\r\n");
+            version.get(site.node, path + "/" + page);
+        }
+        for (int hit = 0; hit < 140; hit++) {
+            String target = path + "/" + hit / 2;
+            assertThat(version.get(site.node, target, "x-who", "user" + hit).headers())
+                    .containsEntry("x-page", Integer.toString(hit / 2))
+                    .containsEntry("x-asked", target + " user" + hit);
+        }
+        assertThat(site.requests).hasSize(70);
+    }
+
     @ParameterizedTest
     @EnumSource(EachVersion.class)
     void servesAHitWithTheEditsOfItsOwnRequest(EachVersion version) throws IOException {
