@@ -23,6 +23,9 @@ public final class SocketMemory {
 
     private static final long REDUCED_BYTES_PER_MICRO = 250;
 
+    /** Beyond this, a larger buffer saves no more system calls. */
+    private static final long MAX_FAST_BYTES = 4 << 20;
+
     private final LongSupplier budgetBytes;
     private final AtomicLong admittedBytes = new AtomicLong();
     private final AtomicLong excessBytes = new AtomicLong();
@@ -55,6 +58,17 @@ public final class SocketMemory {
     /** Whether buffers must stay small, even if that costs some speed. */
     public boolean isShort() {
         return usedBytes() > budgetBytes.getAsLong() / 2;
+    }
+
+    /**
+     * The buffer size that a transfer earns by its speed, so that each system call moves much. It is a power of two, and
+     * therefore seldom changes.
+     *
+     * @param recentBytes its traffic of about the last second
+     */
+    public long fastTransferBytes(long recentBytes) {
+        long allowed = isShort() ? 0 : Math.min(MAX_FAST_BYTES, budgetBytes.getAsLong() / 128);
+        return Long.highestOneBit(Math.min(recentBytes / 4, allowed));
     }
 
     /** The size from which a receive buffer stops growing. The kernel's last step may have gone well beyond it. */

@@ -21,6 +21,10 @@ final class EpollInput {
      * that only a read that finds nothing shows that the socket is empty.
      *
      * A read that was too long for one turn goes on in the next round of events, and not before.
+     *
+     * While input waits unread, as behind a full sink, each further packet would wake the worker for nothing. So the first such
+     * event turns them off, until a read finds the socket empty. Urgent data is not reported meanwhile, so only an event that
+     * includes input can show that FIN is alone.
      */
     static final int URGENT_DATA = 0x2;
 
@@ -86,11 +90,14 @@ final class EpollInput {
      * @param mayBeOlder whether it may be about an older socket with this descriptor
      */
     void announced(int events, boolean mayBeOlder) {
-        ready = true;
         urgentData |= (events & URGENT_DATA) != 0;
         readToTheEnd |= (events & READ_TO_THE_END) != 0;
         errorAnnounced |= (events & Native.EPOLLERR) != 0;
-        finAlone = (events & FIN_OR_WORSE) == Native.EPOLLRDHUP && !mayBeOlder;
+        finAlone = (events & FIN_OR_WORSE) == Native.EPOLLRDHUP && (events & Native.EPOLLIN) != 0 && !mayBeOlder;
+        if (ready && !readToTheEnd && !waitsForRound) {
+            socket.askForInput(false);
+        }
+        ready = true;
     }
 
     /** Whether input is wanted, and there may be some. */
@@ -195,6 +202,9 @@ final class EpollInput {
             moreMayFollow = got == atMost || urgentData && got > 0;
             ready = moreMayFollow || readToTheEnd;
             allRead = finAlone && got > 0 && got < atMost && !urgentData;
+            if (!moreMayFollow) {
+                socket.askForInput(true);
+            }
             return got;
         } catch (IOException | NotYetConnectedException e) {
             breakOff(e);
@@ -324,6 +334,7 @@ final class EpollInput {
 
     void nothingToTake() {
         ready = false;
+        socket.askForInput(true);
     }
 
     /** Whether only a read that finds nothing shows that there is nothing. */

@@ -32,6 +32,9 @@ final class EpollOutput {
 
     private byte needlessRoomEvents;
     private byte sends;
+    /** What is left of the last {@link EpollShare#spareBytes}. */
+    private int spareBytes;
+
     private boolean wroteMuch;
     private boolean saidFull;
     private boolean awaitsSent;
@@ -62,7 +65,7 @@ final class EpollOutput {
         }
         int sent = 0;
         if (nothingUnsent()) {
-            wroteMuch |= bytes >= LARGE_BYTES;
+            noteWrite(bytes);
             sent = trySend(source, bytes, moreFollows);
             source.skipBytes(sent);
         }
@@ -122,7 +125,7 @@ final class EpollOutput {
             share.vector.clear();
             share.vector.add(head, head.readerIndex(), headBytes);
             share.vector.add(source, source.readerIndex(), bytes);
-            wroteMuch |= headBytes + bytes >= LARGE_BYTES;
+            noteWrite(headBytes + bytes);
             noteSend();
             sent = endFollows
                     ? descriptor().sendBeforeEnd(share.vector)
@@ -227,13 +230,19 @@ final class EpollOutput {
         return !saidFull;
     }
 
+    private void noteWrite(int bytes) {
+        spareBytes = Math.max(-1, spareBytes - bytes);
+        wroteMuch |= bytes >= LARGE_BYTES && spareBytes < 0;
+    }
+
     /** Whether the kernel has no room for as much again as it has just taken; then it is to tell when it has. */
     private boolean fullAfterMuch() {
         if (!wroteMuch || saidFull || ended()) {
             return false;
         }
         wroteMuch = false;
-        if (share.hasRoom(descriptor(), socket.untransmittedLimitBytes())) {
+        spareBytes = share.spareBytes(descriptor(), socket.untransmittedLimitBytes());
+        if (spareBytes >= 0) {
             return false;
         }
         needlessRoomEvents = 0;
@@ -393,6 +402,10 @@ final class EpollOutput {
 
     SocketDescriptor descriptor() {
         return socket.descriptor();
+    }
+
+    int untransmittedLimitBytes() {
+        return socket.untransmittedLimitBytes();
     }
 
     void spliceOver() {

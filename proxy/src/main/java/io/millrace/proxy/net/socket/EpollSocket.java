@@ -45,6 +45,8 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     static final int HUNG_UP = 0x10;
     private static final int ENDING = Native.EPOLLRDHUP | Native.EPOLLERR | HUNG_UP;
 
+    private static final EpollIoOps END = EpollIoOps.valueOf(Native.EPOLLRDHUP | Native.EPOLLET);
+    private static final EpollIoOps END_AND_ROOM = END.with(EpollIoOps.EPOLLOUT);
     private static final EpollIoOps INPUT =
             EpollIoOps.valueOf(Native.EPOLLIN | Native.EPOLLRDHUP | EpollInput.URGENT_DATA | Native.EPOLLET);
     private static final EpollIoOps INPUT_AND_ROOM = INPUT.with(EpollIoOps.EPOLLOUT);
@@ -75,6 +77,7 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     private boolean begun;
     private boolean failed;
     private boolean roomAsked;
+    private boolean inputAsked = true;
     private boolean adopted;
     private boolean unix;
 
@@ -351,14 +354,30 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
     void askForRoom(boolean wanted) {
         if (roomAsked != wanted) {
             roomAsked = wanted;
-            registration.submit(wanted ? INPUT_AND_ROOM : INPUT);
+            submitInterest();
         }
     }
 
     /** As {@link #askForRoom}, where the kernel may have said so before and would not again. */
     void askForRoomAnew() {
         roomAsked = true;
-        registration.submit(INPUT_AND_ROOM);
+        submitInterest();
+    }
+
+    /** Turns the events for new input on or off. When they are turned on, the kernel reports what has come meanwhile. */
+    void askForInput(boolean wanted) {
+        if (inputAsked != wanted) {
+            inputAsked = wanted;
+            submitInterest();
+        }
+    }
+
+    private void submitInterest() {
+        if (inputAsked) {
+            registration.submit(roomAsked ? INPUT_AND_ROOM : INPUT);
+        } else {
+            registration.submit(roomAsked ? END_AND_ROOM : END);
+        }
     }
 
     // ---- input and output -----------------------------------------------------------------------------------------

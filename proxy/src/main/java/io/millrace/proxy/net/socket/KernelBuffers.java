@@ -48,6 +48,10 @@ final class KernelBuffers extends Deadline {
     private long heldBytes;
     private long progressMark;
     private long progressNanos;
+    /** The socket's traffic, halved after each {@link #SAMPLE_NANOS}. */
+    private long recentBytes;
+
+    private long halvedNanos;
     private int receiveBufferBytes;
     private int inFlightBytes;
     private int untransmittedLimitBytes;
@@ -71,8 +75,9 @@ final class KernelBuffers extends Deadline {
     }
 
     /** Follows writes. One round trip's worth of waiting data keeps a fast link busy. */
-    void limitSendQueue() {
-        int wanted = Math.max(MIN_UNTRANSMITTED_BYTES, memory().isShort() ? 0 : inFlightBytes);
+    void limitSendQueue(int sentBytes) {
+        int needed = Math.max(MIN_UNTRANSMITTED_BYTES, memory().isShort() ? 0 : inFlightBytes);
+        int wanted = Math.max(needed, countTraffic(sentBytes));
         if (wanted != untransmittedLimitBytes) {
             untransmittedLimitBytes = wanted;
             try {
@@ -81,6 +86,14 @@ final class KernelBuffers extends Deadline {
                 logUnsupported(e);
             }
         }
+    }
+
+    /** Returns the buffer size that the socket's speed has earned. */
+    private int countTraffic(int bytes) {
+        long periods = (worker.ranNanos() - halvedNanos) / SAMPLE_NANOS;
+        halvedNanos += periods * SAMPLE_NANOS;
+        recentBytes = (recentBytes >> Math.min(periods, Long.SIZE - 1)) + bytes;
+        return (int) memory().fastTransferBytes(recentBytes);
     }
 
     /** Measures the buffers from now on, until they are nearly empty. */
@@ -93,7 +106,7 @@ final class KernelBuffers extends Deadline {
     }
 
     /** Follows reads, because that is when the kernel enlarges the buffer. */
-    void limitReceiveBuffer() {
+    void limitReceiveBuffer(int receivedBytes) {
         try {
             if (roundTripMicros == 0) {
                 roundTripMicros = Math.max(1, info.roundTripMicros(socket));
@@ -105,7 +118,8 @@ final class KernelBuffers extends Deadline {
                 receiveBufferBytes = info.receiveBufferBytes();
                 hold(heldBytes + Math.max(0, grownBytes));
             }
-            int wanted = receiveBufferBytes < memory().receiveLimitBytes(roundTripMicros) ? 0 : SOCK_RCVBUF_LOCK;
+            long limitBytes = Math.max(memory().receiveLimitBytes(roundTripMicros), countTraffic(receivedBytes));
+            int wanted = receiveBufferBytes < limitBytes ? 0 : SOCK_RCVBUF_LOCK;
             if (wanted != lock) {
                 lock = wanted;
                 socket.setIntOpt(SocketInfo.SOL_SOCKET, SO_BUF_LOCK, wanted);

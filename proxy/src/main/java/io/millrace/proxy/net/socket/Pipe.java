@@ -15,7 +15,7 @@ final class Pipe {
     private final FileDescriptor out;
     private final FileDescriptor in;
     private long bytes;
-    private boolean large;
+    private int grownBytes;
 
     private Pipe(FileDescriptor out, FileDescriptor in) {
         this.out = out;
@@ -29,16 +29,21 @@ final class Pipe {
 
     /** Gives it room for {@code most} bytes while it is empty. Returns whether that could be tried: a kernel that refuses leaves it as it is. */
     boolean tryGrow(int most) {
-        large = SystemCall.tryPrepare();
-        if (large) {
+        if (SystemCall.tryPrepare()) {
             SystemCall.FCNTL.make(in.intValue(), F_SETPIPE_SZ, most, 0);
+            grownBytes = most;
         }
-        return large;
+        return grownBytes == most;
+    }
+
+    /** The room that it was last given; 0 if it has the 64 KiB that it was made with. */
+    int grownBytes() {
+        return grownBytes;
     }
 
     /** Whether it has been given more room than it was made with. */
     boolean large() {
-        return large;
+        return grownBytes > 0;
     }
 
     /** What is inside. */

@@ -21,18 +21,13 @@ final class Pipes extends Deadline {
 
     private static final int IDLE = 8;
 
-    /**
-     * The room of a large pipe; one is made with 64 KiB. Why: each pull costs two system calls, word to the sender that there is room again, and
-     * a turn. Why not more: a pull holds up all other connections, by some 20 us for each 64 KiB.
-     */
-    private static final int LARGE_BYTES = 256 * 1024;
-
-    /**
-     * Large pipes at once. Each blocked reader holds one, which leaves small ones to the fast readers. With many processors
-     * a worker gets fewer, because the kernel limits the size of all pipes of a user.
-     */
-    static final int MOST_LARGE =
-            Math.max(4, Math.min(32, 64 / Runtime.getRuntime().availableProcessors()));
+    /** What a pull may take at least. Each costs two system calls, a window update and a turn. */
+    static final int LARGE_BYTES = 256 * 1024;
+    /** The default of fs.pipe-max-size. A pull of this size holds up the other connections for about 200 us. */
+    static final int LARGEST_BYTES = 1024 * 1024;
+    /** The room of a worker's enlarged pipes together. By default, the kernel allows 64 MiB for all pipes of a user. */
+    static final int MOST_GROWN_BYTES =
+            LARGEST_BYTES * Math.max(1, Math.min(16, 32 / Runtime.getRuntime().availableProcessors()));
 
     /** Long enough for the next answer of a busy connection, short enough that a worker at rest holds none. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -40,17 +35,18 @@ final class Pipes extends Deadline {
     private final Worker worker;
     private final ArrayDeque<Pipe> idle = new ArrayDeque<>(IDLE);
     private int open;
-    private int large;
+    private int grownBytes;
 
     Pipes(Worker worker) {
         this.worker = worker;
     }
 
-    /** An empty pipe, or null when there are too many, or no descriptor is left. */
-    Pipe takeOrNull() {
+    /** An empty pipe, if possible with room for {@code bytes}, a power of two. Null when there are too many, or no descriptor is left. */
+    Pipe takeOrNull(int bytes) {
         Pipe pipe = idle.isEmpty() ? openOrNull() : idle.removeLast();
-        if (pipe != null && !pipe.large() && large < MOST_LARGE && pipe.tryGrow(LARGE_BYTES)) {
-            large++;
+        int growth = pipe == null ? 0 : bytes - pipe.grownBytes();
+        if (growth > 0 && grownBytes + growth <= MOST_GROWN_BYTES && pipe.tryGrow(bytes)) {
+            grownBytes += growth;
         }
         return pipe;
     }
@@ -88,7 +84,7 @@ final class Pipes extends Deadline {
 
     private void close(Pipe pipe) {
         open--;
-        large -= pipe.large() ? 1 : 0;
+        grownBytes -= pipe.grownBytes();
         pipe.close();
     }
 

@@ -19,7 +19,6 @@ final class Splice {
      * one of these was announced, the splice is over and the source finds out by reading. When the sink goes away, what is still in the pipe is told by the
      * source as data, so that the source's place in its stream stays known.
      */
-    private static final int BYTES_PER_PULL = 1 << 20;
 
     /** Two system calls for each pull, and the one that finds nothing more, pay from about here on. */
     private static final long SCANT_BYTES = 8 * 1024;
@@ -110,7 +109,7 @@ final class Splice {
             }
         }
         if (pipe == null) {
-            pipe = source.pipes().takeOrNull();
+            pipe = source.pipes().takeOrNull(pullBytes());
         }
         if (pipe == null || !pull()) {
             end();
@@ -125,10 +124,16 @@ final class Splice {
         return false;
     }
 
+    /** Only a sink with a long send queue gets large pulls, so that a slow client holds little in its pipe. */
+    private int pullBytes() {
+        int queueBytes = Integer.highestOneBit(sink.untransmittedLimitBytes());
+        return Math.max(Pipes.LARGE_BYTES, Math.min(queueBytes, Pipes.LARGEST_BYTES));
+    }
+
     /** Whether pulling goes on; not when the input has ended, or may have. */
     private boolean pull() {
         try {
-            return pipe.fill(source.descriptor(), Math.min(left, BYTES_PER_PULL)) > 0 || !source.readToTheEnd();
+            return pipe.fill(source.descriptor(), Math.min(left, pullBytes())) > 0 || !source.readToTheEnd();
         } catch (IOException e) {
             source.breakOff(e);
             return false;

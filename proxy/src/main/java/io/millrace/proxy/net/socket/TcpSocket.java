@@ -86,10 +86,10 @@ public abstract class TcpSocket implements Carrier {
         }
         uncheckedSentBytes += (int) bytes;
         if (uncheckedSentBytes >= KernelBuffers.CHECK_BYTES) {
-            uncheckedSentBytes = 0;
             if (watchKernelBuffers()) {
-                kernelBuffers.limitSendQueue();
+                kernelBuffers.limitSendQueue(uncheckedSentBytes);
             }
+            uncheckedSentBytes = 0;
         }
     }
 
@@ -99,10 +99,10 @@ public abstract class TcpSocket implements Carrier {
         }
         uncheckedReceivedBytes += (int) bytes;
         if (uncheckedReceivedBytes >= KernelBuffers.CHECK_BYTES) {
-            uncheckedReceivedBytes = 0;
             if (watchKernelBuffers()) {
-                kernelBuffers.limitReceiveBuffer();
+                kernelBuffers.limitReceiveBuffer(uncheckedReceivedBytes);
             }
+            uncheckedReceivedBytes = 0;
         }
     }
 
@@ -227,12 +227,6 @@ public abstract class TcpSocket implements Carrier {
         write(source, source.readableBytes());
         flush();
     }
-
-    /**
-     * Starts or ends a run of writes that may leave in one system call. Nothing but this socket's writes and {@link
-     * #writable} may happen on the worker in between.
-     */
-    public void batchWrites(boolean begins) {}
 
     /** Whether more may be written; if not, {@link SocketHandler#onWritable} follows. */
     public abstract boolean writable();

@@ -10,7 +10,8 @@ final class TlsOutput {
 
     /*
      * What is written is gathered until it is flushed or fills a record, so that a message costs one record and one write below.
-     * What fills records by itself is encrypted where it is, and all that one call makes leaves with one write below.
+     * What fills records by itself is encrypted where it is, and leaves at once. The records of smaller writes collect in the
+     * worker's buffer until the flush, or until another socket needs that buffer, so that several HTTP/2 frames cost one write below.
      *
      * Answers of TLS itself wait while the peer does not take what there is for it already: it must not be able to pile them up.
      */
@@ -21,7 +22,7 @@ final class TlsOutput {
     private final TlsShare share;
     private Records records;
     private ByteBuf gathered;
-    private boolean batching;
+
     private boolean ended;
     private boolean broken;
     private boolean endsWhenSent;
@@ -57,25 +58,19 @@ final class TlsOutput {
         } else if (gatheredBytes() + headBytes + (long) bytes < TlsShare.RECORD_BYTES) {
             gather(head, headBytes);
             gather(source, bytes);
-        } else if (batching) {
-            encryptThrough(head, headBytes);
-            encryptThrough(source, bytes);
         } else {
-            share.cipher.clear();
             encryptThrough(head, headBytes);
             encryptThrough(source, bytes);
-            encryptGathered();
-            send(share.cipher);
+            if (bytes > TlsShare.RECORD_BYTES) {
+                sendAll();
+            }
         }
     }
 
-    /** As {@link TlsSocket#batchWrites}: full records collect in the worker's buffer, and the rest stays gathered. */
-    void batch(boolean begins) {
-        batching = begins;
-        if (begins) {
-            share.cipher.clear();
-        } else {
-            send(share.cipher);
+    private void sendAll() {
+        encryptGathered();
+        if (share.cipherBytes(this) > 0) {
+            send(share.cipher(this));
         }
     }
 
@@ -118,7 +113,7 @@ final class TlsOutput {
     }
 
     private void encrypt(ByteBuf source, int bytes) {
-        ByteBuf out = share.cipher;
+        ByteBuf out = share.cipher(this);
         int left = bytes;
         try {
             while (left > 0) {
@@ -141,20 +136,38 @@ final class TlsOutput {
         }
     }
 
+    /** The worker's buffer for records, after those in it have been sent. */
+    ByteBuf emptyCipher() {
+        ByteBuf out = share.cipher(this);
+        send(out);
+        return out;
+    }
+
+    /** Sends its records because another socket needs the buffer. A failure must not reach that one. */
+    void vacate(ByteBuf out) {
+        try {
+            send(out);
+        } catch (OutOfMemoryError noBuffer) {
+            breakOff();
+            socket.outputFailed();
+        }
+    }
+
     /** Has the socket below send what {@code out} holds. */
     void send(ByteBuf out) {
-        if (out.isReadable()) {
-            lower.write(out, out.readableBytes());
+        try {
+            if (out.isReadable()) {
+                lower.write(out, out.readableBytes());
+            }
+        } finally {
+            out.clear();
         }
-        out.clear();
     }
 
     /** Encrypts {@code source} where it is, unless it shares a record with earlier writes. */
     void writeAndFlush(ByteBuf source) {
-        if (gathered == null && !batching && records != null && !ended() && TlsInput.isDirect(source)) {
-            share.cipher.clear();
+        if (gathered == null && records != null && !ended() && TlsInput.isDirect(source)) {
             encrypt(source, source.readableBytes());
-            send(share.cipher);
         } else {
             write(source, source.readableBytes());
         }
@@ -162,11 +175,7 @@ final class TlsOutput {
     }
 
     void flush() {
-        if (gathered != null && records != null) {
-            share.cipher.clear();
-            encryptGathered();
-            send(share.cipher);
-        }
+        sendAll();
         lower.flush();
     }
 
@@ -177,8 +186,9 @@ final class TlsOutput {
      */
     void sendDue(boolean last) {
         if (last || lower.unsentBytes() < DUE_WAITS_BEHIND_BYTES) {
-            records.takeDue(share.cipher.clear());
-            send(share.cipher);
+            ByteBuf out = emptyCipher();
+            records.takeDue(out);
+            send(out);
             lower.flush();
         }
     }
@@ -205,8 +215,9 @@ final class TlsOutput {
 
     /** Sends close_notify. */
     void sayEnd() {
-        records.end(share.cipher.clear());
-        send(share.cipher);
+        ByteBuf out = emptyCipher();
+        records.end(out);
+        send(out);
         lower.flush();
     }
 
@@ -223,6 +234,7 @@ final class TlsOutput {
     /** Nothing more leaves; forgets what is gathered. */
     void breakOff() {
         broken = true;
+        share.forget(this);
         if (gathered != null) {
             share.giveBack(gathered);
             gathered = null;

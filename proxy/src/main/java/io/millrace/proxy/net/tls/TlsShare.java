@@ -24,8 +24,10 @@ final class TlsShare implements AutoCloseable {
     /** The buffer that is lent to the handlers. */
     final ByteBuf plain;
 
-    /** On its way from the engine to the socket below, within one call. */
-    final ByteBuf cipher;
+    /** Records on their way to the socket below {@link #cipherUser}. */
+    private final ByteBuf cipher;
+
+    private TlsOutput cipherUser;
 
     private final ByteBufAllocator allocator;
     private final ArrayDeque<ByteBuf> spare = new ArrayDeque<>(MOST_SPARE);
@@ -39,6 +41,30 @@ final class TlsShare implements AutoCloseable {
 
     static TlsShare of(Worker worker) {
         return worker.shared(TlsShare.class, TlsShare::new);
+    }
+
+    /** The buffer for outgoing records, with those that {@code user} has left in it. Another socket's are sent first. */
+    ByteBuf cipher(TlsOutput user) {
+        if (cipherUser != user) {
+            if (cipher.isReadable()) {
+                cipherUser.vacate(cipher);
+            }
+            cipherUser = user;
+        }
+        return cipher;
+    }
+
+    /** The bytes that {@code user} has left in {@link #cipher}. */
+    int cipherBytes(TlsOutput user) {
+        return cipherUser == user ? cipher.readableBytes() : 0;
+    }
+
+    /** Drops those bytes, and the reference to their connection. */
+    void forget(TlsOutput user) {
+        if (cipherUser == user) {
+            cipherUser = null;
+            cipher.clear();
+        }
     }
 
     /** An empty buffer for one record's data. Ownership: the caller's, until {@link #giveBack}. */

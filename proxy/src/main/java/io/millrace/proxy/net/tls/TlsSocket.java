@@ -149,7 +149,7 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
 
     /** Returns whether the handshake is done. */
     private boolean takeSteps() throws SSLException {
-        ByteBuf out = share.cipher.clear();
+        ByteBuf out = output.emptyCipher();
         Handshake.Next next = Handshake.Next.STEP;
         try {
             while (next == Handshake.Next.STEP) {
@@ -449,11 +449,6 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
     }
 
     @Override
-    public void batchWrites(boolean begins) {
-        output.batch(begins);
-    }
-
-    @Override
     public void flush() {
         output.flush();
     }
@@ -470,7 +465,7 @@ public final class TlsSocket extends TcpSocket implements SocketHandler, Runnabl
 
     @Override
     public long unsentBytes() {
-        return output.gatheredBytes() + lower.unsentBytes();
+        return output.gatheredBytes() + share.cipherBytes(output) + lower.unsentBytes();
     }
 
     @Override

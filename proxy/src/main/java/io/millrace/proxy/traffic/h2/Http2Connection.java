@@ -245,6 +245,7 @@ public final class Http2Connection implements SocketHandler {
 
     @Override
     public void onTurnEnd() {
+        output.flushIfBegun();
         pauseIfUntaken();
         boolean awaited = !paused && (frames.withinBlock() || reader.withinHeaders());
         if (!awaited) {

@@ -108,6 +108,13 @@ final class Http2Output {
         }
     }
 
+    /** Flushes if the socket has a part already, which TLS would otherwise send in a write of its own. */
+    void flushIfBegun() {
+        if (unflushed) {
+            flushNow();
+        }
+    }
+
     /** Lets all that is gathered leave. */
     void flushNow() {
         flushScheduled = false;
@@ -233,23 +240,11 @@ final class Http2Output {
         }
         int left = bytes;
         if (stream.unsent == null && mayGoFirst(stream)) {
-            left = bytes > FrameType.MAX_FRAME_BYTES
-                    ? writeBatch(stream, source, bytes)
-                    : writeFrames(stream, source, bytes);
+            left = writeFrames(stream, source, bytes);
         }
         if (left > 0) {
             keep(stream, source, left);
             enqueue(stream);
-        }
-    }
-
-    /** Several frames cost one system call, not one each. */
-    private int writeBatch(Http2Stream stream, ByteBuf source, int bytes) {
-        socket.batchWrites(true);
-        try {
-            return writeFrames(stream, source, bytes);
-        } finally {
-            socket.batchWrites(false);
         }
     }
 

@@ -6,6 +6,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class SocketMemoryTest {
+    @ParameterizedTest
+    @CsvSource({
+        // budget, use and recent traffic in MiB; buffer in KiB
+        "2048, 0,    1,    256",
+        "2048, 0,    7,    1024",
+        "2048, 0,    1000, 4096",
+        "32,   0,    1000, 256",
+        "2048, 1025, 1000, 0"
+    })
+    void speedEarnsALargerBufferWhileTheBudgetHasRoom(long budgetMib, long usedMib, long recentMib, long bufferKib) {
+        SocketMemory memory = new SocketMemory(() -> budgetMib << 20);
+        memory.add(false, usedMib << 20);
+
+        assertThat(memory.fastTransferBytes(recentMib << 20)).isEqualTo(bufferKib << 10);
+    }
 
     @ParameterizedTest
     @CsvSource({

@@ -13,6 +13,7 @@ import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.Native;
 import io.netty.channel.unix.FileDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,13 +23,20 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is special about sockets that are their descriptors. */
 @Timeout(30)
@@ -109,6 +117,56 @@ class EpollSocketIT {
             });
         }
         listening.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void inputBehindUnreadInputCausesNoEventAndIsNotLost(boolean endsWhilePaused) throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            EpollSocket socket = connectTo(server);
+            Recorder events = new Recorder();
+            socket.handler(events);
+            try (Socket peer = server.accept()) {
+                peer.setTcpNoDelay(true);
+                int sent = 0;
+                for (; watchesInput(socket); sent++) {
+                    assertThat(sent).as("packets that woke the worker").isLessThan(1000);
+                    peer.getOutputStream().write(1);
+                    onLoop(() -> socket.reading(false));
+                }
+                peer.sendUrgentData(2);
+                peer.getOutputStream().write(new byte[100]);
+                if (endsWhilePaused) {
+                    peer.shutdownOutput();
+                }
+                int paused = sent + 100;
+                onLoop(() -> socket.reading(true));
+                Await.until("all is read", () -> events.dataBytes() == paused);
+                if (!endsWhilePaused) {
+                    peer.getOutputStream().write(3);
+                    Await.until("later input is read", () -> events.dataBytes() == paused + 1);
+                }
+                onLoop(socket::close);
+            }
+        }
+    }
+
+    /** Asks the kernel for the socket's entry in the epoll sets of this process. */
+    private static boolean watchesInput(EpollSocket socket) throws IOException {
+        Pattern entry = Pattern.compile("tfd: +" + socket.fd().intValue() + " events: +(\\p{XDigit}+)");
+        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc/self/fdinfo"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    Matcher found = entry.matcher(Files.readString(descriptor));
+                    if (found.find()) {
+                        return (Long.parseLong(found.group(1), 16) & Native.EPOLLIN) != 0;
+                    }
+                } catch (IOException ignored) {
+                    // Another thread has closed this descriptor.
+                }
+            }
+        }
+        throw new AssertionError("the socket is in no epoll set");
     }
 
     @Test

@@ -53,7 +53,7 @@ final class PipesTest {
     }
 
     private boolean nextIsLarge() {
-        Pipe next = pipes.takeOrNull();
+        Pipe next = pipes.takeOrNull(LARGE_BYTES);
         pipes.giveBack(next);
         return next.large();
     }
@@ -61,9 +61,11 @@ final class PipesTest {
     @Test
     void onlySomeAreLargeAndTheseAreTakenFirst() {
         Await.until("a large one", () -> onLoop(this::nextIsLarge));
-        List<Pipe> taken = onLoop(() ->
-                Stream.generate(pipes::takeOrNull).limit(Pipes.MOST_LARGE + 4).toList());
-        assertThat(taken.stream().filter(Pipe::large)).hasSize(Pipes.MOST_LARGE);
+        int mostLarge = Pipes.MOST_GROWN_BYTES / LARGE_BYTES;
+        List<Pipe> taken = onLoop(() -> Stream.generate(() -> pipes.takeOrNull(LARGE_BYTES))
+                .limit(mostLarge + 4)
+                .toList());
+        assertThat(taken.stream().filter(Pipe::large)).hasSize(mostLarge);
         assertThat(onLoop(() -> {
                     pipes.giveBack(taken.get(0));
                     pipes.giveBack(taken.get(taken.size() - 1));

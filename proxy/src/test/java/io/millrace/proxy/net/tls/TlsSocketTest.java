@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS between two sockets in memory, cut and paused wherever a network could. */
 @Timeout(30)
@@ -176,6 +177,47 @@ class TlsSocketTest {
             case 2, 3, 4 -> side.arrive(1 + random.nextInt(random.nextBoolean() ? 20 : 70_000));
             default -> side.socket.reading(random.nextInt(3) > 0);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void severalFramesLeaveInOneWrite(Kind kind) {
+        shakeHands(kind);
+        byte[] frames = noise(new SplittableRandom(1), 4 * 9000);
+        onLoop(() -> {
+            int writesBefore = wire.server.lower.writes();
+            for (int at = 0; at < frames.length; at += 9000) {
+                write(wire.server.socket, frames, at, 9000);
+            }
+            assertThat(wire.server.socket.unsentBytes()).isGreaterThan(frames.length);
+            wire.server.socket.flush();
+            assertThat(wire.server.lower.writes()).isEqualTo(writesBefore + 1);
+            wire.settle();
+        });
+        assertThat(atClient.data()).isEqualTo(frames);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"waits", "closes", "fails"})
+    void unflushedRecordsNeverReachAnotherSocket(String fate) {
+        shakeHands(new Kind(false, false, false));
+        byte[] record = noise(new SplittableRandom(1), TlsShare.RECORD_BYTES);
+        onLoop(() -> {
+            write(wire.server.socket, record, 0, record.length);
+            if (fate.equals("closes")) {
+                wire.server.socket.close();
+            } else if (fate.equals("fails")) {
+                wire.server.lower.failWrites(new OutOfMemoryError("no buffer"));
+            }
+            write(wire.client.socket, record, 0, 10);
+            wire.client.socket.flush();
+
+            assertThat(wire.client.lower.takeSent()).hasSizeBetween(10, 100);
+            assertThat(wire.client.socket.outputEnded()).isFalse();
+            assertThat(wire.server.socket.outputEnded()).isEqualTo(!fate.equals("waits"));
+            wire.settle();
+        });
+        assertThat(atClient.data()).isEqualTo(fate.equals("waits") ? record : new byte[0]);
     }
 
     @ParameterizedTest
