@@ -34,7 +34,6 @@ final class GuardedServerSocket extends PausingServerSocket {
     static final int HANDSHAKE_MILLIS = 2_000;
 
     private static final int MOST_READY = 64;
-    private static final long LOOK_MILLIS = 200;
 
     private final Supplier<SSLContext> tls;
     private final int silenceMillis;
@@ -70,11 +69,12 @@ final class GuardedServerSocket extends PausingServerSocket {
             door.start();
         }
         try {
-            while (!isClosed()) {
-                Socket next = ready.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-                if (next != null) {
+            if (!isClosed()) {
+                Socket next = ready.take();
+                if (!isClosed()) {
                     return next;
                 }
+                close(next);
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
@@ -157,5 +157,7 @@ final class GuardedServerSocket extends PausingServerSocket {
         for (Socket left = ready.poll(); left != null; left = ready.poll()) {
             left.close();
         }
+        // Ends a waiting accept. An unconnected socket has no file descriptor.
+        ready.offer(new Socket());
     }
 }

@@ -24,7 +24,8 @@ final class Heartbeats extends FD_ALL3 {
         lock.lock();
         try {
             if (!isHeartbeatSenderRunning()) {
-                heartbeat_sender = timer.scheduleWithFixedDelay(this::send, 0, interval, TimeUnit.MILLISECONDS);
+                // Sending only queues, so it runs on the timer's own thread.
+                heartbeat_sender = timer.scheduleWithFixedDelay(this::send, 0, interval, TimeUnit.MILLISECONDS, false);
             }
         } finally {
             lock.unlock();

@@ -2,7 +2,9 @@ package io.millrace.sessionsync.engine;
 
 import io.millrace.sessionsync.cluster.Lane;
 import io.millrace.sessionsync.cluster.Member;
+import io.millrace.sessionsync.gossip.Router;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,6 +26,7 @@ final class Link {
     private volatile long heardAtNanos;
     private volatile boolean heard;
     private volatile boolean writing;
+    private volatile byte[] lastHello = {};
 
     Link(Member self, Member member, IpAddress address, MemberTcp transport, EngineCounters counters) {
         this.member = member;
@@ -70,6 +73,16 @@ final class Link {
         usedAtNanos = System.nanoTime();
     }
 
+    /** Whether a frame equals the node's previous hello, and so only shows that the node is alive. */
+    boolean repeatsHello(byte[] frame) {
+        if (!Router.isHello(frame)) {
+            return false;
+        }
+        boolean same = Arrays.equals(frame, lastHello);
+        lastHello = frame;
+        return same;
+    }
+
     void onHeard() {
         long nowNanos = System.nanoTime();
         usedAtNanos = nowNanos;
@@ -82,13 +95,18 @@ final class Link {
         return heard;
     }
 
+    /** 0 unless it was {@link #heard}. */
+    long silentNanos() {
+        return heard ? System.nanoTime() - heardAtNanos : 0;
+    }
+
     boolean unusedFor(long nanos) {
         return System.nanoTime() - usedAtNanos >= nanos;
     }
 
     /** Frees a blocked writer, and spares a link that returns the wait for TCP's next retransmission. */
     void resetIfSilentFor(long nanos) {
-        if (heard && System.nanoTime() - heardAtNanos >= nanos) {
+        if (silentNanos() >= nanos) {
             heard = false;
             outbox.clear();
             transport.abort(address);

@@ -92,7 +92,11 @@ final class Links implements AutoCloseable {
             link.onHeard();
             byte[] frame = new byte[message.remaining()];
             message.get(frame);
-            mailbox.putFrame(link.member(), frame, 0, frame.length);
+            if (link.repeatsHello(frame)) {
+                mailbox.putHeartbeat(link.member(), frame, System.nanoTime());
+            } else {
+                mailbox.putFrame(link.member(), frame, 0, frame.length);
+            }
         }
     }
 
@@ -102,6 +106,13 @@ final class Links implements AutoCloseable {
         if (link != null && link.heard()) {
             mailbox.putFrame(link.member(), DISCONNECTED, 0, 0);
         }
+    }
+
+    /** How long until a link can have been silent for too long. */
+    long nextSweepInMillis() {
+        long silentNanos =
+                byAddress.values().stream().mapToLong(Link::silentNanos).max().orElse(0);
+        return 1 + TimeUnit.NANOSECONDS.toMillis(Math.max(0, deadNanos - silentNanos));
     }
 
     /** Resets silent links and ends unused ones. It may block. */
@@ -133,6 +144,7 @@ final class Links implements AutoCloseable {
         byAddress.put(address, link);
         byMember.put(member, link);
         contacts = List.copyOf(byMember.keySet());
+        mailbox.wake();
         return link;
     }
 

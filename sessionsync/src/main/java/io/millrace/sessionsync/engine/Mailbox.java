@@ -11,6 +11,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -30,7 +33,7 @@ final class Mailbox {
 
     static final int FRAMES = 1 << 13;
 
-    private record Frame(Member from, byte[] bytes, int offset, int length) {
+    private record Frame(Member from, byte[] bytes, int offset, int length, OptionalLong arrivedNanos) {
         /** What it takes of {@link #BYTES}: short ones so much that {@link #FRAMES} fill the mailbox. */
         int share() {
             return Math.max(length, BYTES / FRAMES);
@@ -45,6 +48,7 @@ final class Mailbox {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition filled = lock.newCondition();
+    private final Semaphore wakeUps = new Semaphore(0);
     /* None is empty; the member that was heard last stands last. */
     private final Map<Member, Pile> piles = new LinkedHashMap<>();
     private final EngineCounters counters;
@@ -59,23 +63,58 @@ final class Mailbox {
         lock.lock();
         try {
             viewOrNull = others;
+            wake();
             filled.signal();
         } finally {
             lock.unlock();
         }
     }
 
+    /** Ends the current or next {@link #sleep}. It takes no lock, and only reads until the next {@link #forgetWakeUps}. */
+    void wake() {
+        if (wakeUps.availablePermits() == 0) {
+            wakeUps.release();
+        }
+    }
+
+    /** Call it before looking for work, so that only later work ends the next sleep. */
+    void forgetWakeUps() {
+        lock.lock();
+        try {
+            wakeUps.drainPermits();
+            if (viewOrNull != null || !piles.isEmpty()) {
+                wake();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether it was woken. */
+    boolean sleep(long nanos) throws InterruptedException {
+        return wakeUps.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+    }
+
     void putFrame(Member from, byte[] array, int offset, int length) {
+        put(new Frame(from, array, offset, length, OptionalLong.empty()));
+        wake();
+    }
+
+    /** Adds a frame that brings no news. It ends no sleep, and is delivered with the time of its arrival. */
+    void putHeartbeat(Member from, byte[] array, long nowNanos) {
+        put(new Frame(from, array, 0, array.length, OptionalLong.of(nowNanos)));
+    }
+
+    private void put(Frame frame) {
         counters.framesReceived.increment();
-        counters.bytesReceived.add(length);
-        Frame frame = new Frame(from, array, offset, length);
+        counters.bytesReceived.add(frame.length());
         lock.lock();
         try {
             if (!makeRoom(frame)) {
                 counters.framesDropped.increment();
                 return;
             }
-            Pile pile = piles.computeIfAbsent(from, member -> new Pile());
+            Pile pile = piles.computeIfAbsent(frame.from(), member -> new Pile());
             pile.frames.add(frame);
             onChange(pile, frame, 1);
             filled.signal();
@@ -141,8 +180,8 @@ final class Mailbox {
     }
 
     private static void tell(ClusterListener listener, Frame frame, LongSupplier wallMillis) {
-        listener.onFrame(
-                frame.from(), frame.bytes(), frame.offset(), frame.length(), System.nanoTime(), wallMillis.getAsLong());
+        long nanos = frame.arrivedNanos().orElseGet(System::nanoTime);
+        listener.onFrame(frame.from(), frame.bytes(), frame.offset(), frame.length(), nanos, wallMillis.getAsLong());
     }
 
     private List<Frame> takeAllBut(List<Member> members) {

@@ -13,6 +13,7 @@ import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.TCP;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.ByteArrayDataInputStream;
@@ -29,7 +30,7 @@ import org.jgroups.util.Util;
  */
 final class MemberTcp extends TCP {
 
-    private static final long SWEEP_MILLIS = 100;
+    private static final short HEARTBEAT = ClassConfigurator.getProtocolId(FD_ALL3.class);
 
     private final ThreadLocal<MessageReader> readers =
             ThreadLocal.withInitial(() -> new MessageReader(new YieldingPace()));
@@ -53,7 +54,15 @@ final class MemberTcp extends TCP {
     public void start() throws Exception {
         super.start();
         if (linksOrNull != null) {
-            timer.scheduleWithFixedDelay(linksOrNull::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+            sweep();
+        }
+    }
+
+    private void sweep() {
+        try {
+            linksOrNull.sweep();
+        } finally {
+            timer.schedule(this::sweep, linksOrNull.nextSweepInMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -122,7 +131,13 @@ final class MemberTcp extends TCP {
     protected void handleSingleMessage(DataInput in, boolean multicast) {
         try {
             Message message = Util.readMessage(in);
-            if (multicast || !unicastDestMismatch(message.getDest())) {
+            if (!multicast && unicastDestMismatch(message.getDest())) {
+                return;
+            }
+            if (message.getHeader(HEARTBEAT) != null && message.getNumHeaders() == 2) {
+                // A heartbeat only sets a flag, which costs less than waking a thread of the pool.
+                passMessageUp(message, true, multicast, true);
+            } else {
                 msg_processing_policy.process(message, message.isFlagSet(Message.Flag.OOB));
             }
         } catch (Exception e) {

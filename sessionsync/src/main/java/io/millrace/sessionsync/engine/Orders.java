@@ -19,8 +19,16 @@ final class Orders {
 
     private final ArrayBlockingQueue<Order> orders = new ArrayBlockingQueue<>(MOST);
 
+    private final Runnable onAdded;
+
+    Orders(Runnable onAdded) {
+        this.onAdded = onAdded;
+    }
+
     boolean add(Order order) {
-        return orders.offer(order);
+        boolean added = orders.offer(order);
+        onAdded.run();
+        return added;
     }
 
     void drain(Replica replica, long nowNanos, long wallMillis) {

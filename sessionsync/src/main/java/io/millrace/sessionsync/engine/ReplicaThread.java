@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread that writes a node's tables of sessions: it turns the replica every {@value #TURN_MILLIS} ms, and hands it at once what
- * the network brought.
+ * the network brought. While the replica is idle, it sleeps until work arrives or gossip is due.
  *
  * <p>Threading: any thread; event loops use what {@link #replica} gives them for theirs.
  * <br>Time: the steady clock of the machine, and a wall clock that only decides conflicts.
@@ -36,8 +36,8 @@ public final class ReplicaThread implements AutoCloseable {
     private static final long TURN_MILLIS = 5;
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(TURN_MILLIS);
 
-    /** Well below the shortest interval of gossip, which takes a longer gap for a pause. */
-    private static final long IDLE_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+    /** The precision of an idle replica's timers. */
+    private static final long IDLE_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long LAST_WORDS_MILLIS = 500;
     private static final long MOST_SECONDS = 30;
@@ -47,7 +47,7 @@ public final class ReplicaThread implements AutoCloseable {
     private final Mailbox mailbox;
     private final EngineCounters counters;
     private final LongSupplier wallMillis;
-    private final Orders orders = new Orders();
+    private final Orders orders;
     private final Thread thread = new Thread(this::run, "millrace-sessions");
     private final CountDownLatch ready = new CountDownLatch(1);
     private volatile boolean closing;
@@ -67,6 +67,8 @@ public final class ReplicaThread implements AutoCloseable {
         this.mailbox = mailbox;
         this.counters = counters;
         this.wallMillis = wallMillis;
+        this.orders = new Orders(mailbox::wake);
+        replica.onWork(mailbox::wake);
         thread.setDaemon(true);
     }
 
@@ -188,22 +190,34 @@ public final class ReplicaThread implements AutoCloseable {
     }
 
     private void run() {
-        long turnAtNanos = System.nanoTime();
+        takeFrames(0, 0);
         while (!closing) {
-            takeFrames(turnAtNanos);
+            boolean wasIdle = replica.idle();
+            if (wasIdle) {
+                mailbox.forgetWakeUps();
+            }
             turn();
-            turnAtNanos = System.nanoTime() + (replica.idle() ? IDLE_TURN_NANOS : TURN_NANOS);
+            takeFrames(wasIdle && replica.idle() && !closing ? sleepNanos() : 0, TURN_NANOS);
         }
         sayLastWords();
     }
 
+    private long sleepNanos() {
+        return routerOrNull == null ? IDLE_TURN_NANOS : Math.min(IDLE_TURN_NANOS, routerOrNull.planSleep());
+    }
+
     /* At least once, and then only until the next turn is due, so that a flood does not keep this node from telling its own. */
-    private void takeFrames(long untilNanos) {
+    private void takeFrames(long sleepNanos, long turnNanos) {
         try {
+            long waitUntilNanos = System.nanoTime() + turnNanos;
+            if (sleepNanos > 0) {
+                mailbox.sleep(sleepNanos);
+            }
+            long untilNanos = System.nanoTime() + turnNanos;
             boolean any;
             do {
                 any = mailbox.take(
-                        routerOrNull == null ? replica : routerOrNull, untilNanos - System.nanoTime(), wallMillis);
+                        routerOrNull == null ? replica : routerOrNull, waitUntilNanos - System.nanoTime(), wallMillis);
             } while (any && untilNanos - System.nanoTime() > 0);
         } catch (InterruptedException hurried) {
             closing = true;
@@ -251,13 +265,14 @@ public final class ReplicaThread implements AutoCloseable {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LAST_WORDS_MILLIS);
         do {
             turn();
-            takeFrames(System.nanoTime() + TURN_NANOS);
+            takeFrames(0, TURN_NANOS);
         } while (System.nanoTime() - endNanos < 0 && state().peers().stream().anyMatch(peer -> peer.lag() > 0));
     }
 
     @Override
     public void close() {
         closing = true;
+        mailbox.wake();
         try {
             thread.join(4 * LAST_WORDS_MILLIS);
         } catch (InterruptedException hurried) {

@@ -37,7 +37,7 @@ final class GossipCodec {
     static final int MAX_NODES = 255;
 
     private static final byte MAGIC = 'G';
-    private static final byte HELLO = 1;
+    static final byte HELLO = 1;
     private static final byte RELAY = 2;
 
     /** An advertisement with the longest name and address, and without links. */

@@ -110,6 +110,15 @@ final class Gossiper {
         return running && topology.state(id, self) == LinkState.SILENT ? LinkState.UNHEARD : LinkState.UP;
     }
 
+    /** When the next hello or timeout is due. */
+    long dueMillis(long nowMillis) {
+        long dueMillis = helloAtMillis;
+        for (Neighbor neighbor : neighbors.values()) {
+            dueMillis = Math.min(dueMillis, neighbor.dueMillis(nowMillis));
+        }
+        return dueMillis;
+    }
+
     /** Sends a hello to every contact if one is due, and tries to connect to the nodes that only others hear. */
     void greet(long nowMillis) {
         if (nowMillis < helloAtMillis && network.contacts().equals(greeted)) {

@@ -38,6 +38,11 @@ final class Neighbor {
         digest = latest;
     }
 
+    /** When its state changes unless a frame comes. */
+    long dueMillis(long nowMillis) {
+        return silent(nowMillis) ? deadAtMillis : Math.min(silentAtMillis, deadAtMillis);
+    }
+
     boolean silent(long nowMillis) {
         return nowMillis >= silentAtMillis;
     }

@@ -64,6 +64,7 @@ public final class Router implements Cluster, ClusterListener {
     private boolean started;
     private long turnAtNanos;
     private long clockNanos;
+    private long sleepNanos;
     private long refreshAtMillis;
     /** When this starting node last had no path to anyone. */
     private long aloneAtMillis;
@@ -105,19 +106,33 @@ public final class Router implements Cluster, ClusterListener {
         return routes;
     }
 
-    /** Checks the links and sends what is due. Call it every few milliseconds. */
+    /** Checks the links and sends what is due. Call it every few milliseconds, or see {@link #planSleep}. */
     public void turn(long nowNanos) {
         long elapsedNanos = started ? nowNanos - turnAtNanos : 0;
         long longestNanos = TimeUnit.MILLISECONDS.toNanos(timing.helloMillis());
         started = true;
         turnAtNanos = nowNanos;
-        clockNanos += Math.min(elapsedNanos, longestNanos);
-        if (elapsedNanos > longestNanos) {
+        boolean paused = elapsedNanos > sleepNanos + longestNanos;
+        sleepNanos = 0;
+        clockNanos += paused ? longestNanos : elapsedNanos;
+        if (paused) {
             gossiper.onPause(now());
         }
         stale |= !joined || !graceUntilMillis.isEmpty() || now() >= refreshAtMillis;
         update(nowNanos);
         routes = new Routes(joined, links, relayed, refused);
+    }
+
+    /** Returns how long the next turn can wait unless news arrives. That wait does not count as a pause of the process. */
+    public long planSleep() {
+        long dueNanos = TimeUnit.MILLISECONDS.toNanos(gossiper.dueMillis(now()));
+        sleepNanos = joined && graceUntilMillis.isEmpty() ? Math.max(0, dueNanos - clockNanos) : 0;
+        return sleepNanos;
+    }
+
+    /** Whether a frame is one of those that nodes send periodically to show their links. */
+    public static boolean isHello(byte[] frame) {
+        return frame.length > 1 && GossipCodec.isGossip(frame[0]) && frame[1] == GossipCodec.HELLO;
     }
 
     @Override
@@ -142,11 +157,13 @@ public final class Router implements Cluster, ClusterListener {
 
     @Override
     public void onFrame(Member from, byte[] bytes, int offset, int length, long nowNanos, long wallMillis) {
+        long sleptNanos = Math.max(0, Math.min(nowNanos - turnAtNanos, sleepNanos));
+        long arrivedMillis = TimeUnit.NANOSECONDS.toMillis(clockNanos + sleptNanos);
         Neighbor neighbor = gossiper.neighbor(from);
         if (neighbor != null && length == 0) {
-            neighbor.onDisconnected(now());
+            neighbor.onDisconnected(arrivedMillis);
         } else if (neighbor != null) {
-            neighbor.onFrame(now());
+            neighbor.onFrame(arrivedMillis);
         }
         if (length == 0) {
             return;
@@ -157,7 +174,7 @@ public final class Router implements Cluster, ClusterListener {
         }
         GossipFrame frame = GossipCodec.decode(bytes, offset, length);
         if (frame instanceof Hello hello) {
-            stale |= gossiper.onHello(from, hello, now());
+            stale |= gossiper.onHello(from, hello, arrivedMillis);
         } else if (frame instanceof Relay relay) {
             onRelay(from, relay, nowNanos, wallMillis);
         } else {

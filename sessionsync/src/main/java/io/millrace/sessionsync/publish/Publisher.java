@@ -50,6 +50,7 @@ public final class Publisher {
     private final long[] ring;
     private final int mask;
     private final int mostBound;
+    private final Runnable onPublished;
     private volatile long refused;
     private volatile boolean wantsUses;
 
@@ -63,10 +64,16 @@ public final class Publisher {
 
     /** An empty ring for {@code capacity} sessions, a power of two. */
     public Publisher(int capacity) {
+        this(capacity, () -> {});
+    }
+
+    /** The same, with a call after each entry, which must not block. */
+    public Publisher(int capacity, Runnable onPublished) {
         if (capacity < 1 || Integer.bitCount(capacity) != 1 || capacity > 1 << 24) {
             throw new IllegalArgumentException("capacity: " + capacity + " (expected: a power of two up to 16777216)");
         }
         this.ring = new long[capacity * LONGS];
+        this.onPublished = onPublished;
         this.mask = capacity - 1;
         this.mostBound = capacity - capacity / 4;
     }
@@ -147,6 +154,7 @@ public final class Publisher {
         ring[slot + 3] = lo;
         ring[slot + 4] = endpoint;
         HEAD.setRelease(this, at + 1);
+        onPublished.run();
         return true;
     }
 }

@@ -37,6 +37,10 @@ public final class Replica implements ClusterListener {
 
     private static final int MOST_REMEMBERED = 64;
     private static final int MOST_A_TURN = 1 << 14;
+
+    /** It stays awake for this many turns after a session, so that event loops seldom pay for waking it. */
+    private static final int AWAKE_TURNS = 50;
+
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Settings settings;
@@ -65,6 +69,9 @@ public final class Replica implements ClusterListener {
     private volatile ReplicaState state;
     private volatile boolean cutOff;
     private volatile boolean settled;
+    private volatile Runnable wake = () -> {};
+    private int awakeTurns;
+    private boolean idle;
 
     /**
      * A node that has not been told of the cluster yet.
@@ -100,7 +107,14 @@ public final class Replica implements ClusterListener {
 
     /** Replicates this state too, from the next turn on. Any thread, once. */
     public void share(SharedState sharedState) {
+        sharedState.onUnsent(() -> wake.run());
         shared.attach(sharedState);
+        wake.run();
+    }
+
+    /** Sets what other threads call when they leave work for the next turn. It must not block. */
+    public void onWork(Runnable wakeUp) {
+        wake = wakeUp;
     }
 
     /**
@@ -108,7 +122,10 @@ public final class Replica implements ClusterListener {
      * gives way to the assignments of the others. Any thread.
      */
     public void cutOff(boolean now) {
-        cutOff = now;
+        if (cutOff != now) {
+            cutOff = now;
+            wake.run();
+        }
     }
 
     /** Whether this node has peers, and no comparison of its tables with theirs is due or under way. Any thread. */
@@ -118,7 +135,7 @@ public final class Replica implements ClusterListener {
 
     /** A ring for one more event loop, of so many sessions, a power of two. */
     public Publisher newPublisher(int capacity) {
-        Publisher publisher = new Publisher(capacity);
+        Publisher publisher = new Publisher(capacity, () -> wake.run());
         publishers.add(publisher);
         return publisher;
     }
@@ -242,25 +259,29 @@ public final class Replica implements ClusterListener {
             store.unsettle();
         }
         boolean wantsUses = store.recordsUses() && !cutOff;
+        awakeTurns = Math.max(0, awakeTurns - 1);
         for (Publisher publisher : publishers) {
             publisher.wantUses(wantsUses);
-            publisher.drain(store, MOST_A_TURN);
+            awakeTurns = publisher.drain(store, MOST_A_TURN) > 0 ? AWAKE_TURNS : awakeTurns;
         }
         store.sweep();
         streams.onTurn();
+        boolean exchanges = false;
         for (Peer peer : peers.values()) {
             streams.tell(peer, nowNanos);
             peer.puller().turn(nowNanos);
+            exchanges |= peer.outbound(Store.DELTA).lag() > 0 || !peer.puller().idle();
         }
         compare(nowNanos);
         shared.turn(peers, joining.ready(), nowNanos);
         settled = !peers.isEmpty() && whole();
+        idle = awakeTurns == 0 && !exchanges && !comparing && joining.ready() && !shared.busy();
         state = observed();
     }
 
-    /** Whether it has no session table and no transfer, so that it can turn less often. */
+    /** Whether nothing is under way, so that it can turn less often until a frame comes or {@link #onWork} is called. */
     public boolean idle() {
-        return store.tables().isEmpty() && joining.ready() && !shared.busy();
+        return idle;
     }
 
     private void compare(long nowNanos) {

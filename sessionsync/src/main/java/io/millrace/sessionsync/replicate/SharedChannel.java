@@ -57,7 +57,8 @@ final class SharedChannel {
 
     /** Whether a transfer is under way, which longer turns would slow down. */
     boolean busy() {
-        return busyTurns > 0;
+        SharedGossip attached = gossip;
+        return busyTurns > 0 || (attached != null && attached.busy());
     }
 
     boolean awaitsSuccessor(String name) {

@@ -28,7 +28,11 @@ public final class NodeMessages {
     private final BlockingQueue<Addressed> unsent = new ArrayBlockingQueue<>(MAX_UNSENT);
     private final Map<Integer, BiConsumer<String, byte[]>> listeners = new ConcurrentHashMap<>();
 
-    NodeMessages() {}
+    private final Runnable onUnsent;
+
+    NodeMessages(Runnable onUnsent) {
+        this.onUnsent = onUnsent;
+    }
 
     /** Queues a message, or drops it if too many wait. The caller must not change {@code content} afterwards. */
     public void send(String node, int topic, byte[] content) {
@@ -39,6 +43,7 @@ public final class NodeMessages {
         unsent.offer(new Addressed(
                 node,
                 new SharedMessage.Direct(Objects.checkIndex(topic, NodeReports.TOPICS), ByteBuffer.wrap(content))));
+        onUnsent.run();
     }
 
     /** Sets the one listener of a topic. It gets the sender's name on the replication thread, and must not block. */

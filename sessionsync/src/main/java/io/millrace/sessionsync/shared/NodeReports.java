@@ -76,13 +76,15 @@ public final class NodeReports {
     }
 
     private final IntConsumer onChange;
+    private final Runnable onUnsent;
     private final @Nullable Report[] own = new Report[TOPICS];
     private final Map<String, Reporter> others = new HashMap<>();
 
     /** Whether this process has inherited reports and cannot hear its peers yet. */
     private boolean beforeJoin;
 
-    NodeReports(IntConsumer onChange) {
+    NodeReports(IntConsumer onChange, Runnable onUnsent) {
+        this.onUnsent = onUnsent;
         this.onChange = onChange;
     }
 
@@ -96,6 +98,7 @@ public final class NodeReports {
         Report last = own[topic];
         if (last == null || !last.content().equals(next)) {
             own[topic] = new Report(topic, sequence(last) + 1, next);
+            onUnsent.run();
         }
     }
 

@@ -143,6 +143,11 @@ public final class SharedGossip {
                                 link.speaks ? link.matched == -1 : nowNanos - link.beganNanos >= SUMMARY_WAIT_NANOS));
     }
 
+    /** Whether a summary is due sooner than usual. */
+    public boolean busy() {
+        return links.values().stream().anyMatch(link -> link.summaryDue);
+    }
+
     /** Whether a node is being upgraded, so that a short absence is no failure. */
     public boolean awaitsSuccessor(String node) {
         return state.reports().awaitsSuccessor(node);

@@ -53,7 +53,8 @@ public final class SharedState {
     private final Listener listener;
     private final SharedMap records;
     private final NodeReports reports;
-    private final NodeMessages messages = new NodeMessages();
+    private volatile Runnable onUnsent = () -> {};
+    private final NodeMessages messages = new NodeMessages(() -> onUnsent.run());
     private final BlockingQueue<SharedRecord> unsent = new ArrayBlockingQueue<>(MAX_UNSENT);
     private long[] appliedSums = new long[SharedMap.BUCKETS];
     private boolean successorComing;
@@ -68,7 +69,12 @@ public final class SharedState {
     SharedState(Listener listener, int maxRecords) {
         this.listener = listener;
         this.records = new SharedMap(maxRecords, listener::onRecords);
-        this.reports = new NodeReports(listener::onReports);
+        this.reports = new NodeReports(listener::onReports, () -> onUnsent.run());
+    }
+
+    /** Sets what wakes the replication thread when there is something to send. It must not block. */
+    public void onUnsent(Runnable wake) {
+        onUnsent = wake;
     }
 
     public SharedMap records() {
@@ -87,6 +93,7 @@ public final class SharedState {
     public void write(List<SharedRecord> written) {
         if (records.merge(written)) {
             written.forEach(unsent::offer);
+            onUnsent.run();
         }
     }
 

@@ -34,6 +34,7 @@ final class MeshNode implements Network {
     final Replica replica;
     final Map<Member, Long> arrivals = new HashMap<>();
     boolean frozen;
+    int turns;
     private final MeshSimulation simulation;
     private final Publisher publisher;
     private final SharedState shared = new SharedState(new SharedState.Listener() {
@@ -45,6 +46,8 @@ final class MeshNode implements Network {
     });
     private final List<Runnable> unread = new ArrayList<>();
     private List<Member> contacts = List.of();
+    private boolean woken;
+    private long sleepsUntilNanos;
 
     MeshNode(MeshSimulation simulation, int index, int seed, long incarnation) {
         this.simulation = simulation;
@@ -60,16 +63,21 @@ final class MeshNode implements Network {
                 record -> {},
                 Pace.UNBROKEN);
         router.deliverTo(replica);
+        replica.onWork(() -> woken = true);
         replica.share(shared);
         publisher = replica.newPublisher(64);
     }
 
+    /** Sleeps for as long as the replica and the router allow. */
     void turn() {
-        if (!frozen) {
+        if (!frozen && (woken || !unread.isEmpty() || simulation.nowNanos() >= sleepsUntilNanos)) {
+            woken = false;
+            turns++;
             unread.forEach(Runnable::run);
             unread.clear();
             router.turn(simulation.nowNanos());
             replica.turn(simulation.nowNanos(), simulation.wallMillis());
+            sleepsUntilNanos = simulation.nowNanos() + (replica.idle() ? router.planSleep() : 0);
         }
     }
 
@@ -104,6 +112,7 @@ final class MeshNode implements Network {
     void addContact(Member other) {
         if (!contacts.contains(other)) {
             contacts = Stream.concat(contacts.stream(), Stream.of(other)).toList();
+            woken = true;
         }
     }
 

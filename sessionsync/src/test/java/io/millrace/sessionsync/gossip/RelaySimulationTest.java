@@ -15,6 +15,25 @@ class RelaySimulationTest {
     private static final long SECOND = 1_000;
 
     @Test
+    void anIdleNodeSleepsBetweenHellosAndStillDetectsAFrozenPeerOnTime() {
+        withSeeds(6, simulation -> {
+            start(simulation, 2, (from, to) -> true);
+            MeshNode node = simulation.nodes.get(0);
+            MeshNode peer = simulation.nodes.get(1);
+            simulation.pass(3 * SECOND + simulation.random.nextInt(100));
+            node.turns = 0;
+            simulation.pass(SECOND);
+            assertThat(node.turns).isBetween(10, 25);
+
+            peer.frozen = true;
+            simulation.pass(peer.arrivals.get(node.member) + 1_440 - simulation.nowMillis);
+            assertThat(node.links()).containsExactly("n1 DIRECT");
+            simulation.pass(10);
+            assertThat(node.links()).containsExactly("n1 UNREACHABLE");
+        });
+    }
+
+    @Test
     void aCompleteMeshFormsFromOneSeedAndNeverRelays() {
         withSeeds(4, simulation -> {
             start(simulation, 5, (from, to) -> true);
