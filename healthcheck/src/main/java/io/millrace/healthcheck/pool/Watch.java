@@ -41,7 +41,10 @@ final class Watch {
     static final int FEW_POOLS = 200;
 
     /** Of many pools, one without traffic is visited every 4 s. Probe results and urgent news do not wait for that. */
-    private static final int DORMANT_TURNS = 15;
+    private static final int DORMANT_TURNS = 16;
+
+    /** A pool that stays without traffic has nothing to judge, so most of its visits only look for traffic. */
+    private static final int DORMANT_VISITS_PER_TICK = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 
@@ -64,6 +67,9 @@ final class Watch {
 
     /** Of many pools, those with news or with something under way. The others are visited in turn. */
     private final Set<Entry> busy = new LinkedHashSet<>();
+
+    /** Of many pools, those that are not dormant, in the order of their next visits. */
+    private final Set<Entry> awake = new LinkedHashSet<>();
 
     private long visitedNanos;
     private int nextVisited;
@@ -104,7 +110,7 @@ final class Watch {
         private List<Ref> refs = List.of();
 
         private long seenPicks;
-        private int turnsToSkip;
+        private int dormantVisits;
 
         /** Whether it has had no traffic since the last call, and has no ejection to end. */
         boolean isDormant() {
@@ -344,6 +350,7 @@ final class Watch {
                 ? List.of()
                 : inOrder.stream().flatMap(entry -> entry.refs.stream()).toList();
         busy.addAll(changed);
+        awake.addAll(changed);
         probe(touched, whole, nowNanos);
         changed.forEach(entry -> entry.pool.drill(drill, nowNanos));
         changed.forEach(entry -> entry.refs.forEach(ref -> ref.pool().lookAtPassOver(ref.member(), nowNanos)));
@@ -354,6 +361,7 @@ final class Watch {
         unindex(gone, touched);
         entries.remove(gone.pool.plan().name(), gone);
         busy.remove(gone);
+        awake.remove(gone);
         gone.pool.end(nowNanos);
     }
 
@@ -515,7 +523,7 @@ final class Watch {
     void decide(long nowNanos) {
         for (Entry entry : attended()) {
             if (entry.pool.undecided(nowNanos) && entry.pool.mayDecide(nowNanos)) {
-                entry.turnsToSkip = 0;
+                awake.add(entry);
                 guarded(entry.pool, () -> entry.tell(entry.pool.decide(nowNanos)));
             }
             if (!entry.pool.undecided(nowNanos)) {
@@ -560,22 +568,31 @@ final class Watch {
         }
     }
 
-    /** Gives each pool a turn within a slow tick, however often this is called. */
+    /** Gives each pool that is awake a turn within a slow tick, however often this is called. */
     private void visitSome(long nowNanos) {
         long passedNanos = Math.max(0, Math.min(nowNanos - visitedNanos, Monitor.SLOW_TICK_NANOS));
         visitedNanos = nowNanos;
-        for (long left = inOrder.size() * passedNanos / Monitor.SLOW_TICK_NANOS; left >= 0; left--) {
+        long awakeTurns = Math.min(awake.size(), awake.size() * passedNanos / Monitor.SLOW_TICK_NANOS + 1);
+        awake.stream().limit(awakeTurns).toList().forEach(entry -> visit(entry, nowNanos));
+        for (long left = inOrder.size() * passedNanos / Monitor.SLOW_TICK_NANOS / DORMANT_TURNS; left >= 0; left--) {
             nextVisited = (nextVisited + 1) % inOrder.size();
-            Entry entry = inOrder.get(nextVisited);
-            if (entry.turnsToSkip-- > 0) {
-                continue;
+            if (!awake.contains(inOrder.get(nextVisited))) {
+                visit(inOrder.get(nextVisited), nowNanos);
             }
-            entry.turnsToSkip = entry.isDormant() ? DORMANT_TURNS : 0;
-            guarded(entry.pool, () -> entry.pool.tick(nowNanos));
-            entry.refs.forEach(ref -> look(ref, nowNanos));
-            if (entry.pool.busy()) {
-                busy.add(entry);
-            }
+        }
+    }
+
+    private void visit(Entry entry, long nowNanos) {
+        boolean wasAwake = awake.remove(entry);
+        if (!entry.isDormant()) {
+            awake.add(entry);
+        } else if (!wasAwake && ++entry.dormantVisits % DORMANT_VISITS_PER_TICK != 0) {
+            return;
+        }
+        guarded(entry.pool, () -> entry.pool.tick(nowNanos));
+        entry.refs.forEach(ref -> look(ref, nowNanos));
+        if (entry.pool.busy()) {
+            busy.add(entry);
         }
     }
 
@@ -588,9 +605,9 @@ final class Watch {
 
     /** How long until the next tick has something to do. */
     long nextTickInNanos(long nowNanos) {
-        long delayNanos = Math.min(
-                all.size() <= FEW && !hasManyPools() ? Monitor.SLOW_TICK_NANOS : Monitor.QUICK_TICK_NANOS,
-                overrides.nextEndInNanos(nowNanos));
+        boolean few = all.size() <= FEW && awake.size() <= FEW_POOLS && byTraffic.size() <= FEW * DORMANT_TURNS;
+        long delayNanos =
+                Math.min(few ? Monitor.SLOW_TICK_NANOS : Monitor.QUICK_TICK_NANOS, overrides.nextEndInNanos(nowNanos));
         for (Entry entry : attended()) {
             delayNanos = Math.min(delayNanos, entry.pool.nextTickInNanos(nowNanos));
         }

@@ -94,6 +94,33 @@ class MonitorTest {
     }
 
     @Test
+    void amongManyPoolsADormantOneIsVisitedOftenAgainOnceItHasTraffic() {
+        long[] picks = {0};
+        int[] visits = {0};
+        int[] picksPerVisit = {0};
+        for (int i = 0; i < 5 * Watch.FEW_POOLS; i++) {
+            rig.others.add(
+                    new WatchedPool(other("idle" + i, null, routing -> {}).plan(), routing -> {}, () -> new long[1]));
+        }
+        rig.others.add(new WatchedPool(other("watched", null, routing -> {}).plan(), routing -> {}, () -> {
+            visits[0]++;
+            picks[0] += picksPerVisit[0];
+            return picks.clone();
+        }));
+        rig.apply(rig.twoZones(1, false));
+        rig.run(Duration.ofSeconds(5));
+        visits[0] = 0;
+        rig.run(Duration.ofSeconds(4));
+        assertEquals(1, visits[0]);
+
+        picksPerVisit[0] = 1;
+        rig.run(Duration.ofSeconds(4));
+        visits[0] = 0;
+        rig.run(Duration.ofSeconds(1));
+        assertTrue(visits[0] >= 4, "visits: " + visits[0]);
+    }
+
+    @Test
     void aSharedCheckRunsUntilItsLastPoolIsGone() {
         rig.others.add(other("shared", MonitorRig.check("a0"), routing -> {}));
         rig.apply(rig.twoZones(1, true));

@@ -154,6 +154,9 @@ final class ConnectionAdopter {
     }
 
     private Endpoint endpoint(@Nullable Pool pool, RelayTarget target) {
+        if (pool != null) {
+            pool.counters().outcomes().touch();
+        }
         for (Endpoint each : pool == null ? List.<Endpoint>of() : pool.endpoints()) {
             if (each.address().equals(target.address())
                     && each.identity().zone().equals(target.zone())) {

@@ -156,6 +156,7 @@ public final class Pool {
 
     void routeThisVersion(Routing routing) {
         lanes = Lanes.of(routing, algorithm, lanes);
+        counters.outcomes().touch();
     }
 
     /** Takes over from the previous version of this pool, in which clients may still wait for first checks or for a restart. */
@@ -206,6 +207,7 @@ public final class Pool {
      * @param nowNanos the present instant: how old counts of what is under way may be is a matter of microseconds
      */
     public Endpoint pickOrNull(Worker worker, List<Endpoint> tried, long key, long nowNanos) {
+        counters.outcomes().touch();
         Picker picker = pickerOfWorker[worker.index()];
         int picked = picker.pick(lanes, tried, key, nowNanos, connectNanos);
         if (picked < 0) {
@@ -251,6 +253,7 @@ public final class Pool {
      * down, ejected, passed over, or in maintenance. One that drains can.
      */
     public Endpoint keptOrNull(Worker worker, int place, long nowNanos) {
+        counters.outcomes().touch();
         Lanes current = lanes;
         if (current.pending(place) || !pickerOfWorker[worker.index()].keep(current, place, nowNanos, connectNanos)) {
             return null;

@@ -73,10 +73,11 @@ final class DemandSampling {
         tracker.onTick(new DemandTracker.Tick(
                 Objects.requireNonNullElse(config.node().zone(), ""),
                 loads,
-                running.pools().stream()
-                        .filter(pool -> inCluster && pool.plan().tiers().preferLocal())
-                        .map(Pool::name)
-                        .collect(Collectors.toSet()),
+                (inCluster ? running.pools() : List.<Pool>of())
+                        .stream()
+                                .filter(pool -> pool.plan().tiers().preferLocal())
+                                .map(Pool::name)
+                                .collect(Collectors.toSet()),
                 answers != null,
                 DEMAND_TOPIC.current(reports),
                 WallClock.source().millis(),

@@ -5,10 +5,12 @@ import io.millrace.proxy.backend.pool.PoolCounters;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.config.value.Workload;
+import io.millrace.proxy.stats.outcome.ActivityScan;
 import io.millrace.proxy.traffic.http.Failure;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,8 +24,11 @@ public final class LoadSampler {
         static final Counts NONE = new Counts(0, 0, 0);
     }
 
-    /** By endpoint, and by a pool's counters for requests without an endpoint. Both outlive a reload that keeps them. */
-    private Map<Object, Counts> last = new HashMap<>();
+    /** By endpoint, and by a pool's outcomes for requests without an endpoint. Both outlive a reload that keeps them. */
+    private final Map<Object, Counts> last = new WeakHashMap<>();
+
+    private final ActivityScan<Pool> scan =
+            new ActivityScan<>(pool -> pool.counters().outcomes());
 
     private long lastNanos;
 
@@ -35,10 +40,10 @@ public final class LoadSampler {
     public Map<String, Workload> sample(List<Pool> pools, long nowNanos) {
         // A short interval would turn a few requests into a high rate.
         double seconds = Math.max(1, (nowNanos - lastNanos) / 1e9);
-        Map<Object, Counts> next = new HashMap<>();
         Map<String, Workload> loads = new HashMap<>();
-        for (Pool pool : pools) {
-            long requests = since(pool.counters(), new Counts(turnedAway(pool.counters()), 0, 0), next)
+        scan.run(pools, index -> {
+            Pool pool = pools.get(index);
+            long requests = since(pool.counters().outcomes(), new Counts(turnedAway(pool.counters()), 0, 0))
                     .requests();
             long bytesIn = 0;
             long bytesOut = 0;
@@ -48,7 +53,7 @@ public final class LoadSampler {
                         endpoint.exchanges().sum(),
                         endpoint.tally().bytesIn(),
                         endpoint.tally().bytesOut());
-                Counts added = since(endpoint, now, next);
+                Counts added = since(endpoint, now);
                 requests += added.requests();
                 bytesIn += added.bytesIn();
                 bytesOut += added.bytesOut();
@@ -58,8 +63,8 @@ public final class LoadSampler {
             if (requests > 0 || connections > 0 || bits > 0) {
                 loads.put(pool.name(), new Workload(requests / seconds, (double) connections, bits / seconds));
             }
-        }
-        last = next;
+            return loads.containsKey(pool.name());
+        });
         lastNanos = nowNanos;
         return loads;
     }
@@ -75,12 +80,12 @@ public final class LoadSampler {
         return requests;
     }
 
-    private Counts since(Object owner, Counts now, Map<Object, Counts> next) {
+    private Counts since(Object owner, Counts now) {
         Counts before = last.getOrDefault(owner, Counts.NONE);
         if (now.equals(Counts.NONE)) {
             return Counts.NONE;
         }
-        next.put(owner, now);
+        last.put(owner, now);
         return new Counts(
                 now.requests() - before.requests(),
                 now.bytesIn() - before.bytesIn(),

@@ -27,6 +27,9 @@ final class Peaks {
 
     private long changes;
 
+    /** The hour in which all peaks are known to be valid; -1 for none. */
+    private int validInHour = -1;
+
     static int hour(long epochMillis) {
         return (int) TimeUnit.MILLISECONDS.toHours(epochMillis);
     }
@@ -48,6 +51,7 @@ final class Peaks {
         if (known.stream().noneMatch(other -> outlasts(other, peak))) {
             known.removeIf(other -> outlasts(peak, other));
             known.add(peak);
+            validInHour = validInHour == hour(nowMillis) ? validInHour : -1;
             changes++;
         }
     }
@@ -63,6 +67,10 @@ final class Peaks {
 
     /** Forgets what has expired. */
     void expire(long nowMillis) {
+        if (validInHour == hour(nowMillis)) {
+            return;
+        }
+        validInHour = hour(nowMillis);
         byKey.values().forEach(peaks -> peaks.removeIf(peak -> expired(peak, nowMillis)));
         byKey.values().removeIf(List::isEmpty);
     }

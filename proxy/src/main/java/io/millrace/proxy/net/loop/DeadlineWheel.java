@@ -1,5 +1,7 @@
 package io.millrace.proxy.net.loop;
 
+import java.util.Arrays;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +56,11 @@ final class DeadlineWheel {
         if (deadline.linked) {
             unlink(deadline);
         }
+    }
+
+    /** Reads up to all slots, so that setting a deadline keeps no count. */
+    boolean isEmpty() {
+        return Arrays.stream(slots).allMatch(Objects::isNull);
     }
 
     /** Fires everything due at {@code nowNanos}. */

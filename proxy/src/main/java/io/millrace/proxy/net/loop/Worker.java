@@ -27,6 +27,7 @@ public final class Worker {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LONGEST_STEP_NANOS = 4 * TICK_NANOS;
+    private static final long IDLE_TICK_NANOS = 20 * TICK_NANOS;
     private static final int WHEEL_SLOTS = 2048;
 
     private final int index;
@@ -37,7 +38,7 @@ public final class Worker {
     private final DeadlineWheel deadlines;
     private final Allowance idleUpstreams;
     private final ConnectionList connections = new ConnectionList();
-    private final ScheduledFuture<?> ticking;
+    private volatile ScheduledFuture<?> ticking;
     private final SpareBuffers spareBuffers = new SpareBuffers(allocator());
     private final List<AutoCloseable> shared = new ArrayList<>(2);
     private final Reports reports;
@@ -46,6 +47,10 @@ public final class Worker {
     private long coarseNanos;
     private boolean endsKeepAlive;
     private long ranNanos;
+
+    /** Without connections and deadlines it ticks once a second, until somebody reads its clocks. */
+    private boolean idle;
+
     private volatile long ticks;
     private volatile boolean batchesEvents;
     private volatile boolean startsChild;
@@ -82,12 +87,33 @@ public final class Worker {
      */
     void tick() {
         long nowNanos = clock.getAsLong();
-        reports.timed(lag, Phase.TOTAL, Math.max(0, nowNanos - coarseNanos - TICK_NANOS));
+        long periodNanos = idle ? IDLE_TICK_NANOS : TICK_NANOS;
+        reports.timed(lag, Phase.TOTAL, Math.max(0, nowNanos - coarseNanos - periodNanos));
         ranNanos += Math.min(nowNanos - coarseNanos, LONGEST_STEP_NANOS);
         coarseNanos = nowNanos;
         ticks = ticks + 1;
         deadlines.advance(ranNanos);
         memory.tick();
+        if (!idle && ticks % (IDLE_TICK_NANOS / TICK_NANOS) == 0 && connections.size() == 0 && deadlines.isEmpty()) {
+            idle = true;
+            reschedule(IDLE_TICK_NANOS, IDLE_TICK_NANOS);
+        }
+    }
+
+    /** Moves the coarse clock as the skipped ticks would have. */
+    private void resumeTicks() {
+        if (loop.inEventLoop()) {
+            long passedNanos = clock.getAsLong() - coarseNanos;
+            idle = false;
+            coarseNanos += passedNanos - passedNanos % TICK_NANOS;
+            reschedule(TICK_NANOS - passedNanos % TICK_NANOS, TICK_NANOS);
+        }
+    }
+
+    private void reschedule(long delayNanos, long periodNanos) {
+        if (ticking.cancel(false)) {
+            ticking = loop.scheduleAtFixedRate(this::tick, delayNanos, periodNanos, TimeUnit.NANOSECONDS);
+        }
     }
 
     /** What sees whether this worker still turns. */
@@ -128,11 +154,17 @@ public final class Worker {
 
     /** Time: as of the last tick, at most 50 ms (or the loop's present stall) old; for deadlines, not for measuring. */
     public long coarseNanos() {
+        if (idle) {
+            resumeTicks();
+        }
         return coarseNanos;
     }
 
-    /** The time on which deadlines run. It leaves out the stalls of the loop. */
+    /** The time on which deadlines run. It leaves out the stalls of the loop, and most of its idle time. */
     public long ranNanos() {
+        if (idle) {
+            resumeTicks();
+        }
         return ranNanos;
     }
 
@@ -251,7 +283,7 @@ public final class Worker {
 
     /** Moves {@code deadline} to {@code delayNanos} from now; it fires up to two ticks (100 ms) later, more after a stall. */
     public void setDeadline(Deadline deadline, long delayNanos) {
-        deadlines.set(deadline, ranNanos + TICK_NANOS + delayNanos);
+        deadlines.set(deadline, ranNanos() + TICK_NANOS + delayNanos);
     }
 
     public void cancelDeadline(Deadline deadline) {

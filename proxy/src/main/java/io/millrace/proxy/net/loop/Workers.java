@@ -16,6 +16,9 @@ public final class Workers implements AutoCloseable {
     /** How late a tally may be, and how long the last reports are waited for. */
     private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The longest pause between two rounds without traffic. */
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final PromptLoops loops;
     private final List<Worker> workers;
     private final Ledger ledger;
@@ -30,7 +33,7 @@ public final class Workers implements AutoCloseable {
      */
     public Workers(int count, Transport transport, long seed, int idleUpstreams) {
         SplittableRandom seeds = new SplittableRandom(seed);
-        adding = new Rounds("millrace-tally", LATE_NANOS, LATE_NANOS, this::addUp);
+        adding = new Rounds("millrace-tally", LATE_NANOS, IDLE_NANOS, this::addUp);
         ledger = new Ledger(count, adding::wake);
         loops = new PromptLoops(count, "worker", transport);
         List<Worker> started = new ArrayList<>(count);

@@ -52,7 +52,7 @@ public final class ProcessMeters {
         for (Worker worker : workers.all()) {
             meters.histogram(
                     "millrace.worker.lag.seconds",
-                    "Event loop lag, sampled 20 times a second",
+                    "Event loop lag, sampled 20 times a second, or once while the worker is idle",
                     Tags.of("worker", Integer.toString(worker.index())),
                     worker.lag(),
                     Phase.TOTAL);

@@ -44,6 +44,11 @@ final class EndpointPlace extends Place {
                 && usuallyResponds();
     }
 
+    @Override
+    boolean atRest() {
+        return super.atRest() && mostInFlight == 0 && endpoint.traffic().inFlight() == 0;
+    }
+
     /** False for a server of long polls. The last range of a histogram begins at 10 s. */
     private boolean usuallyResponds() {
         Histogram times = endpoint.tally().histogramOrNull(Phase.ANSWER);

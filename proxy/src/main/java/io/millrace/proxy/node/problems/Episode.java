@@ -99,6 +99,11 @@ final class Episode {
         active = false;
     }
 
+    /** Whether a second without clients would change nothing. */
+    boolean atRest() {
+        return seconds.isEmpty();
+    }
+
     boolean active() {
         return active;
     }

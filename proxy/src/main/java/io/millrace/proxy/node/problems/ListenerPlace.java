@@ -5,11 +5,12 @@ import io.millrace.proxy.config.WhenFull;
 import io.millrace.proxy.control.report.ListenerReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.node.problems.ProblemAlarms.Subject;
+import io.millrace.proxy.stats.outcome.ActivityScan;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import io.millrace.proxy.traffic.listener.Listener;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,14 @@ final class ListenerPlace extends Place {
     @Nullable
     ListenerConfig config;
 
-    private final Collection<RoutePlace> routes = byLabel.values();
+    /** A copy of {@link #byLabel}'s values; null after a change. */
+    @Nullable
+    List<RoutePlace> allRoutes;
+
+    /** Those that are not at rest. */
+    private final List<RoutePlace> routes = new ArrayList<>();
+
+    private final ActivityScan<RoutePlace> scan = new ActivityScan<>(route -> route.counts);
 
     private final Listener listener;
     private final Refusals refusals = new Refusals();
@@ -50,7 +58,17 @@ final class ListenerPlace extends Place {
         OutcomeSnapshot second = advance();
         episode.add(listener.paused() ? second.plus(WAITING) : second);
         refusals.add(second, recent());
-        routes.forEach(RoutePlace::sample);
+        List<RoutePlace> all = allRoutes == null ? List.copyOf(byLabel.values()) : allRoutes;
+        allRoutes = all;
+        routes.clear();
+        scan.run(all, index -> {
+            RoutePlace route = all.get(index);
+            route.sample();
+            if (!route.atRest()) {
+                routes.add(route);
+            }
+            return !route.atRest();
+        });
         long failedAccepts = listener.failedAccepts().sumThenReset();
         return failedAccepts == 0 ? second : second.plus(new OutcomeSnapshot(Map.of(ACCEPT_FAILED, failedAccepts)));
     }

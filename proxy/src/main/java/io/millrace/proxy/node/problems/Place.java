@@ -61,6 +61,11 @@ class Place {
         return recent.counts().isEmpty();
     }
 
+    /** Whether it needs no samples until its next client. */
+    boolean atRest() {
+        return idle() && episode.atRest();
+    }
+
     final OutcomeReport report() {
         OutcomeSnapshot sum = recent;
         Mark shown = mark;

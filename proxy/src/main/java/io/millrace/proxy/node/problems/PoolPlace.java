@@ -48,6 +48,14 @@ final class PoolPlace extends Place {
         return found;
     }
 
+    @Override
+    boolean atRest() {
+        return super.atRest()
+                && mark == null
+                && !outage.active()
+                && endpoints.stream().allMatch(Place::atRest);
+    }
+
     private @Nullable Finding find(long nowNanos) {
         boolean wasActive = episode.active();
         episode.add(advance());

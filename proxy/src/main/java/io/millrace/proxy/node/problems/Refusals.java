@@ -47,6 +47,10 @@ final class Refusals {
                 && (active ? 2 * servedNow <= servedBefore : watchedSeconds > 0 && 5 * servedNow < servedBefore);
     }
 
+    boolean atRest() {
+        return served == 0 && watchedSeconds == 0 && episode.atRest();
+    }
+
     /** Null unless there is a problem. */
     @Nullable
     Episode active() {

@@ -17,6 +17,11 @@ final class RoutePlace extends Place {
         this.name = name;
     }
 
+    @Override
+    boolean atRest() {
+        return super.atRest() && local.atRest() && refusals.atRest();
+    }
+
     void sample() {
         OutcomeSnapshot second = advance();
         episode.add(second);

@@ -9,6 +9,7 @@ import io.millrace.proxy.control.report.InForce.BoundListener;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.node.problems.ProblemAlarms.Subject;
+import io.millrace.proxy.stats.outcome.ActivityScan;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import java.util.ArrayList;
@@ -30,11 +31,16 @@ final class UnservedClients {
     private final Map<String, PoolPlace> pools = new LinkedHashMap<>();
     private final Map<OutcomeCounts, Place> places = new ConcurrentHashMap<>();
     private List<Pool> activePools = List.of();
+    private final ActivityScan<PoolPlace> scan = new ActivityScan<>(pool -> pool.counts);
+
+    /** A copy of {@link #pools}' values; null after a change. */
+    private @Nullable List<PoolPlace> allPools;
 
     /** Places that stay keep their history, because what is new is counted before what is gone. */
     void configure(InForce active, RouteTallies tallies) {
         ListChange<Pool> change = ListChange.of(activePools, active.pools());
         activePools = active.pools();
+        allPools = null;
         change.added().forEach(this::add);
         List<ListenerPlace> before = listeners;
         listeners = new ArrayList<>();
@@ -69,6 +75,7 @@ final class UnservedClients {
     private void configure(ListenerPlace place, @Nullable ListenerConfig next, RouteTallies tallies) {
         ListenerConfig before = place.config;
         place.config = next;
+        place.allRoutes = null;
         ListChange<RouteConfig> change =
                 ListChange.of(before == null ? List.of() : before.routes(), next == null ? List.of() : next.routes());
         if (next != null) {
@@ -152,12 +159,15 @@ final class UnservedClients {
                             "this node turns clients away: " + why.cause(),
                             why.advice()));
         }
-        for (PoolPlace pool : pools.values()) {
-            Finding finding = pool.sample(nowNanos);
+        List<PoolPlace> listed = allPools == null ? List.copyOf(pools.values()) : allPools;
+        allPools = listed;
+        scan.run(listed, index -> {
+            Finding finding = listed.get(index).sample(nowNanos);
             if (finding != null) {
                 found.add(finding);
             }
-        }
+            return !listed.get(index).atRest();
+        });
         return found;
     }
 }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outcomes at one listener, route, pool or endpoint since it was first configured.
@@ -21,6 +22,24 @@ public final class OutcomeCounts {
     private static final Counter[] NONE = {};
 
     private final AtomicReference<Counter[]> counters = new AtomicReference<>(NONE);
+    private volatile @Nullable Object version;
+
+    /** Notes activity that has no outcome yet. Only the first call after {@link #version} writes to shared memory. */
+    public void touch() {
+        if (version != null) {
+            version = null;
+        }
+    }
+
+    /** A different object after each outcome or {@link #touch}. */
+    Object version() {
+        Object current = version;
+        if (current == null) {
+            current = new Object();
+            version = current;
+        }
+        return current;
+    }
 
     public void add(Cause cause) {
         add(cause, 1);
@@ -32,6 +51,7 @@ public final class OutcomeCounts {
             for (Counter counter : known) {
                 if (counter.cause().equals(cause)) {
                     counter.count().add(count);
+                    touch();
                     return;
                 }
             }

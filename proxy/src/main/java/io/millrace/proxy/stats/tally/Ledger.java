@@ -21,7 +21,7 @@ public final class Ledger {
         return reports[worker];
     }
 
-    /** Adds up all that was told before. Returns whether there was any. */
+    /** Adds up all that was told before. Returns whether there was any traffic; the workers' own ticks are none. */
     public boolean addUp(long nowNanos) {
         boolean any = false;
         for (Reports each : reports) {

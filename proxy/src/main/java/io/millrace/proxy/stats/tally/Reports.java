@@ -150,19 +150,21 @@ public final class Reports {
         return lost.get();
     }
 
-    /** Adds up what there is. Returns whether there was any. Threading: any thread but the worker. */
+    /** Adds up what there is. Returns whether there was any traffic. Threading: any thread but the worker. */
     boolean addUp(long nowNanos) {
         synchronized (Tally.GUARD) {
             long from = taken.getPlain();
             long to = written.getAcquire();
+            boolean traffic = false;
             for (long at = from; at != to; at++) {
                 try {
+                    traffic |= numbers[((int) at & PLACES - 1) * COLUMNS + KIND] != Kind.TIMED.ordinal();
                     add((int) at & PLACES - 1, nowNanos);
                 } finally {
                     taken.setRelease(at + 1);
                 }
             }
-            return from != to;
+            return traffic;
         }
     }
 

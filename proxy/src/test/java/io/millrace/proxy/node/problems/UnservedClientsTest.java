@@ -100,6 +100,24 @@ class UnservedClientsTest {
         return texts;
     }
 
+    @Test
+    void amongManyIdlePoolsAndRoutesAProblemBeginsAndEndsOnTime() throws Exception {
+        StringBuilder routes = new StringBuilder("routes: [ ");
+        StringBuilder pools = new StringBuilder();
+        for (int i = 0; i < 200; i++) {
+            routes.append("{ match: { path: /%d }, pool: p%d }, ".formatted(i, i));
+            pools.append("  - { name: p%d, zones: [ { name: a, endpoints: [ 127.0.0.1:5 ] } ] }\n".formatted(i));
+        }
+        reload(CONFIG.formatted("off").replace("routes: [ ", routes) + pools);
+        run(3, second -> {});
+
+        assertThat(run(6, 1, Cause.SLOW_RESPONSE)).singleElement().asString().startsWith("pool shop");
+        assertThat(run(10, second -> {})).hasSize(1);
+        assertThat(run(1, second -> {})).isEmpty();
+        run(20, 10, Cause.SERVED);
+        assertThat(run(10, 10, DENIED)).singleElement().asString().contains("route rest");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 500})
     void aSlowZoneIsNamedUntilServiceIsBack(int rate) {

@@ -20,6 +20,14 @@ class LedgerTest {
     }
 
     @Test
+    void aWorkersTickIsAddedButIsNoTraffic() {
+        ledger.reports(0).timed(first, Phase.TOTAL, 7);
+
+        assertThat(ledger.addUp(0)).isFalse();
+        assertThat(of(first, Phase.TOTAL).sumNanos()).isEqualTo(7);
+    }
+
+    @Test
     void anExchangeCountsForItsRouteAndForItsEndpoint() {
         course.begin(route, 5, 10);
         course.connecting(first, 11);

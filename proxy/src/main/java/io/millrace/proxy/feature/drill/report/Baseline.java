@@ -1,6 +1,10 @@
 package io.millrace.proxy.feature.drill.report;
 
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.stats.outcome.ActivityScan;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -12,21 +16,38 @@ final class Baseline {
     static final long INTERVAL_MILLIS = 1_000;
     private static final int KEPT = 5;
 
-    private final Deque<Counters> readings = new ArrayDeque<>();
+    private record Reading(long nanos, List<Counters.OfPool> pools, Map<String, Long> dnsAnswers) {}
 
-    synchronized void add(Counters reading) {
+    private final Deque<Reading> readings = new ArrayDeque<>();
+    private final ActivityScan<Pool> scan =
+            new ActivityScan<>(pool -> pool.counters().outcomes());
+    private Counters.OfPool[] latest = {};
+
+    /** Adds a reading, which shares the counters of idle pools with the one before. */
+    synchronized void read(TrafficSource source) {
+        List<Pool> pools = source.pools();
+        Counters.OfPool[] before = latest;
+        int shift = before.length - pools.size();
+        latest = Arrays.copyOf(latest, pools.size());
+        scan.run(pools, index -> {
+            Pool pool = pools.get(index);
+            if (latest[index] == null || !latest[index].isCurrent(pool)) {
+                // Adding or removing a pool moves the later ones.
+                boolean moved = index + shift >= 0 && before[index + shift].isCurrent(pool);
+                latest[index] = moved ? before[index + shift] : new Counters.OfPool(pool);
+            }
+            return false;
+        });
         if (readings.size() == KEPT) {
             readings.removeFirst();
         }
-        readings.addLast(reading);
-    }
-
-    synchronized Map<String, Counters.OfPool> latestPools() {
-        return readings.isEmpty() ? Map.of() : readings.getLast().pools();
+        readings.addLast(new Reading(NanoClock.now(), Arrays.asList(latest), Counters.dnsAnswers(source)));
     }
 
     /** Oldest first. */
     synchronized List<Counters> readings() {
-        return List.copyOf(readings);
+        return readings.stream()
+                .map(each -> Counters.of(each.nanos(), each.pools().stream(), each.dnsAnswers()))
+                .toList();
     }
 }

@@ -39,20 +39,18 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
     private static final DrillReport.CacheUse NO_CACHE_USE = new DrillReport.CacheUse(0, 0);
 
     static Counters read(TrafficSource source, Predicate<Pool> wanted) {
-        return read(source, wanted, Map.of());
+        return of(NanoClock.now(), source.pools().stream().filter(wanted).map(OfPool::new), dnsAnswers(source));
     }
 
-    /** Keeps the earlier readings of idle pools, of which there may be thousands. */
-    static Counters read(TrafficSource source, Predicate<Pool> wanted, Map<String, OfPool> earlier) {
-        Map<String, OfPool> pools = new LinkedHashMap<>(2 * earlier.size());
-        for (Pool pool : source.pools()) {
-            if (wanted.test(pool)) {
-                OfPool known = earlier.get(pool.name());
-                pools.put(pool.name(), known != null && known.isCurrent(pool) ? known : new OfPool(pool));
-            }
-        }
+    static Counters of(long nanos, Stream<OfPool> pools, Map<String, Long> dnsAnswers) {
+        Map<String, OfPool> byName = new LinkedHashMap<>();
+        pools.forEachOrdered(each -> byName.put(each.pool.name(), each));
+        return new Counters(nanos, byName, dnsAnswers);
+    }
+
+    static Map<String, Long> dnsAnswers(TrafficSource source) {
         TrafficManager dns = source.dns();
-        return new Counters(NanoClock.now(), pools, dns == null ? Map.of() : dns.answersByPool());
+        return dns == null ? Map.of() : dns.answersByPool();
     }
 
     /** The links of these pools. */
@@ -111,7 +109,7 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
             }
         }
 
-        private boolean isCurrent(Pool now) {
+        boolean isCurrent(Pool now) {
             boolean same = pool.equals(now)
                     && routing == now.routing()
                     && ended == now.counters().outcomes().total();

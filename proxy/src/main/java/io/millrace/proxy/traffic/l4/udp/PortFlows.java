@@ -70,6 +70,7 @@ public final class PortFlows {
     public void adopt(List<MovedFlow> flows, List<Integer> descriptors, int workers) {
         relay.pause(port, true);
         Pool pool = relay.pool();
+        pool.counters().outcomes().touch();
         Map<FlowTarget, Endpoint> endpoints = new HashMap<>();
         pool.endpoints().forEach(endpoint -> endpoints.put(FlowTarget.of(endpoint), endpoint));
         for (int index = 0; index < flows.size(); index++) {
