@@ -16,6 +16,11 @@ public final class RequestKinds {
         return 1L + ((hash * 0x9E3779B9) >>> 24);
     }
 
+    /** One of 64 bits, for a set of kinds in a long. */
+    public static long bitOf(int hash) {
+        return 1L << (index(of(hash)) / (COUNT / Long.SIZE));
+    }
+
     static int index(long kind) {
         return (int) kind - 1;
     }

@@ -107,7 +107,7 @@ final class ExchangeRecorder {
         explain(null, null);
         countsBytes = true;
         course.begin(plan.tally(), downstream.arrivedNanos(nowNanos), nowNanos);
-        outcome.begin(plan.tally(), RequestKinds.of(RequestSampling.kind(head)), nowNanos);
+        outcome.begin(plan.tally(), RequestKinds.bitOf(RequestSampling.kind(head)), nowNanos);
         if (marksShared) {
             marks = new Marks();
             marksShared = false;
