@@ -117,6 +117,26 @@ final class SocketBuffersIT {
     }
 
     @Test
+    void aRelayIsNotIdleWhileItsClientDrainsALongSendQueue() throws Exception {
+        assumeFalse(TestTransport.name().equals("nio"), "NIO cannot ask the kernel");
+        node = TestNode.startWithBudget("512MiB", """
+                listeners: [ { name: web, bind: "127.0.0.1:0", protocol: tcp, pool: app } ]
+                pools: [ { name: app, endpoints: [ "127.0.0.1:%d" ], timeouts: { stream-idle: 2s } } ]
+                """.formatted(backend.getLocalPort()));
+        threads.execute(this::serveEndlessly);
+        RawClient client = RawClient.connect(node.web(), 64 * 1024);
+        clients.add(client);
+        client.send("x").readExactly(32 * MIB);
+
+        for (int i = 0; i < 60; i++) {
+            client.readExactly(16 * 1024);
+            Thread.sleep(50); // The pace of a slow client.
+        }
+
+        assertThat(client.readExactly(8 * MIB)).hasSize(8 * MIB);
+    }
+
+    @Test
     void countsWhatArrivesAfterReadingHasPaused() throws Exception {
         start("tcp", "32MiB", 1);
         for (int i = 0; i < 60; i++) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.loop;
 
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -26,6 +27,10 @@ public final class SocketMemory {
     /** Beyond this, a larger buffer saves no more system calls. */
     private static final long MAX_FAST_BYTES = 4 << 20;
 
+    /** A receive buffer never shrinks, and a pooled connection may next fill it for a paused client. */
+    private static final int MAX_FAST_RECEIVERS = 32;
+
+    private final Semaphore fastReceivers = new Semaphore(MAX_FAST_RECEIVERS);
     private final LongSupplier budgetBytes;
     private final AtomicLong admittedBytes = new AtomicLong();
     private final AtomicLong excessBytes = new AtomicLong();
@@ -69,6 +74,15 @@ public final class SocketMemory {
     public long fastTransferBytes(long recentBytes) {
         long allowed = isShort() ? 0 : Math.min(MAX_FAST_BYTES, budgetBytes.getAsLong() / 128);
         return Long.highestOneBit(Math.min(recentBytes / 4, allowed));
+    }
+
+    /** Whether one more receive buffer may grow to {@link #fastTransferBytes}. It counts until its socket closes. */
+    public boolean tryAddFastReceiver() {
+        return fastReceivers.tryAcquire();
+    }
+
+    public void removeFastReceiver() {
+        fastReceivers.release();
     }
 
     /** The size from which a receive buffer stops growing. The kernel's last step may have gone well beyond it. */

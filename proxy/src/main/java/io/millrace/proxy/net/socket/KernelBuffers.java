@@ -33,7 +33,7 @@ final class KernelBuffers extends Deadline {
     static final int TCP_NOTSENT_LOWAT = 25;
 
     /** Since Linux 5.14. */
-    private static final int SO_BUF_LOCK = 72;
+    static final int SO_BUF_LOCK = 72;
 
     private static final int SOCK_RCVBUF_LOCK = 2;
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -61,6 +61,7 @@ final class KernelBuffers extends Deadline {
 
     private boolean sampling;
     private boolean excess;
+    private boolean fastReceiver;
 
     KernelBuffers(Worker worker, TcpSocket owner, Socket socket) {
         this.worker = worker;
@@ -118,8 +119,13 @@ final class KernelBuffers extends Deadline {
                 receiveBufferBytes = info.receiveBufferBytes();
                 hold(heldBytes + Math.max(0, grownBytes));
             }
-            long limitBytes = Math.max(memory().receiveLimitBytes(roundTripMicros), countTraffic(receivedBytes));
-            int wanted = receiveBufferBytes < limitBytes ? 0 : SOCK_RCVBUF_LOCK;
+            int earnedBytes = countTraffic(receivedBytes);
+            boolean grows = receiveBufferBytes < memory().receiveLimitBytes(roundTripMicros);
+            if (!grows && receiveBufferBytes < earnedBytes) {
+                fastReceiver = fastReceiver || memory().tryAddFastReceiver();
+                grows = fastReceiver;
+            }
+            int wanted = grows ? 0 : SOCK_RCVBUF_LOCK;
             if (wanted != lock) {
                 lock = wanted;
                 socket.setIntOpt(SocketInfo.SOL_SOCKET, SO_BUF_LOCK, wanted);
@@ -131,7 +137,7 @@ final class KernelBuffers extends Deadline {
 
     @Override
     protected void onDeadline() {
-        release();
+        stopSampling();
         try {
             if (owner.open()) {
                 sample();
@@ -168,6 +174,14 @@ final class KernelBuffers extends Deadline {
 
     /** Stops measuring. It must follow the socket's close. */
     void release() {
+        stopSampling();
+        if (fastReceiver) {
+            fastReceiver = false;
+            memory().removeFastReceiver();
+        }
+    }
+
+    private void stopSampling() {
         worker.cancelDeadline(this);
         hold(0);
         inFlightBytes = 0;

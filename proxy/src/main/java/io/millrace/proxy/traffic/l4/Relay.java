@@ -269,7 +269,13 @@ public final class Relay extends Deadline {
         if (down.throttled()) {
             moved();
         }
-        boolean idle = worker.coarseNanos() - lastMoveNanos >= idleNanos;
+        long quietNanos = worker.coarseNanos() - lastMoveNanos;
+        if (quietNanos >= idleNanos) {
+            // A slow peer may still be draining the kernel's send queue.
+            quietNanos = Math.min(quietNanos, Math.min(down.sendIdleNanos(), up.sendIdleNanos()));
+            lastMoveNanos = worker.coarseNanos() - quietNanos;
+        }
+        boolean idle = quietNanos >= idleNanos;
         if (idle || (limited && worker.nowNanos() - endNanos >= 0)) {
             boolean downstreamWaits = down.unsentBytes() > 0;
             boolean upstreamWaits = up.unsentBytes() > 0;
