@@ -43,9 +43,6 @@ final class Watch {
     /** Of many pools, one without traffic is visited every 4 s. Probe results and urgent news do not wait for that. */
     private static final int DORMANT_TURNS = 16;
 
-    /** A pool that stays without traffic has nothing to judge, so most of its visits only look for traffic. */
-    private static final int DORMANT_VISITS_PER_TICK = 4;
-
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 
     private final Journal journal;
@@ -110,7 +107,6 @@ final class Watch {
         private List<Ref> refs = List.of();
 
         private long seenPicks;
-        private int dormantVisits;
 
         /** Whether it has had no traffic since the last call, and has no ejection to end. */
         boolean isDormant() {
@@ -583,11 +579,9 @@ final class Watch {
     }
 
     private void visit(Entry entry, long nowNanos) {
-        boolean wasAwake = awake.remove(entry);
+        awake.remove(entry);
         if (!entry.isDormant()) {
             awake.add(entry);
-        } else if (!wasAwake && ++entry.dormantVisits % DORMANT_VISITS_PER_TICK != 0) {
-            return;
         }
         guarded(entry.pool, () -> entry.pool.tick(nowNanos));
         entry.refs.forEach(ref -> look(ref, nowNanos));

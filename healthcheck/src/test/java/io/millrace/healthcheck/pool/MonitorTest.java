@@ -121,6 +121,27 @@ class MonitorTest {
     }
 
     @Test
+    void amongManyPoolsTheLastWindowWithTrafficIsEvaluatedWithinFourSeconds() {
+        for (int i = 0; i < Watch.FEW_POOLS; i++) {
+            rig.others.add(other("idle" + i, null, routing -> {}));
+        }
+        Duration window = Duration.ofSeconds(5);
+        OutlierPolicy policy =
+                new OutlierPolicy(0, 0, 50, 10, 0, 50, 3, 1, window, Duration.ofSeconds(30), Duration.ofMinutes(5), 50);
+        List<MemberPlan> members = rig.twoZones(2, false).members();
+        rig.apply(new PoolPlan("web", null, MonitorRig.TIERS, Duration.ZERO, policy, members));
+        Passage passage = new Passage();
+        for (int i = 0; i < 10; i++) {
+            passage.begin(members.get(0).traffic(), 0, rig.nanos);
+            passage.failed(rig.nanos);
+        }
+
+        rig.run(window.plusSeconds(4));
+
+        assertEquals(Ejection.ENDPOINT, rig.status("a0").ejection());
+    }
+
+    @Test
     void aSharedCheckRunsUntilItsLastPoolIsGone() {
         rig.others.add(other("shared", MonitorRig.check("a0"), routing -> {}));
         rig.apply(rig.twoZones(1, true));
