@@ -50,4 +50,10 @@ public record PoolCounters(
                 new AffinityCounters(),
                 new EndpointLimiter());
     }
+
+    /** Counts a cache hit. It has no outcome at the pool, but periodic work must not take the pool for idle. */
+    public void countCacheServed() {
+        cacheServed.increment();
+        outcomes.touch();
+    }
 }

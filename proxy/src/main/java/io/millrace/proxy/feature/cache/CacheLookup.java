@@ -372,7 +372,7 @@ final class CacheLookup implements Interception.Handler {
             client.markCovered();
         }
         if (outcome != CacheOutcome.MISS && outcome != CacheOutcome.REVALIDATED) {
-            pool.counters().cacheServed().increment();
+            pool.counters().countCacheServed();
         }
         opened.start(added, outcome == CacheOutcome.MISS ? null : store.counters.servedBytes);
     }

@@ -24,8 +24,7 @@ final class Baseline {
     private Counters.OfPool[] latest = {};
 
     /** Adds a reading, which shares the counters of idle pools with the one before. */
-    synchronized void read(TrafficSource source) {
-        List<Pool> pools = source.pools();
+    synchronized void read(List<Pool> pools, Map<String, Long> dnsAnswers) {
         Counters.OfPool[] before = latest;
         int shift = before.length - pools.size();
         latest = Arrays.copyOf(latest, pools.size());
@@ -41,7 +40,7 @@ final class Baseline {
         if (readings.size() == KEPT) {
             readings.removeFirst();
         }
-        readings.addLast(new Reading(NanoClock.now(), Arrays.asList(latest), Counters.dnsAnswers(source)));
+        readings.addLast(new Reading(NanoClock.now(), Arrays.asList(latest), dnsAnswers));
     }
 
     /** Oldest first. */

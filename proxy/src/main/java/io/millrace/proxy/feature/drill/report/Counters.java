@@ -36,8 +36,6 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
     private static final List<Cause> UNASSIGNED = List.of(
             Failure.QUEUE_FULL.cause(), Failure.QUEUE_TIMEOUT.cause(), Failure.OVERLOADED.cause(), Cause.QUEUED);
 
-    private static final DrillReport.CacheUse NO_CACHE_USE = new DrillReport.CacheUse(0, 0);
-
     static Counters read(TrafficSource source, Predicate<Pool> wanted) {
         return of(NanoClock.now(), source.pools().stream().filter(wanted).map(OfPool::new), dnsAnswers(source));
     }
@@ -116,7 +114,9 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
             for (int place = 0; same && place < assigned.length; place++) {
                 same = assigned[place] == now.endpoints().get(place).exchanges().sum();
             }
-            return same && byLink.isEmpty() && cache.equals(NO_CACHE_USE);
+            return same
+                    && byLink.isEmpty()
+                    && cache.served() == now.counters().cacheServed().sum();
         }
 
         /** For each link to each endpoint, the requests that it carried since an earlier reading. */

@@ -93,7 +93,10 @@ public final class DrillReports implements DrillListener {
     /** Starts to read the counters once a second on {@code executor}, which may be the health loop. */
     public Future<?> watchBaseline(ScheduledExecutorService executor) {
         return executor.scheduleWithFixedDelay(
-                () -> baseline.read(source), Baseline.INTERVAL_MILLIS, Baseline.INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+                () -> baseline.read(source.pools(), Counters.dnsAnswers(source)),
+                Baseline.INTERVAL_MILLIS,
+                Baseline.INTERVAL_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     /** In a successor: stores nothing until {@link #takeOver}. Call it once there are pools, before the first client. */
