@@ -58,9 +58,12 @@ public final class WithheldHeaders {
 
     private @Nullable String neededBy(Contribution.RankedRoute route) {
         for (ValueMatch header : route.route().match().headers()) {
-            if (decided.computeIfAbsent(
-                    List.of(route.listener(), header.name()),
-                    unused -> isWithheld(Objects.requireNonNull(listeners.get(route.listener())), header.name()))) {
+            // The scheme is no secret, and a redirect to HTTPS may depend on it.
+            if (!header.name().equalsIgnoreCase("X-Forwarded-Proto")
+                    && decided.computeIfAbsent(
+                            List.of(route.listener(), header.name()),
+                            unused -> isWithheld(
+                                    Objects.requireNonNull(listeners.get(route.listener())), header.name()))) {
                 return header.name();
             }
         }

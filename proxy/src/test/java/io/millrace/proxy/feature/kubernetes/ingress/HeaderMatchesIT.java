@@ -58,6 +58,14 @@ class HeaderMatchesIT extends IngressFixture {
     }
 
     @Test
+    void theSchemeFromALoadBalancerMatchesWithoutTrustedProxies() throws Exception {
+        createMatches("X-Forwarded-Proto");
+        node = TestNode.start(file("", ""));
+
+        assertThat(results("X-Forwarded-Proto")).containsOnly("b /");
+    }
+
+    @Test
     @ExpectedLog("kubernetes: ")
     void matchesFollowAReloadOfTheListener() throws Exception {
         String header = "X-Forwarded-Host";
