@@ -1,5 +1,7 @@
 package io.millrace.proxy.node;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.Await;
@@ -25,14 +27,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Counts the pauses of a real worker while many clients send single bytes.
  *
- * <p>The backend never accepts, so the worker does not read. That makes an event cheap enough for a slow machine to
+ * <p>The bytes lengthen a header that never ends. That makes an event cheap enough for a slow machine to
  * reach the rate at which batching starts.
  */
 @ExtendWith(CleanState.class)
 class BatchEventsIT {
     private static final String SITE = """
-        listeners: [ { name: web, bind: "127.0.0.1:0", protocol: tcp, pool: web } ]
-        pools: [ { name: web, endpoints: [ "%s" ], timeouts: { connect: 5m, connect-budget: 5m } } ]
+        listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: web, timeouts: { request-head: 5m } } ]
+        pools: [ { name: web, endpoints: [ "%s" ] } ]
         """;
     private static final int CLIENTS = 400;
     private static final int BYTES_PER_BURST = 50;
@@ -57,6 +59,7 @@ class BatchEventsIT {
             for (int i = 0; i < CLIENTS; i++) {
                 SocketChannel client = SocketChannel.open(running.web());
                 clients.add(client);
+                client.write(US_ASCII.encode("GET / HTTP/1.1\r\nHost: a\r\nX-Long: "));
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
             }
             Node node = running.node();
@@ -80,7 +83,7 @@ class BatchEventsIT {
     private long pausesDuringBursts(long thread, int bursts) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long before = threads.getThreadInfo(thread).getWaitedCount();
-        ByteBuffer oneByte = ByteBuffer.allocateDirect(1);
+        ByteBuffer oneByte = ByteBuffer.allocateDirect(1).put((byte) 'a');
         try {
             for (int i = 0; i < bursts * BYTES_PER_BURST * CLIENTS; i++) {
                 clients.get(i % CLIENTS).write(oneByte.clear());

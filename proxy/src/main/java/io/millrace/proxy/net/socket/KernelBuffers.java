@@ -122,7 +122,9 @@ final class KernelBuffers extends Deadline {
             int earnedBytes = countTraffic(receivedBytes);
             boolean grows = receiveBufferBytes < memory().receiveLimitBytes(roundTripMicros);
             if (!grows && receiveBufferBytes < earnedBytes) {
-                fastReceiver = fastReceiver || memory().tryAddFastReceiver();
+                // Only a splice takes so much at once. Other reads gain nothing from a larger buffer.
+                boolean spliced = receivedBytes >= CHECK_BYTES + EpollShare.RECEIVE_BYTES;
+                fastReceiver = fastReceiver || (spliced && memory().tryAddFastReceiver());
                 grows = fastReceiver;
             }
             int wanted = grows ? 0 : SOCK_RCVBUF_LOCK;

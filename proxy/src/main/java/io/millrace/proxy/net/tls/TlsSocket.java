@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the worker. Ownership: of the socket below, which has begun, and whose handler it is, and of the engine, which is
  * released with the close. Limits: holds no buffer between turns, but a part of a record, what came in one read for a handler
- * that paused, and less than a record that was written and not flushed. Time: has no limits of its own; the owner has one for the handshake.
+ * that paused, and less than a record that was written and not flushed; whole records wait in {@link TlsShare}. Time: has no limits of its own; the owner has one for the handshake.
  */
 public final class TlsSocket extends TcpSocket implements SocketHandler, Runnable {
 
