@@ -11,6 +11,7 @@ import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.View;
+import org.jgroups.protocols.PingHeader;
 import org.jgroups.protocols.TCP;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Tuple;
@@ -35,7 +36,9 @@ class SeedDiscoveryTest {
         TCP transport = new TCP() {
             @Override
             public Object down(Message message) {
-                return requests.incrementAndGet();
+                // After a new view, another thread sends responses.
+                PingHeader header = message.getHeader(discovery.getId());
+                return requests.addAndGet(header.type() == PingHeader.GET_MBRS_REQ ? 1 : 0);
             }
         };
         InetSocketAddress seed = LiveNode.free();
