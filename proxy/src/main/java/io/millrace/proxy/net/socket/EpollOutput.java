@@ -32,9 +32,6 @@ final class EpollOutput {
 
     private byte needlessRoomEvents;
     private byte sends;
-    /** What is left of the last {@link EpollShare#spareBytes}. */
-    private int spareBytes;
-
     private boolean wroteMuch;
     private boolean saidFull;
     private boolean awaitsSent;
@@ -65,7 +62,7 @@ final class EpollOutput {
         }
         int sent = 0;
         if (nothingUnsent()) {
-            noteWrite(bytes);
+            wroteMuch |= bytes >= LARGE_BYTES;
             sent = trySend(source, bytes, moreFollows);
             source.skipBytes(sent);
         }
@@ -94,6 +91,13 @@ final class EpollOutput {
         share.vector.clear();
         share.vector.add(sendable, sendable.readerIndex(), bytes);
         return descriptor().sendBeforeEnd(share.vector);
+    }
+
+    /** Follows the write, because counting may lower the limit under which the writer was promised room. */
+    void countWritten(int bytes) {
+        int limitBytes = untransmittedLimitBytes();
+        socket.countSent(bytes);
+        wroteMuch |= untransmittedLimitBytes() < limitBytes;
     }
 
     void countSpliced(long bytes) {
@@ -125,7 +129,7 @@ final class EpollOutput {
             share.vector.clear();
             share.vector.add(head, head.readerIndex(), headBytes);
             share.vector.add(source, source.readerIndex(), bytes);
-            noteWrite(headBytes + bytes);
+            wroteMuch |= headBytes + bytes >= LARGE_BYTES;
             noteSend();
             sent = endFollows
                     ? descriptor().sendBeforeEnd(share.vector)
@@ -230,19 +234,13 @@ final class EpollOutput {
         return !saidFull;
     }
 
-    private void noteWrite(int bytes) {
-        spareBytes = Math.max(-1, spareBytes - bytes);
-        wroteMuch |= bytes >= LARGE_BYTES && spareBytes < 0;
-    }
-
     /** Whether the kernel has no room for as much again as it has just taken; then it is to tell when it has. */
     private boolean fullAfterMuch() {
         if (!wroteMuch || saidFull || ended()) {
             return false;
         }
         wroteMuch = false;
-        spareBytes = share.spareBytes(descriptor(), socket.untransmittedLimitBytes());
-        if (spareBytes >= 0) {
+        if (share.hasRoom(descriptor(), socket.untransmittedLimitBytes())) {
             return false;
         }
         needlessRoomEvents = 0;

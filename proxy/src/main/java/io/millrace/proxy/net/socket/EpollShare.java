@@ -118,24 +118,21 @@ final class EpollShare implements AutoCloseable {
     }
 
     /**
-     * How much can be written to {@code socket} before the kernel may refuse {@link #RECEIVE_BYTES} more. Negative if it would refuse
-     * them now, unless it would report room at once: it does when a third of its buffer is free. 0 before Linux 4.12.
+     * Whether the kernel takes {@link #RECEIVE_BYTES} more for {@code socket}, or would tell of room at once: it does when a third of what it may
+     * keep is free. A kernel that does not say (before Linux 4.12) has room.
      */
-    int spareBytes(SocketDescriptor socket, int untransmittedLimitBytes) {
+    boolean hasRoom(SocketDescriptor socket, int untransmittedLimitBytes) {
         try {
             info.readMemory(socket.calls());
             int waiting = info.sendQueueBytes();
             int free = info.sendBufferBytes() - waiting;
-            // Up to half of the buffer is the kernel's overhead.
-            int spare = Math.max((free - RECEIVE_BYTES) >> 1, free >= waiting / 2 ? 0 : -1);
-            if (spare < 0 || untransmittedLimitBytes == 0) {
-                return Math.min(spare, 0);
-            }
             int mostUntransmitted = untransmittedLimitBytes - RECEIVE_BYTES;
-            int untransmitted = waiting <= mostUntransmitted ? waiting : info.untransmittedBytes(socket.calls());
-            return Math.min(spare, mostUntransmitted - untransmitted);
+            return (free >= RECEIVE_BYTES || free >= waiting / 2)
+                    && (untransmittedLimitBytes == 0
+                            || waiting <= mostUntransmitted
+                            || info.untransmittedBytes(socket.calls()) <= mostUntransmitted);
         } catch (IOException unknown) {
-            return 0;
+            return true;
         }
     }
 

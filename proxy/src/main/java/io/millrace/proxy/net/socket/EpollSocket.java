@@ -410,14 +410,15 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
 
     @Override
     public void write(ByteBuf source, int bytes) {
-        countSent(bytes);
         output.write(source, bytes);
+        output.countWritten(bytes);
     }
 
     @Override
     public void write(ByteBuf head, ByteBuf source, int bytes) {
-        countSent(head.readableBytes() + bytes);
+        int total = head.readableBytes() + bytes;
         output.write(head, source, bytes);
+        output.countWritten(total);
     }
 
     @Override

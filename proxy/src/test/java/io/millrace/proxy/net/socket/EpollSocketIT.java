@@ -170,6 +170,28 @@ class EpollSocketIT {
     }
 
     @Test
+    void aFallingSendLimitLeavesNothingWaitingInMemory() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            server.setReceiveBufferSize(BUFFER_BYTES);
+            EpollSocket socket = connectTo(server);
+            socket.handler(new Recorder());
+            byte[] much = new byte[BUFFER_BYTES / 2];
+            onLoop(() -> {
+                socket.countSent(64 << 20);
+                for (int writes = 0; socket.writable(); writes++) {
+                    if (writes == 16) {
+                        // Short memory ends the larger limit of a fast transfer.
+                        worker.memory().sockets().add(false, Long.MAX_VALUE / 4 * 3);
+                    }
+                    socket.write(Unpooled.wrappedBuffer(much), much.length);
+                }
+                assertThat(socket.unsentBytes()).isZero();
+                socket.close();
+            });
+        }
+    }
+
+    @Test
     void theLastBytesAndTheEndLeaveInOnePacket() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             EpollSocket socket = connectTo(server);
