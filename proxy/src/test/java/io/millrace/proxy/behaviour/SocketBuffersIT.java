@@ -179,7 +179,17 @@ final class SocketBuffersIT {
     @ExpectedLog("memory budget of 8 MiB reached")
     void closesPausedDownloadsBeyondTheBudgetAndKeepsOneThatMoves() throws Exception {
         start("http", "8MiB", 60);
-        RawClient moving = clients.get(0);
+        RawClient moving = clients.get(clients.size() - 1);
+        // The first began before memory was short. While it moves, its buffers of up to 2 MiB lie beside the budget.
+        RawClient largest = clients.get(0);
+        Await.until(
+                Duration.ofSeconds(60),
+                () -> "a paused download is closed",
+                () -> readsMore(largest)
+                        && readsMore(moving)
+                        && node.meter("millrace.memory.shed", "kind", "request") > 0);
+        assertThat(largest.readExactly(8 * MIB)).hasSize(8 * MIB);
+        largest.reset();
 
         Await.until(Duration.ofSeconds(60), () -> "the buffers fit, with " + reportedBytes(), () -> {
             try {
