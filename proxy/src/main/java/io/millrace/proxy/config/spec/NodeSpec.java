@@ -57,8 +57,8 @@ final class NodeSpec {
             "batch-events",
             Scalars.bool(),
             "false",
-            "Let a worker with over 20,000 socket events a second handle them in batches. This saves up to a tenth of"
-                    + " its CPU time, and adds about 0.2 ms to a request. Only with epoll");
+            "Let a worker with over 20,000 socket events a second handle them in batches. This saves CPU time"
+                    + " and adds latency. Only with epoll");
     private static final Key<WarmUpMode> WARM_UP = Key.withDefault(
             "warm-up",
             Scalars.oneOf(WarmUpMode.class),
