@@ -38,18 +38,18 @@
     <jna.version>5.19.1</jna.version>
     <!-- Earlier 5.5 releases starve senders for ever after changes of membership. -->
     <jgroups.version>5.5.7.Final</jgroups.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <httpclient5.version>5.6.4</httpclient5.version>
-    <re2j.version>1.8</re2j.version>
+    <httpclient5.version>5.7</httpclient5.version>
+    <re2j.version>1.9</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <commons-codec.version>1.22.1</commons-codec.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <acme4j.version>4.0.0</acme4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -58,9 +58,9 @@
     <!-- What micrometer brings as well. -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <grpc.version>1.76.0</grpc.version>
@@ -69,24 +69,25 @@
     <jython.version>2.7.1</jython.version>
     <axe.version>4.6.3</axe.version>
     <jmh.version>1.37</jmh.version>
-    <jfr-converter.version>4.2</jfr-converter.version>
+    <jfr-converter.version>4.5</jfr-converter.version>
 
-    <compiler-plugin.version>3.15.0</compiler-plugin.version>
+    <!-- Plug-ins must run on the Maven 3.8 of Debian 12: Surefire 3.7, Enforcer 3.8 and Source 3.5 do not. -->
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <surefire.version>3.5.6</surefire.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
     <assembly-plugin.version>3.7.1</assembly-plugin.version>
-    <source-plugin.version>3.3.1</source-plugin.version>
-    <javadoc-plugin.version>3.11.2</javadoc-plugin.version>
+    <source-plugin.version>3.4.0</source-plugin.version>
+    <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <jdeb.version>1.14</jdeb.version>
-    <antrun-plugin.version>3.1.0</antrun-plugin.version>
+    <antrun-plugin.version>3.2.0</antrun-plugin.version>
     <!-- The newest Error Prone that runs on JDK 17. -->
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
-    <spotless.version>2.46.1</spotless.version>
+    <spotless.version>3.12.0</spotless.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- What bin/millrace passes as well: unsafe and no-cleaner direct buffers for Netty. -->
