@@ -46,7 +46,8 @@
     <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <dnsjava.version>3.7.1</dnsjava.version>
-    <httpclient5.version>5.7</httpclient5.version>
+    <!-- 5.7 closes a connection when a write fails, which loses an early response such as 413. -->
+    <httpclient5.version>5.6.4</httpclient5.version>
     <re2j.version>1.9</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <commons-codec.version>1.23.0</commons-codec.version>
