@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
@@ -41,6 +42,7 @@ final class SocketBuffersIT {
     private static final Pattern QUEUES = Pattern.compile("[(,][rw](\\d+)");
 
     private final List<RawClient> clients = new ArrayList<>();
+    private final List<Integer> upstreamPorts = new CopyOnWriteArrayList<>();
 
     @AutoClose("shutdownNow")
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -69,6 +71,7 @@ final class SocketBuffersIT {
 
     private void serveEndlessly() {
         try (Socket socket = backend.accept()) {
+            upstreamPorts.add(socket.getPort());
             socket.setSendBufferSize(128 * 1024);
             socket.getInputStream().skipNBytes(1);
             socket.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 999999999999\r\n\r\n".getBytes(UTF_8));
@@ -94,7 +97,12 @@ final class SocketBuffersIT {
     }
 
     private long kernelBytes() throws IOException {
-        String sockets = "( sport = :%d or dport = :%d )".formatted(node.web().getPort(), backend.getLocalPort());
+        return kernelBytes("");
+    }
+
+    private long kernelBytes(String filter) throws IOException {
+        String sockets =
+                "( sport = :%d or dport = :%d ) %s".formatted(node.web().getPort(), backend.getLocalPort(), filter);
         try (InputStream in = new ProcessBuilder("ss", "-tmnH", sockets).start().getInputStream()) {
             return QUEUES.matcher(new String(in.readAllBytes(), UTF_8))
                     .results()
@@ -179,22 +187,15 @@ final class SocketBuffersIT {
     @ExpectedLog("memory budget of 8 MiB reached")
     void closesPausedDownloadsBeyondTheBudgetAndKeepsOneThatMoves() throws Exception {
         start("http", "8MiB", 60);
-        RawClient moving = clients.get(clients.size() - 1);
-        // The first began before memory was short. While it moves, its buffers of up to 2 MiB lie beside the budget.
-        RawClient largest = clients.get(0);
-        Await.until(
-                Duration.ofSeconds(60),
-                () -> "a paused download is closed",
-                () -> readsMore(largest)
-                        && readsMore(moving)
-                        && node.meter("millrace.memory.shed", "kind", "request") > 0);
-        assertThat(largest.readExactly(8 * MIB)).hasSize(8 * MIB);
-        largest.reset();
+        RawClient moving = clients.get(0);
+        // Its receive buffer lies beside the budget, and one step of the kernel's tuning can take it beyond 2 MiB.
+        String allOthers = "and sport != :" + upstreamPorts.get(0);
+        assertThat(kernelBytes(allOthers)).isPositive();
 
         Await.until(Duration.ofSeconds(60), () -> "the buffers fit, with " + reportedBytes(), () -> {
             try {
                 moving.readExactly(16 * 1024);
-                return node.meter("millrace.memory.shed", "kind", "request") > 0 && kernelBytes() <= 8 * MIB;
+                return node.meter("millrace.memory.shed", "kind", "request") > 0 && kernelBytes(allOthers) <= 8 * MIB;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -485,8 +485,9 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
 
     @Override
     public void writeBeforeFile(ByteBuf head) {
-        countSent(head.readableBytes());
-        output.write(head, head.readableBytes(), true);
+        int bytes = head.readableBytes();
+        output.write(head, bytes, true);
+        output.countWritten(bytes);
     }
 
     @Override

@@ -35,6 +35,7 @@ final class KernelBuffersTest {
         try {
             for (int i = 0; i < 33; i++) {
                 sockets.add(new NearbySocket(worker));
+                assertThat(sockets.get(i).growsAfterLargestReads()).isFalse();
                 assertThat(sockets.get(i).growsAfterFastInput())
                         .as("socket %d", i)
                         .isEqualTo(i < 32);
@@ -57,6 +58,13 @@ final class KernelBuffersTest {
             super(newSocketStream().intValue());
             setReceiveBufferSize(128 * 1024);
             buffers = new KernelBuffers(worker, new MemorySocket(), this);
+        }
+
+        boolean growsAfterLargestReads() throws IOException {
+            for (int i = 0; i < 100; i++) {
+                buffers.limitReceiveBuffer(KernelBuffers.CHECK_BYTES - 1 + EpollShare.RECEIVE_BYTES);
+            }
+            return getIntOpt(SocketInfo.SOL_SOCKET, KernelBuffers.SO_BUF_LOCK) == 0;
         }
 
         boolean growsAfterFastInput() throws IOException {
