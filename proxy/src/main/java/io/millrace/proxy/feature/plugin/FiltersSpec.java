@@ -11,12 +11,17 @@ import io.millrace.proxy.traffic.policy.PolicyType;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The policy {@code filters}. */
 @NullMarked
 public final class FiltersSpec extends PolicyType<List<Located<Values>>, FiltersSpec.Filters> {
-    /** The filters of a listener or route, in their order. */
-    public record Filters(List<PluginUse> uses) implements PolicyConfig {
+    /**
+     * The filters of a listener or route, in their order.
+     *
+     * @param editedHeaders the request headers that they may set or remove; null for any
+     */
+    public record Filters(List<PluginUse> uses, @Nullable List<String> editedHeaders) implements PolicyConfig {
         @Override
         public String describe() {
             return uses.stream().map(PluginUse::name).collect(Collectors.joining(", ", "filters: ", ""));
@@ -30,12 +35,12 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
         /** A filter may decide by the route or the path, so passing it on one route says nothing about another. */
         @Override
         public Object check(MatchConfig route) {
-            return List.of(this, route);
+            return List.of(uses, route);
         }
 
         @Override
-        public boolean mayEditAnyHeader() {
-            return true;
+        public boolean withholds(String header) {
+            return editedHeaders == null || editedHeaders.stream().anyMatch(header::equalsIgnoreCase);
         }
 
         @Override
@@ -50,7 +55,7 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
 
     @Override
     public Filters build(List<Located<Values>> items) {
-        return new Filters(PluginSpec.filters(items));
+        return new Filters(PluginSpec.filters(items), PluginSpec.editedHeaders(items));
     }
 
     /** A reload may replace the plug-in. */

@@ -40,6 +40,15 @@ public final class PluginSpec {
             "Time for one call, including its wait for a thread. The client then gets 500");
     private static final Key<Integer> THREADS =
             Key.withDefault("threads", Scalars.whole(1, 256), "32", "Calls of a blocking filter that run at one time");
+    private static final Key<List<Located<String>>> EDITS_HEADERS = Key.optional(
+            "edits-headers",
+            ListType.of(
+                    "header names",
+                    Scalars.text("a header name without *, such as X-Tenant", 64, "[A-Za-z0-9_.-]+", text -> text),
+                    0,
+                    200),
+            "any",
+            "Request headers that a listener's filter sets or removes. Kubernetes objects cannot match on them");
     private static final Key<Duration> SOURCE_TIMEOUT = Key.withDefault(
             "timeout", Scalars.duration("10ms", "5m"), "10s", "Time for one call. The source is then interrupted");
     public static final Key<Duration> INTERVAL = Key.withDefault(
@@ -57,7 +66,7 @@ public final class PluginSpec {
             "filters",
             ListType.of(
                     "filters",
-                    new ShortForm<>(new Section(List.of(NAME, SETTINGS, FILTER_TIMEOUT, THREADS)), NAME),
+                    new ShortForm<>(new Section(List.of(NAME, SETTINGS, FILTER_TIMEOUT, THREADS, EDITS_HEADERS)), NAME),
                     1,
                     16),
             "off",
@@ -94,6 +103,16 @@ public final class PluginSpec {
                 .map(Located::value)
                 .map(keys -> use(keys, null, keys.of(FILTER_TIMEOUT), keys.of(THREADS)))
                 .toList();
+    }
+
+    /** Null unless every filter lists its headers. */
+    static @Nullable List<String> editedHeaders(List<Located<Values>> items) {
+        return items.stream().allMatch(item -> item.value().says(EDITS_HEADERS))
+                ? items.stream()
+                        .flatMap(item -> item.value().items(EDITS_HEADERS).stream())
+                        .map(Located::value)
+                        .toList()
+                : null;
     }
 
     public static PluginUse source(String pool, Values keys) {

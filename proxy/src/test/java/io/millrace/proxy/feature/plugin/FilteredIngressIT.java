@@ -8,6 +8,8 @@ import io.millrace.proxy.feature.kubernetes.FakeApi;
 import io.millrace.proxy.feature.kubernetes.Manifests;
 import io.millrace.proxy.testing.ExpectedLog;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** An Ingress on a listener that gets a filter and loses it again. */
@@ -59,6 +61,40 @@ class FilteredIngressIT extends PluginFixture {
             expectServed();
             millrace.close();
         }
+    }
+
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void aRouteMatchesOnlyHeadersThatNoFilterMayEdit() throws IOException {
+        try (api) {
+            api.apply(
+                    Manifests.CLASS,
+                    Manifests.service("app"),
+                    Manifests.slice("app", Integer.parseInt(backend.address().replaceFirst(".*:", ""))),
+                    Manifests.gateway("edge", "{ name: http, port: 0, protocol: HTTP }"),
+                    Manifests.httpRoute("app", "shop.test", """
+                            { matches: [ { headers: [ { name: X-A, value: v } ] }, { headers: [ { name: X_A, value: v } ] },
+                                { headers: [ { name: X-B, value: v } ] }, { headers: [ { name: X-Forwarded-Proto, value: v } ] } ],
+                              backendRefs: [ { name: app, port: 80 } ] }"""));
+            start("", context -> request -> FilterResult.proceed());
+
+            assertThat(matchedWith("test")).containsExactly("X-Forwarded-Proto");
+            assertThat(matchedWith("{ name: test, edits-headers: x-a }")).containsExactly("X-B", "X-Forwarded-Proto");
+            assertThat(matchedWith("{ name: test, edits-headers: [] }, test")).containsExactly("X-Forwarded-Proto");
+            assertThat(matchedWith("{ name: test, edits-headers: [] }")).hasSize(4);
+            millrace.close();
+        }
+    }
+
+    private List<String> matchedWith(String filters) throws IOException {
+        millrace.reload(config("filters: [ " + filters + " ]"));
+        List<String> matched = new ArrayList<>();
+        for (String header : List.of("X-A", "X_A", "X-B", "X-Forwarded-Proto")) {
+            if (get("/", header + ": v").status() == 200) {
+                matched.add(header);
+            }
+        }
+        return matched;
     }
 
     private void expectServed() throws IOException {
