@@ -147,6 +147,7 @@ final class ActiveConfig {
         if (reload) {
             node.sessionTables().forget(Departures.between(poolsBefore, next.pools()));
         }
+        listeners.endRevokedPassthrough(before.config(), next);
         finish(before);
     }
 

@@ -31,6 +31,8 @@ import io.millrace.proxy.traffic.listener.ProxyHeaderRule;
 import io.millrace.proxy.traffic.listener.ServerNames;
 import io.millrace.proxy.traffic.policy.ConnectionAction;
 import io.millrace.proxy.traffic.policy.PolicyScope;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
@@ -97,8 +99,18 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
                                         pools,
                                         reload ? Reuse.NONE : Reuse.ALL,
                                         (route, scope) -> target(listener, route, scope)),
-                        listener.silentRefusals())
+                        listener.silentRefusals(),
+                        passthroughHosts(listener))
                 : null;
+    }
+
+    private static Map<String, String> passthroughHosts(ListenerConfig listener) {
+        Map<String, String> hosts = new HashMap<>();
+        for (RouteConfig route : listener.passthrough()) {
+            hosts.put(route.label(), route.host());
+            hosts.put(route.pool(), route.host());
+        }
+        return hosts;
     }
 
     private ServerNames.Target target(ListenerConfig listener, RouteConfig route, PolicyScope scope) {

@@ -5,6 +5,7 @@ import io.millrace.proxy.config.BandwidthGroupConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.VirtualAddresses;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.NodePart;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -358,6 +360,23 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     /** Makes the listeners use the current snapshot. */
     void refreshSettings() {
         listeners.values().forEach(Listener::rememberSettings);
+    }
+
+    /** Follows the switch to {@code next}. It visits the connections only if the passthrough routes have changed. */
+    void endRevokedPassthrough(Config before, Config next) {
+        if (!passthrough(before).equals(passthrough(next))) {
+            workers.onEach(worker -> worker.connections().forEach(connection -> {
+                if (connection.owner().listener() instanceof Listener listener) {
+                    listener.endIfPassthroughRevoked(connection);
+                }
+            }));
+        }
+    }
+
+    private static Map<String, List<RouteConfig>> passthrough(Config config) {
+        return config.listeners().stream()
+                .filter(listener -> !listener.passthrough().isEmpty())
+                .collect(Collectors.toMap(ListenerConfig::name, ListenerConfig::passthrough));
     }
 
     private void drain(Predicate<DownstreamConnection> which) {

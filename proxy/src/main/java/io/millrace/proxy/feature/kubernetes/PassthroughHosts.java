@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which hosts are passed through. It reads the finished routes, so it sees every guard, whatever has asked for it. A host
  * that is not passed through keeps its HTTP routes. A client can send any Host header inside its connection, so the guards on
  * all hosts of its namespace count: any Service there may reach the same pods. Comparing endpoints would not do, because a new
- * pod appears in one Service before another, and a connection opened in between would stay open.
+ * pod appears in one Service before another, and a request in between would pass the guard.
  */
 @NullMarked
 final class PassthroughHosts {

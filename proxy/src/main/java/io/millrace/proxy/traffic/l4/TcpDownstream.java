@@ -66,6 +66,7 @@ public final class TcpDownstream extends ProtocolConnection
                 SocketHandler,
                 EndpointUser,
                 MovableConnection,
+                RoutedRelay,
                 Relay.Observer,
                 TapPoint.Source {
 
@@ -217,7 +218,18 @@ public final class TcpDownstream extends ProtocolConnection
         }
     }
 
-    private Client client() {
+    @Override
+    public String routeLabel() {
+        return settings.route().label();
+    }
+
+    @Override
+    public String poolName() {
+        return settings.pool().name();
+    }
+
+    @Override
+    public Client client() {
         if (client == null) {
             client = Client.of(socket);
         }

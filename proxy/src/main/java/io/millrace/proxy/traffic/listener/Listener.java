@@ -32,6 +32,7 @@ import io.millrace.proxy.traffic.http.downstream.LastWords;
 import io.millrace.proxy.traffic.l4.ConnectionFailure;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
+import io.millrace.proxy.traffic.l4.RoutedRelay;
 import io.millrace.proxy.traffic.l4.TcpDownstream;
 import io.millrace.proxy.traffic.l4.TcpSettings;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;
@@ -239,6 +240,23 @@ public final class Listener implements ConnectionOwner {
     /** Remembers the running settings, for connections that come when the running configuration has no such listener. */
     public void rememberSettings() {
         settings();
+    }
+
+    /** What this https listener passes through now. Unlike its other settings, that ends when it is removed. */
+    ServerNames passthroughOrNull() {
+        return running.get().get(name) instanceof ListenerSettings.Http http
+                ? http.entrance().names()
+                : null;
+    }
+
+    /** Resets a relay that this https listener no longer passes through, because no guard could see its requests. */
+    public void endIfPassthroughRevoked(DownstreamConnection connection) {
+        if (protocol == Protocol.HTTPS && connection instanceof RoutedRelay relay) {
+            ServerNames names = passthroughOrNull();
+            if (names == null || !names.passesThrough(relay)) {
+                connection.abort();
+            }
+        }
     }
 
     /** Admits a connection, or turns it away. Ownership: takes the socket, which has not begun. */

@@ -5,11 +5,13 @@ import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.net.tls.hello.Alert;
 import io.millrace.proxy.net.tls.hello.ClientHello;
 import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.l4.RoutedRelay;
 import io.millrace.proxy.traffic.policy.ConnectionAction;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /**
  * The pools of a listener by the names that clients ask for before anything is encrypted.
@@ -19,8 +21,9 @@ import java.nio.charset.StandardCharsets;
  *
  * @param routes by host and source alone
  * @param silentRefusals whether a refused client is disconnected without an alert
+ * @param passthroughHosts https only: a host that is passed through, by the label of its route and by the name of its pool
  */
-public record ServerNames(RouteTable<Target> routes, boolean silentRefusals) {
+public record ServerNames(RouteTable<Target> routes, boolean silentRefusals, Map<String, String> passthroughHosts) {
 
     /** Where a route leads. */
     public record Target(String label, Tally tally, ConnectionAction.Chooser pools) {}
@@ -37,6 +40,15 @@ public record ServerNames(RouteTable<Target> routes, boolean silentRefusals) {
             }
         };
         return routes.match(request.set(name, 0, name.length, 0, 0));
+    }
+
+    /**
+     * Whether the relay's route or pool is still passed through for its client. Either shows that its namespace has no guard
+     * against that client. The SNI name does not matter, since the client can send any Host header.
+     */
+    boolean passesThrough(RoutedRelay relay) {
+        String host = passthroughHosts.getOrDefault(relay.routeLabel(), passthroughHosts.get(relay.poolName()));
+        return host != null && routeOrNull(host, relay.client().address().getAddress()) != null;
     }
 
     /** Settles the pool of a connection, or refuses it. Returns whether it goes on. */

@@ -94,14 +94,16 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
         challenge = tls.answersChallenge(hello);
         // On an https listener, only the names that are passed through have routes.
         boolean https = entrance.listener().protocol() == Protocol.HTTPS;
+        // A guard may have ended passthrough since the client connected.
+        ServerNames names = https ? entrance.listener().passthroughOrNull() : namesOrNull;
         boolean routed = !challenge
-                && namesOrNull != null
+                && names != null
                 && (!https
-                        || namesOrNull.routeOrNull(
+                        || names.routeOrNull(
                                         hello.serverNameOrNull(),
                                         entrance.client().address().getAddress())
                                 != null);
-        if (routed && !namesOrNull.choose(entrance, hello)) {
+        if (routed && !names.choose(entrance, hello)) {
             return;
         }
         if (routed && https) {

@@ -35,6 +35,7 @@ import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
 import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
 import io.millrace.proxy.traffic.l4.MovableConnection;
 import io.millrace.proxy.traffic.l4.Relay;
+import io.millrace.proxy.traffic.l4.RoutedRelay;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.log.TrafficDebug;
@@ -52,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its worker.
  */
 @NullMarked
-public final class MovedRelay extends DownstreamConnection implements EndpointUser, MovableConnection {
+public final class MovedRelay extends DownstreamConnection implements EndpointUser, MovableConnection, RoutedRelay {
 
     /** The heap of a connection with its relay and its description, without its sockets and logged texts. */
     private static final int OBJECT_BYTES = 1536;
@@ -110,6 +111,7 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
         relay.resume(Objects.requireNonNull(unbegun));
         unbegun = null;
         followBackend();
+        binding.listener().endIfPassthroughRevoked(this);
         return true;
     }
 
@@ -215,6 +217,21 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
         record.affinity(target.affinity());
         record.end(ending, failure);
         log.write(worker, record);
+    }
+
+    @Override
+    public String routeLabel() {
+        return target.route();
+    }
+
+    @Override
+    public String poolName() {
+        return target.pool();
+    }
+
+    @Override
+    public Client client() {
+        return client;
     }
 
     @Override

@@ -192,6 +192,29 @@ class HostFeaturesTest {
         assertThat(outcomes().passthrough("a.test")).hasSize(relays);
     }
 
+    @ParameterizedTest
+    @CsvSource({"a.test, true", "a.test, false", "b.test, true", "b.test, false"})
+    void aCertificateRenewalKeepsPassthrough(String host, boolean solverHasService) {
+        cluster.apply(
+                secureIngress("bank/own", "a.test", PASS, "/"),
+                service(solverHasService ? "bank/cm-acme-http-solver-x" : "bank/other"),
+                ingress(
+                        "bank/solver",
+                        host,
+                        "whitelist-source-range=0.0.0.0/0,::/0",
+                        "Exact /.well-known/acme-challenge/x cm-acme-http-solver-x"));
+
+        assertThat(outcomes().passthrough("a.test")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"from-to-www-redirect=true", "server-alias=b.test"})
+    void aFurtherHostKeepsPassthrough(String annotation) {
+        cluster.apply(secureIngress("bank/own", "a.test", PASS + "; " + annotation, "/"));
+
+        assertThat(outcomes().passthrough("a.test")).hasSize(1);
+    }
+
     @Test
     void argoCdIsPassedThroughBesideItsWebInterfaceAndWebhook() {
         String redirect = "force-ssl-redirect=true; backend-protocol=HTTPS";

@@ -8,13 +8,17 @@ import static io.millrace.proxy.feature.kubernetes.Tenants.secureIngress;
 import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.ingress;
 import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.withSpec;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.feature.kubernetes.ingress.Ingresses;
+import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.node.InProcessUpgrade;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
@@ -26,7 +30,9 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +46,9 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which pod a client of an Ingress reaches, and how. */
 class IngressBackendsIT {
@@ -167,25 +176,93 @@ class IngressBackendsIT {
                         secure("", "b.test", "a.test"),
                         get("a.test", "/")))
                 .containsExactly("pod 200 app", "pod 200 app", "node 200 other", "node 421", "308 https://a.test/");
-        api.apply(secureIngress("admin", "a.test", GUARD, "/admin"));
-        Await.until("TLS ends at the node", () -> secure("a.test").equals("node 200 app"));
+        try (RawClient open = passedThrough()) {
+            api.apply(secureIngress("admin", "a.test", GUARD, "/admin"));
+            expectReset(open);
+        }
+        assertThat(secure("a.test")).isEqualTo("node 200 app");
         Await.until("an Event", () -> api.events().toString().contains("ssl-passthrough is ignored"));
         api.apply(secureIngress("admin", "a.test", "", "/admin"));
         Await.until("TLS ends at the pod", () -> secure("a.test").equals("pod 200 app"));
     }
 
+    private RawClient passedThrough() throws IOException {
+        RawClient client = RawClient.over(TlsClients.connect(node.address("secure"), "a.test"));
+        assertThat(result(client.exchange(request("a.test", "/")))).isEqualTo("200 app");
+        return client;
+    }
+
     @Test
-    void anOpenConnectionOutlivesTheAnnotationAndTheListenersAccessListApplies() throws Exception {
+    void anOpenConnectionOutlivesOtherChangesAndTheListenersAccessListApplies() throws Exception {
         start(tlsPod(), secureIngress("app", "a.test", PASS, "/"));
-        try (RawClient open = RawClient.over(TlsClients.connect(node.address("secure"), "a.test"))) {
+        try (RawClient open = passedThrough()) {
             node.reload(file("access: { deny: 127.0.0.1 }"));
             assertThatThrownBy(() -> secure("a.test")).isInstanceOf(UncheckedIOException.class);
-
             node.reload(file(""));
-            api.apply(secureIngress("app", "a.test", "backend-protocol=HTTPS", "/"));
-            Await.until("TLS ends at the node", () -> secure("a.test").equals("node 200 app"));
+
+            api.apply(service("guest/app"), ingress("guest/app", "c.test", GUARD, "Prefix / app"));
+            Await.until(
+                    "the guard of another namespace", () -> get("c.test", "/").equals("403"));
+            api.apply(ingress("app", "b.test", PASS + "; allowlist-source-range=127.0.0.0/8", "Prefix / other"));
+            Await.until("another host and Service", () -> get("b.test", "/").startsWith("308"));
+            api.apply(ingress("renamed", "d.test", PASS + "; allowlist-source-range=127.0.0.0/8", "Prefix / app"));
+            api.delete(app(""));
+            Await.until(
+                    "another Ingress for the Service", () -> get("b.test", "/").equals("404"));
+            node.reload(file("")); // Returns after the previous change is complete.
             assertThat(result(open.exchange(request("a.test", "/")))).isEqualTo("200 app");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "admin, b.test, limit-rps=100",
+        "app, a.test, ssl-passthrough=true; denylist-source-range=127.0.0.1",
+        "app, a.test, backend-protocol=HTTPS"
+    })
+    @ExpectedLog("kubernetes: ")
+    void openConnectionsEndWithTheirPassthrough(String name, String host, String annotations) throws Exception {
+        start(tlsPod(), secureIngress("app", "a.test", PASS, "/"));
+        try (Socket beforeHello = new Socket()) {
+            beforeHello.connect(node.address("secure"));
+            try (RawClient open = passedThrough()) {
+                api.apply(secureIngress(name, host, annotations, "/"));
+                expectReset(open);
+            }
+            assertThat(TlsClients.secure(beforeHello, "a.test").getSession().getPeerCertificates())
+                    .doesNotContain(POD.getCertificate());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @NotOn(
+            value = {Transport.NIO, Transport.IO_URING},
+            because = "an upgrade needs epoll")
+    @ExpectedLog("kubernetes: ")
+    void aConnectionThatAnUpgradeMovesEndsWithAGuardToo(boolean guardedAtOnce) throws Exception {
+        start(tlsPod(), secureIngress("app", "a.test", PASS, "/"));
+        String next = file(guardedAtOnce ? "rate-limit: { rate: 1/s }" : "");
+        try (RawClient open = passedThrough();
+                var upgrade = new InProcessUpgrade(node.node(), TestNode.config(1, next))) {
+            servers.add(0, () -> upgrade.successor().stop(Duration.ZERO));
+            upgrade.pause();
+            upgrade.release();
+            Await.until("the connection has moved", () -> {
+                assertThatCode(upgrade::whileDraining).doesNotThrowAnyException();
+                return node.node().inForce().listeners().stream()
+                        .allMatch(each -> each.listener().open() == 0);
+            });
+            if (!guardedAtOnce) {
+                assertThat(result(open.exchange(request("a.test", "/")))).isEqualTo("200 app");
+                api.apply(secureIngress("admin", "b.test", GUARD, "/"));
+            }
+            expectReset(open);
+        }
+    }
+
+    private static void expectReset(RawClient client) {
+        assertThatThrownBy(() -> client.readExactly(1)).isInstanceOf(SocketException.class);
     }
 
     @Test
