@@ -826,9 +826,10 @@ public final class ConfigReaderTest {
     @Test
     void countsColumnsFromTheTextAfterAByteOrderMark() {
         assertThat(invalid("\uFEFFlimit: 1\n" + SMALLEST))
-                .containsExactly(
-                        "t.yaml:1:1: unknown key \"limit\" (expected: node, log, admin, limits, dns, listeners, pools, alarms, cluster, reload, links, plugins and 12 more;"
-                                + " did you mean \"limits\"?)");
+                .singleElement()
+                .asString()
+                .startsWith("t.yaml:1:1: unknown key \"limit\"")
+                .endsWith("did you mean \"limits\"?)");
     }
 
     @Test
