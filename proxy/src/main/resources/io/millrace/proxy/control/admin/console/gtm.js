@@ -121,7 +121,7 @@ export class GtmView {
     if (gtm) {
       say(this.summary, [`DNS on ${list(gtm.addresses)}`, many(gtm.services, 'service'), many(gtm.addressPools, 'address pool'),
         `${count(gtm.rateLimited)} responses rate-limited`].join(' · '));
-      this.tables.forEach((table) => table.refresh());
+      for (const table of this.tables) table.refresh();
     }
   }
 }
@@ -205,7 +205,7 @@ export class Row {
     mark(this.element, 'data-state', state);
     say(this.name, name);
     say(this.note, note);
-    this.cells.forEach((cell, index) => say(cell, cells[index]));
+    for (const [index, cell] of this.cells.entries()) say(cell, cells[index]);
     this.steering = steering;
     this.button.hidden = !steering;
     if (steering) {
