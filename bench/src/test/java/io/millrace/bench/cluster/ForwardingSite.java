@@ -117,7 +117,11 @@ final class ForwardingSite extends LabSite {
     }
 
     void upgrade(int host) {
-        String output = output(host, millrace("upgrade", config(host)));
+        upgrade(host, ProgramLab.HOME);
+    }
+
+    void upgrade(int host, Path installation) {
+        String output = output(host, millraceOf(installation, "upgrade", config(host)));
         successors.put(
                 host, new UpgradeResult(0, output).successor().orElseThrow().pid());
     }

@@ -108,9 +108,10 @@ final class ForwardingUpgradeIT {
     }
 
     @Test
-    void flowsMoveToAndFromTheFirstReleaseWithForwardingAndSurviveItsUpgrade() throws Exception {
+    void flowsMoveToAndFromTheFirstReleaseWithForwardingAndSurviveAnUpgradeAndADowngrade() throws Exception {
         assumeThat(Lan.obstacleOrNull()).as("why there are no namespaces").isNull();
-        String release = EarlierRelease.build("7f7c900c").classPath();
+        EarlierRelease earlier = EarlierRelease.build("7f7c900c");
+        String release = earlier.classPath();
         site = new ForwardingSite();
         site.startServers(FRONTS);
         site.startJava(OLD, "echo", SourcePortEcho.class).answer();
@@ -151,6 +152,16 @@ final class ForwardingUpgradeIT {
         // The connection that began under the release's rules keeps their timeout.
         awaitHeldPorts(1, "dport=5432", 2);
         awaitHeldPorts(2, "dport=5432", 3);
+
+        transactions.clear();
+        openFlows(1, 517);
+        site.upgrade(1, earlier.home());
+        site.await(
+                "the release's rules",
+                () -> !site.shell(1, "nft -t list ruleset").contains("goto translate"));
+        assertFlowsAlive();
+        assertThat(openFlows(1, 518)).isEqualTo(518);
+        transactions.forEach(PsqlTransaction::commit);
         site.assertNoErrorsLogged();
     }
 

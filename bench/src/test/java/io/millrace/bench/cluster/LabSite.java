@@ -101,7 +101,11 @@ class LabSite implements AutoCloseable {
 
     /** The command line of the real program. */
     static List<String> millrace(Object... arguments) {
-        Path launcher = Path.of(System.getProperty("millrace.home", ".."), "bin/millrace");
+        return millraceOf(ProgramLab.HOME, arguments);
+    }
+
+    static List<String> millraceOf(Path installation, Object... arguments) {
+        Path launcher = installation.resolve("bin/millrace");
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "MILLRACE_JAVA=" + System.getProperty("java.home"),

@@ -113,7 +113,11 @@ final class ProgramLab implements AutoCloseable {
 
     /** Runs {@code millrace upgrade} for a node. A successor runs until the lab is closed. */
     UpgradeResult upgrade(int host) throws IOException, InterruptedException {
-        Path launcher = HOME.resolve("bin/millrace");
+        return upgrade(host, HOME);
+    }
+
+    UpgradeResult upgrade(int host, Path installation) throws IOException, InterruptedException {
+        Path launcher = installation.resolve("bin/millrace");
         List<String> command = new ArrayList<>(lan().on(host));
         command.addAll(List.of(
                 launcher.toString(),

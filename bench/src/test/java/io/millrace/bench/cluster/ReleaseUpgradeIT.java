@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -34,8 +35,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code millrace upgrade} from a running process of a release to the current build. */
+/** Takes one node from a release to the current build, and back. */
 @Tag("lab")
 @Timeout(600)
 final class ReleaseUpgradeIT {
@@ -47,6 +50,8 @@ final class ReleaseUpgradeIT {
 
     private static final Map<String, String> CACHE_CONTROL = Map.of(
             "/cached/page",
+            "max-age=600",
+            "/cached/later",
             "max-age=600",
             "/former/page",
             "max-age=600",
@@ -85,6 +90,7 @@ final class ReleaseUpgradeIT {
     private TokenIssuer issuer;
     private HttpServer backend;
     private ServerSocket echo;
+    private ProcessHandle serving;
     private int webPort;
     private int adminPort;
     private volatile boolean cachedPagesFail;
@@ -117,7 +123,7 @@ final class ReleaseUpgradeIT {
 
     @Test
     void from040KeepsClientsAndStateAndCanRollBack() throws Exception {
-        Process old = start(EarlierRelease.build("7f7c900c"));
+        Process old = start(EarlierRelease.build("7f7c900c"), CONFIGURATION);
         String token = "Authorization: Bearer " + issuer.token("id", "api");
         assertThat(List.of(get("/limited"), get("/former/page"), get("/api/", token)))
                 .allMatch(response -> response.startsWith("HTTP/1.1 200"));
@@ -141,7 +147,7 @@ final class ReleaseUpgradeIT {
     @Test
     @Tag("upgrade")
     void from030KeepsClientsAndStateButNoCacheEntryOfOneUser() throws Exception {
-        Process old = start(EarlierRelease.build("0c889612"));
+        Process old = start(EarlierRelease.build("0c889612"), CONFIGURATION);
         get("/cached/account");
         get("/cached/download", ALICE);
         List<String> personal = List.of("/cached/account", "/cached/download");
@@ -159,52 +165,158 @@ final class ReleaseUpgradeIT {
                         path -> assertThat(get(path)).startsWith("HTTP/1.1 500").endsWith("failed"));
     }
 
+    @ParameterizedTest(name = "live: {0}")
+    @ValueSource(booleans = {true, false})
+    @Tag("upgrade")
+    void backTo040KeepsTheStateOfBothVersions(boolean live) throws Exception {
+        EarlierRelease release = EarlierRelease.build("7f7c900c");
+        start(release, CONFIGURATION.replace("workers: 1", "workers: 1, state-dir: state"));
+        String token = "Authorization: Bearer " + issuer.token("id", "api");
+        assertThat(List.of(get("/limited"), get("/cached/page"), get("/former/page"), get("/api/", token)))
+                .allMatch(response -> response.startsWith("HTTP/1.1 200"));
+        post("/pools/app/endpoints/" + endpoint(), "{ \"weight\": 7 }");
+        String earlierCookie = newCookie();
+        backend.removeContext("/jwks");
+        Files.writeString(directory.resolve("endpoints.yaml"), "unreadable: [\n");
+
+        replace(ProgramLab.HOME, live);
+        assertThat(version()).isEqualTo(Versions.ofMillrace());
+        post("/pools/former/endpoints/" + endpoint(), "{ \"weight\": 9 }");
+        get("/cached/later");
+        post("/cache/purge", "{ \"prefix\": \"/former/\" }");
+        String laterCookie = newCookie();
+
+        replace(release.home(), live);
+        assertThat(version()).isEqualTo("0.4.0");
+        assertThat(List.of(weight("app"), weight("former"))).containsExactly(7, 9);
+        assertThat(get("/cached/page")).contains("millrace; hit").endsWith("content of /cached/page");
+        assertThat(get("/cached/later")).contains("millrace; hit").endsWith("content of /cached/later");
+        assertThat(get("/former/page")).doesNotContain("millrace; hit").endsWith("content of /former/page");
+        assertSticks(earlierCookie);
+        assertSticks(laterCookie);
+        assertThat(get("/api/")).startsWith("HTTP/1.1 401");
+        assertThat(get("/api/", token)).endsWith("content of /api/");
+        assertThat(get("/limited")).startsWith(live ? "HTTP/1.1 429" : "HTTP/1.1 200");
+        assertThat(directory.resolve("state")).isDirectoryContaining("glob:**/state.json");
+        assertThat(log()).doesNotContain("cannot read the state", ".rejected-", " ERROR ");
+    }
+
+    @Test
+    @Tag("upgrade")
+    void backTo040IsRefusedUntilTheFileHasNoNewKey() throws Exception {
+        EarlierRelease release = EarlierRelease.build("7f7c900c");
+        start(release, CONFIGURATION);
+        Path file = directory.resolve("lb.yaml");
+        String earlier = Files.readString(file);
+        try (Socket relay = connect(awaitPort("listener relay (tcp)"))) {
+            assertEchoes(relay, "before");
+            Files.writeString(file, earlier.replace("workers: 1", "workers: 1, warm-up: off"));
+            upgradeUnderTraffic(ProgramLab.HOME);
+
+            UpgradeResult refusal = underTraffic(() -> upgrade(release.home()));
+            assertThat(refusal.exitCode()).as(refusal.output()).isEqualTo(2);
+            assertThat(refusal.output()).contains("unknown key \"warm-up\"");
+            assertThat(version()).isEqualTo(Versions.ofMillrace());
+
+            Files.writeString(file, earlier);
+            upgradeUnderTraffic(release.home());
+            assertEchoes(relay, "after");
+        }
+        assertThat(version()).isEqualTo("0.4.0");
+        assertThat(log()).containsPattern("a rollback to the previous configuration is no longer possible: .*warm-up");
+    }
+
     /** Covers what every release hands over. It leaves the source of the endpoints unreadable. */
     private void assertUpgradeKeepsClientsAndState(Process old, String version) throws Exception {
-        assertThat(admin("/status").at("/node/version").asText()).isEqualTo(version);
+        assertThat(version()).isEqualTo(version);
         post("/pools/app/endpoints/" + endpoint(), "{ \"weight\": 7 }");
         get("/cached/page");
-        Matcher cookie = Pattern.compile("LB=[^;]+").matcher(get("/live"));
-        assertThat(cookie.find()).isTrue();
+        String cookie = newCookie();
         Files.writeString(directory.resolve("endpoints.yaml"), "unreadable: [\n");
 
         try (Socket relay = connect(awaitPort("listener relay (tcp)"))) {
             assertEchoes(relay, "before");
-            upgradeUnderTraffic(old);
+            upgradeUnderTraffic(ProgramLab.HOME);
+            assertThat(old.waitFor()).isZero();
             assertEchoes(relay, "after");
         }
 
-        assertThat(admin("/status").at("/node/version").asText()).isEqualTo(Versions.ofMillrace());
-        assertThat(admin("/pools/app/endpoints/" + endpoint()).path("weight").asInt())
-                .isEqualTo(7);
+        assertThat(version()).isEqualTo(Versions.ofMillrace());
+        assertThat(weight("app")).isEqualTo(7);
         assertThat(get("/cached/page")).contains("millrace; hit").endsWith("content of /cached/page");
-        assertThat(get("/live", "Cookie: " + cookie.group()))
+        assertSticks(cookie);
+        assertThat(log()).doesNotContain("cannot read the state");
+    }
+
+    private String version() throws IOException {
+        return admin("/status").at("/node/version").asText();
+    }
+
+    private int weight(String pool) throws IOException {
+        return admin("/pools/" + pool + "/endpoints/" + endpoint())
+                .path("weight")
+                .asInt();
+    }
+
+    private String newCookie() throws IOException {
+        Matcher cookie = Pattern.compile("LB=[^;]+").matcher(get("/live"));
+        assertThat(cookie.find()).isTrue();
+        return cookie.group();
+    }
+
+    private void assertSticks(String cookie) throws IOException {
+        assertThat(get("/live", "Cookie: " + cookie))
                 .startsWith("HTTP/1.1 200")
                 .doesNotContainIgnoringCase("Set-Cookie");
-        assertThat(log()).doesNotContain("cannot read the state");
     }
 
     private String endpoint() {
         return HOST + ":" + backend.getAddress().getPort();
     }
 
-    private void upgradeUnderTraffic(Process old) throws Exception {
-        List<Future<Integer>> clients = List.of(threads.submit(client(old, false)), threads.submit(client(old, true)));
-        UpgradeResult upgrade = UpgradeResult.of(millrace(ProgramLab.HOME, "upgrade"));
-        upgrade.successor().ifPresent(processes::add);
-        assertThat(upgrade.exitCode()).as("%s%s", upgrade.output(), log()).isZero();
-        assertThat(old.onExit()).as(this::log).succeedsWithin(PATIENCE);
-        assertThat(old.exitValue()).isZero();
-        for (Future<Integer> client : clients) {
-            assertThat(client.get()).as("requests").isPositive();
+    private void replace(Path home, boolean live) throws Exception {
+        if (live) {
+            upgradeUnderTraffic(home);
+        } else {
+            serving.destroy();
+            assertThat(serving.onExit()).as(this::log).succeedsWithin(PATIENCE);
+            run(home);
         }
     }
 
-    /** Sends requests until the old process has exited, and counts them. It never retries. */
-    private Callable<Integer> client(Process old, boolean keepAlive) {
+    private void upgradeUnderTraffic(Path home) throws Exception {
+        serving = underTraffic(() -> {
+            UpgradeResult upgrade = upgrade(home);
+            assertThat(upgrade.exitCode()).as("%s%s", upgrade.output(), log()).isZero();
+            // An earlier successor is an orphan, which a container may never reap.
+            ProgramLab.await(() -> !Files.exists(Path.of("/proc/" + serving.pid() + "/cwd")), this::log);
+            return upgrade.successor().orElseThrow();
+        });
+    }
+
+    private UpgradeResult upgrade(Path home) throws Exception {
+        UpgradeResult upgrade = UpgradeResult.of(millrace(home, "upgrade"));
+        upgrade.successor().ifPresent(processes::add);
+        return upgrade;
+    }
+
+    private <T> T underTraffic(Callable<T> action) throws Exception {
+        CountDownLatch done = new CountDownLatch(1);
+        List<Future<Integer>> clients =
+                List.of(threads.submit(client(done, false)), threads.submit(client(done, true)));
+        T result = action.call();
+        done.countDown();
+        for (Future<Integer> client : clients) {
+            assertThat(client.get()).as("requests").isPositive();
+        }
+        return result;
+    }
+
+    /** Sends requests until {@code done}, and counts them. It never retries. */
+    private Callable<Integer> client(CountDownLatch done, boolean keepAlive) {
         return () -> {
             int requests = 0;
-            while (old.isAlive()) {
+            while (done.getCount() > 0) {
                 try (Socket socket = connect(webPort)) {
                     String response;
                     do {
@@ -212,7 +324,7 @@ final class ReleaseUpgradeIT {
                         assertThat(response).startsWith("HTTP/1.1 200").endsWith("content of /live");
                         requests++;
                         // Limits the rate, so that closed connections do not use up the ports.
-                    } while (!old.waitFor(2, TimeUnit.MILLISECONDS)
+                    } while (!done.await(2, TimeUnit.MILLISECONDS)
                             && keepAlive
                             && !CLOSE.matcher(response).find());
                 }
@@ -235,14 +347,19 @@ final class ReleaseUpgradeIT {
         }
     }
 
-    private Process start(EarlierRelease release) throws IOException {
+    private Process start(EarlierRelease release, String configuration) throws IOException {
         Files.writeString(directory.resolve("endpoints.yaml"), "endpoints: [ '" + endpoint() + "' ]\n");
-        Files.writeString(directory.resolve("lb.yaml"), CONFIGURATION.formatted(endpoint(), echo.getLocalPort()));
-        Process node = millrace(release.home(), "run")
+        Files.writeString(directory.resolve("lb.yaml"), configuration.formatted(endpoint(), echo.getLocalPort()));
+        return run(release.home());
+    }
+
+    private Process run(Path home) throws IOException {
+        Process node = millrace(home, "run")
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())
                 .start();
-        processes.add(node.toHandle());
+        serving = node.toHandle();
+        processes.add(serving);
         webPort = awaitPort("listener web (http)");
         adminPort = awaitPort("admin");
         ProgramLab.await(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +23,8 @@ final class RollingUpgradeIT {
     @CsvSource({"f26268db, false, false", "086bcbee, true, false", "0c889612, true, true", "7f7c900c, true, true"})
     void noSessionOrSharedDecisionIsLost(String commit, boolean sharesDecisions, boolean handsOver) throws Exception {
         assumeThat(Lan.obstacleOrNull()).as("why there is no lab network").isNull();
-        String release = EarlierRelease.build(commit).classPath();
+        EarlierRelease earlier = EarlierRelease.build(commit);
+        String release = earlier.classPath();
 
         try (ProgramLab lab = new ProgramLab(3)) {
             SharedDecisions decisions = new SharedDecisions(lab);
@@ -47,7 +50,7 @@ final class RollingUpgradeIT {
             }
             assertThat(lab.metric(2, "millrace_cluster_unread_messages_total")).isZero();
             if (handsOver) {
-                upgradeInPlace(lab, 2);
+                upgradeInPlace(lab, 2, ProgramLab.HOME);
             } else {
                 replace(lab, 2, 1, ProgramLab.CURRENT);
             }
@@ -60,6 +63,13 @@ final class RollingUpgradeIT {
             if (sharesDecisions) {
                 decisions.undoOn(1, 3);
             }
+            if (commit.equals(Files.readString(ProgramLab.HOME.resolve(".ci/last-release"))
+                    .strip())) {
+                decisions.makeOn(3);
+                upgradeInPlace(lab, 2, earlier.home());
+                upgradeInPlace(lab, 3, earlier.home());
+                decisions.undoOn(3, 2);
+            }
         }
     }
 
@@ -71,8 +81,9 @@ final class RollingUpgradeIT {
         lab.assertAllClientsKeepTheirBackends(1);
     }
 
-    private static void upgradeInPlace(ProgramLab lab, int host) throws IOException, InterruptedException {
-        UpgradeResult upgrade = lab.upgrade(host);
+    private static void upgradeInPlace(ProgramLab lab, int host, Path installation)
+            throws IOException, InterruptedException {
+        UpgradeResult upgrade = lab.upgrade(host, installation);
         assertThat(upgrade.exitCode()).as(upgrade.output()).isZero();
         lab.assertAllClientsKeepTheirBackends(host);
         serveOnAllNodes(lab);

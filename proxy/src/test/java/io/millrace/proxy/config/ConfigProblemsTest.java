@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 final class ConfigProblemsTest {
     /** The table has "..." for each list of keys, so that a new key does not change it. */
-    private static final Pattern KEY_LIST = Pattern.compile("(unknown key \"[^\"]*\" \\(expected: |\\(expected: (?:[^()]* )?keys |a key, one of )[a-z0-9, -]+");
+    private static final Pattern KEY_LIST = Pattern.compile(
+            "(unknown key \"[^\"]*\" \\(expected: |\\(expected: (?:[^()]* )?keys |a key, one of )[a-z0-9, -]+");
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
@@ -34,7 +35,9 @@ final class ConfigProblemsTest {
 
     private static List<String> problems(ConfigReader.Result result) {
         return result instanceof ConfigReader.Invalid invalid
-                ? invalid.problems().stream().map(problem -> KEY_LIST.matcher(problem.toString()).replaceAll("$1...")).toList()
+                ? invalid.problems().stream()
+                        .map(problem -> KEY_LIST.matcher(problem.toString()).replaceAll("$1..."))
+                        .toList()
                 : List.of("valid");
     }
 }
