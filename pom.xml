@@ -30,7 +30,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- CONTRIBUTING.md lists the code to check when these two change. -->
+    <!-- docs/internals/DEPENDENCIES.md lists the code to check when these two change. -->
     <netty.version>4.2.22.Final</netty.version>
     <caffeine.version>3.3.1</caffeine.version>
     <zstd-jni.version>1.6.0-3</zstd-jni.version>
