@@ -15,6 +15,7 @@ import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.IdGenerator;
 import io.opentelemetry.sdk.trace.ReadableSpan;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.SpanProcessor;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import java.util.Set;
@@ -39,6 +40,8 @@ final class SpanMaker {
                 .setResource(origin)
                 .setSampler(Sampler.alwaysOn())
                 .setIdGenerator(new KnownIds())
+                // Without any processor, the SDK records no spans.
+                .addSpanProcessor(SpanProcessor.composite())
                 .build()
                 .get("millrace");
     }
