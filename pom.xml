@@ -83,6 +83,7 @@
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <jdeb.version>1.14</jdeb.version>
     <antrun-plugin.version>3.2.0</antrun-plugin.version>
+    <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <!-- The newest Error Prone that runs on JDK 17. -->
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
