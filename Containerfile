@@ -1,5 +1,7 @@
 # A non-root image that works with a read-only root file system. Run "mvn package" first; see docs/start/INSTALL.md.
-ARG BASE=debian:bookworm-slim
+ARG BASE=debian:12-slim
+# Builds skip this stage. It repeats the default for Dependabot, which does not read arguments.
+FROM debian:12-slim AS dependabot
 FROM ${BASE}
 
 RUN apt-get update \

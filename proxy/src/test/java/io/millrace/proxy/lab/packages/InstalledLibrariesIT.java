@@ -40,6 +40,7 @@ final class InstalledLibrariesIT {
               <groupId>com.example</groupId><artifactId>consumer</artifactId><version>1</version>
               <dependencies><dependency>
                 <groupId>io.millrace</groupId><artifactId>millrace-%s</artifactId><version>%s</version>
+                %s
               </dependency></dependencies>
             </project>
             """;
@@ -123,6 +124,45 @@ final class InstalledLibrariesIT {
                 exec "$2/bin/java" -p lib:classes --add-modules ALL-MODULE-PATH,ALL-DEFAULT -m "example/example.$3"
                 """, project, System.getProperty("java.home"), name);
         assertThat(output).contains(CodeBlocks.first(page, "text").strip());
+    }
+
+    @Test
+    void plainHttpRunsWithTheManualsExclusionsAndOutlivesAReloadThatNeedsMore(@TempDir Path project) throws Exception {
+        List<String> jars = resolve(project, "proxy", CodeBlocks.containing("EMBEDDING.md", "xml", "<exclusions>"));
+        assertThat(Packages.CHECKOUT.resolve("docs/reference/EMBEDDING.md"))
+                .content()
+                .contains("runs on " + jars.size() + " jars");
+        Files.writeString(project.resolve("Main.java"), """
+                class Main {
+                    public static void main(String[] args) {
+                        io.millrace.proxy.Millrace.builder().file(java.nio.file.Path.of("millrace.yaml")).start();
+                        System.out.println("started");
+                    }
+                }
+                """);
+        int port = FreePorts.next();
+        int admin = FreePorts.next();
+        try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"))) {
+            String plain = """
+                    admin: { bind: "127.0.0.1:%d" }
+                    listeners: { name: web, bind: "127.0.0.1:%d", protocol: http, routes: [ { pool: app, cache: on } ] }
+                    pools: { name: app, health-check: { type: http }, endpoints: [ "%s" ] }
+                    """.formatted(admin, port, backend.address());
+            Path file = Files.writeString(project.resolve("millrace.yaml"), plain);
+            try (ChildProcess app = Shell.HOST.start(
+                    "cd \"$1\"; exec \"$2/bin/java\" -cp 'lib/*' Main.java",
+                    project,
+                    System.getProperty("java.home"))) {
+                app.awaitCount("started", 1);
+                assertThat(curl(port, "/ --fail --retry 5")).endsWith("hello");
+                assertThat(curl(admin, "/status")).contains(backend.address());
+                assertThat(curl(admin, "/metrics")).contains("millrace_reload");
+
+                Files.writeString(file, plain + "tracing: { otlp: { url: 'http://" + backend.address() + "' } }");
+                assertThat(curl(admin, "/reload --json {}")).contains("a library is missing", "opentelemetry");
+                assertThat(curl(port, "/")).isEqualTo("hello");
+            }
+        }
     }
 
     @Test
@@ -258,7 +298,11 @@ final class InstalledLibrariesIT {
 
     /** Fills the project's {@code lib} with what a dependency on this library brings. */
     private static List<String> resolve(Path project, String library) throws Exception {
-        Files.writeString(project.resolve("pom.xml"), CONSUMER.formatted(library, Versions.ofMillrace()));
+        return resolve(project, library, "");
+    }
+
+    private static List<String> resolve(Path project, String library, String exclusions) throws Exception {
+        Files.writeString(project.resolve("pom.xml"), CONSUMER.formatted(library, Versions.ofMillrace(), exclusions));
         repository.run(
                 project,
                 "mvn org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies -DoutputDirectory=lib");

@@ -3,6 +3,7 @@ package io.millrace.proxy.lab.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.lab.Packages;
+import io.millrace.proxy.lab.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,9 @@ final class ThirdPartyLicensesIT {
     private static final Pattern NOT_APACHE = Pattern.compile("(?m)^  (\\S+)\\.jar ++(?!Apache)");
     private static final Pattern HEADING = Pattern.compile("(?m)^(.+)\\n-+$");
     private static final Pattern LIBRARY = Pattern.compile("lib/(?!millrace-)(\\S+?)-\\d\\S*\\.jar");
+    private static final Pattern CRATE_ROW = Pattern.compile("(?m)^  crate (\\w+) +\\S");
+    private static final Pattern CRATE_SOURCE = Pattern.compile("registry/(?:src/)?[^/]+/(\\w+)_\\d+\\.");
+    private static final Pattern CRATE_OBJECT = Pattern.compile("(?m)^(\\w+)\\.\\p{XDigit}+_cgu\\.");
 
     @Test
     void listsEachLibraryAndNoOther() throws IOException {
@@ -45,6 +49,19 @@ final class ThirdPartyLicensesIT {
                     assertThat(names(HEADING, list)).as(name).anyMatch(heading -> heading.contains(name + ".jar"));
                 }
             }
+        }
+    }
+
+    @Test
+    void listsEachRustCrateOfTheQuicLibraries() throws IOException, InterruptedException {
+        String list = Files.readString(Packages.CHECKOUT.resolve("packaging/deb/copyright"));
+        // Crates appear in the source paths of panic messages, and in the names of object files.
+        String traces = Shell.HOST.run("""
+                cat target/lib/native/*quiche*.so | LC_ALL=C tr -c '[:graph:]' '\\n' | grep -F -e registry/ -e -cgu. | sort -u
+                """);
+        List<String> listed = names(CRATE_ROW, list.replace('-', '_'));
+        for (Pattern trace : List.of(CRATE_SOURCE, CRATE_OBJECT)) {
+            assertThat(names(trace, traces.replace('-', '_'))).isNotEmpty().isSubsetOf(listed);
         }
     }
 
