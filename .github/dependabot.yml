@@ -1,0 +1,48 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories: [/, /examples/plugin]
+    schedule:
+      interval: weekly
+    groups:
+      # The excluded libraries get their own pull requests, because Millrace depends on their internals.
+      routine:
+        patterns: ["*"]
+        update-types: [minor, patch]
+        exclude-patterns:
+          - com.aayushatharva.brotli4j:*
+          - com.github.ben-manes.caffeine:*
+          - com.github.luben:*
+          - io.micrometer:*
+          - io.netty:*
+          - org.apache.httpcomponents.client5:*
+          - org.jgroups:*
+    ignore:
+      - dependency-name: io.millrace:*
+      # A node must share a cluster with the previous release, which uses 5.5.
+      - dependency-name: org.jgroups:jgroups
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
+      # It follows Micrometer.
+      - dependency-name: org.hdrhistogram:HdrHistogram
+      # Later versions do not run on JDK 17.
+      - dependency-name: com.google.errorprone:error_prone_core
+      # These versions do not run on Maven 3.8.
+      - dependency-name: org.apache.maven.plugins:maven-surefire-plugin
+        versions: ["[3.7,)"]
+      - dependency-name: org.apache.maven.plugins:maven-enforcer-plugin
+        versions: ["[3.8,)"]
+      - dependency-name: org.apache.maven.plugins:maven-source-plugin
+        versions: ["[3.5,)"]
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      actions:
+        patterns: ["*"]
+
+  - package-ecosystem: docker
+    directory: /
+    schedule:
+      interval: weekly
