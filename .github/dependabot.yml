@@ -22,6 +22,9 @@ updates:
       # A node must share a cluster with the previous release, which uses 5.5.
       - dependency-name: org.jgroups:jgroups
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
+      # 5.7 does not read a response after a failed write.
+      - dependency-name: org.apache.httpcomponents.client5:httpclient5
+        versions: ["[5.7,5.8)"]
       # It follows Micrometer.
       - dependency-name: org.hdrhistogram:HdrHistogram
       # Later versions do not run on JDK 17.
