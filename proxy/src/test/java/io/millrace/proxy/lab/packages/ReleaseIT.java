@@ -122,7 +122,9 @@ final class ReleaseIT {
 
     @Test
     void theImageLoadsAndRunsThisCommit() throws Exception {
-        assertThat(shell.run("buildah run $(buildah from -q docker-archive:$(ls release/*-image-*)) millrace version"))
+        shell.run("gunzip <release/$name-image-$(uname -m).tar.gz >image.tar");
+
+        assertThat(shell.run("buildah run $(buildah from -q docker-archive:image.tar) millrace version"))
                 .contains(VERSION, "Commit " + shell.run("git -C first rev-parse HEAD | cut -c -8"));
     }
 }
