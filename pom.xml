@@ -80,9 +80,11 @@
     <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
     <assembly-plugin.version>3.7.1</assembly-plugin.version>
     <source-plugin.version>3.4.0</source-plugin.version>
-    <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
+    <!-- In legacy mode, 3.12 does not find the internal packages of the proxy. -->
+    <javadoc-plugin.version>3.11.2</javadoc-plugin.version>
     <jdeb.version>1.14</jdeb.version>
-    <antrun-plugin.version>3.2.0</antrun-plugin.version>
+    <!-- 3.2 logs a warning for every Maven property when a target exports one. -->
+    <antrun-plugin.version>3.1.0</antrun-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <!-- The newest Error Prone that runs on JDK 17. -->
     <error-prone.version>2.42.0</error-prone.version>
