@@ -735,6 +735,7 @@
       <id>packages</id>
       <properties>
         <test.scope>packages</test.scope>
+        <test.mostSeconds>3600</test.mostSeconds>
         <test.phase>integration-test</test.phase>
         <test.proxyForks>2</test.proxyForks>
       </properties>
