@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +50,9 @@ final class ConnectionAdopter {
     /** Nothing connects to a stand-in, so only its name and address matter. */
     private static final Endpoint.Way PLAIN =
             new Endpoint.Way(new UpstreamConfig(null, UpstreamProtocol.H1, null, SendProxy.OFF), null);
+
+    /** The name that the Kubernetes controller gives to a route of an Ingress. */
+    private static final Pattern INGRESS_ROUTE = Pattern.compile("ingress[.].+_[a-z0-9]+");
 
     private final Workers workers;
     private final Admission admission;
@@ -88,7 +92,15 @@ final class ConnectionAdopter {
 
     private static void adoptRelay(Worker worker, RelayBinding binding, Relayed relayed) {
         MovedRelay relay = new MovedRelay(worker, binding, relayed);
-        if (relay.begin() && binding.listener().settings() == null) {
+        if (!relay.begin()) {
+            return;
+        }
+        if (relayed.tunnel() == null
+                && binding.listener().protocol() != Protocol.HTTPS
+                && INGRESS_ROUTE.matcher(relayed.target().route()).matches()) {
+            // Without its https listener, no later guard could end this passthrough.
+            relay.abort();
+        } else if (binding.listener().settings() == null) {
             relay.drain();
         }
     }

@@ -83,6 +83,11 @@ public interface PolicyConfig {
         return false;
     }
 
+    /** Whether it edits request headers that its settings do not name. */
+    default boolean mayEditAnyHeader() {
+        return false;
+    }
+
     /** Whether it replaces the path prefix that the route matched. */
     default boolean replacesPrefix() {
         return false;

@@ -48,7 +48,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which pod a client of an Ingress reaches, and how. */
 class IngressBackendsIT {
@@ -235,14 +234,14 @@ class IngressBackendsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @CsvSource({"false, secure", "true, secure", "true, renamed"})
     @NotOn(
             value = {Transport.NIO, Transport.IO_URING},
             because = "an upgrade needs epoll")
     @ExpectedLog("kubernetes: ")
-    void aConnectionThatAnUpgradeMovesEndsWithAGuardToo(boolean guardedAtOnce) throws Exception {
+    void aConnectionThatAnUpgradeMovesEndsWithAGuardToo(boolean guardedAtOnce, String listener) throws Exception {
         start(tlsPod(), secureIngress("app", "a.test", PASS, "/"));
-        String next = file(guardedAtOnce ? "rate-limit: { rate: 1/s }" : "");
+        String next = file(guardedAtOnce ? "rate-limit: { rate: 1/s }" : "").replace("secure", listener);
         try (RawClient open = passedThrough();
                 var upgrade = new InProcessUpgrade(node.node(), TestNode.config(1, next))) {
             servers.add(0, () -> upgrade.successor().stop(Duration.ZERO));

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.foreign.Pcre;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.feature.kubernetes.model.WithheldHeaders;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;
@@ -105,7 +106,9 @@ record Condition(String key, Object value, boolean negated) {
         }
         String header = ((Map<?, ?>) value).keySet().iterator().next().toString();
         if (ForwardedPolicy.needsTrust(HeaderName.of(header).kind())
-                || listeners.stream().anyMatch(each -> WithheldHeaders.isWithheld(each, header))) {
+                || listeners.stream()
+                        .anyMatch(each -> WithheldHeaders.isWithheld(each, header)
+                                || each.policies().all().stream().anyMatch(PolicyConfig::mayEditAnyHeader))) {
             throw new InvalidException("a snippet tests the header " + header
                     + ", which the listener or its filters may remove or replace");
         }

@@ -28,7 +28,7 @@ public final class WithheldHeaders {
         all.forEach(listener -> listeners.put(listener.name(), listener));
     }
 
-    /** Whether the listener may remove or replace the client's value. That also covers aliases, such as X_A for X-A. */
+    /** Whether the listener's settings remove or replace the client's value. They also cover aliases, such as X_A for X-A. */
     public static boolean isWithheld(ListenerConfig listener, String header) {
         String canonical = header.replaceAll("[^A-Za-z0-9]", "-");
         FieldName kind = HeaderName.of(canonical).kind();
@@ -50,8 +50,7 @@ public final class WithheldHeaders {
                                 .filter(each -> neededBy(each) == null)
                                 .toList())
                         .withWarnings(List.of("a rule on the header " + header + " never matches, because the listener "
-                                + route.listener()
-                                + " removes or replaces that header, or has a filter without edits-headers"));
+                                + route.listener() + " removes or replaces that header"));
             }
         }
         return contribution;
