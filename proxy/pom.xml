@@ -418,15 +418,13 @@
               <exportAntProperties>true</exportAntProperties>
               <target>
                 <!-- Git must not search upwards: unpacked sources may lie inside another repository. -->
-                <!-- Through a shell, because Ant logs an error if the program itself is missing. -->
+                <!-- Through a shell, because Ant logs an error if the program is missing or fails. -->
                 <exec executable="sh" dir="${project.basedir}/.." failifexecutionfails="false"
-                      outputproperty="git.output" errorproperty="git.error" resultproperty="git.exit">
+                      outputproperty="millrace.commit" errorproperty="git.error">
                   <arg value="-c"/>
-                  <arg value="git --git-dir=.git describe --always --dirty --abbrev=8 '--exclude=*'"/>
+                  <arg value="git --git-dir=.git describe --always --dirty --abbrev=8 '--exclude=*' || echo unknown"/>
                 </exec>
-                <condition property="millrace.commit" value="${git.output}" else="unknown">
-                  <equals arg1="${git.exit}" arg2="0"/>
-                </condition>
+                <property name="millrace.commit" value="unknown"/>
               </target>
             </configuration>
           </execution>

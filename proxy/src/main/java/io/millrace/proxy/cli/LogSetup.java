@@ -61,6 +61,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("io.millrace.sessionsync.engine.MemberTcp").setLevel(Level.OFF);
         // It would warn on every lookup of a name server that omits the question; NAME_LOST reports what matters.
         context.getLogger("io.netty.resolver.dns.DnsQueryContext").setLevel(Level.ERROR);
+        // It would warn on a host without a network card, although random channel IDs do as well.
+        context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     }
 
     /** Work that may fail. */

@@ -201,8 +201,10 @@ final class Tables {
                         + cluster.reason()));
         lines.add(Line.plain("members: " + Words.list(cluster.members())));
         lines.addAll(table.worstFirst().lines());
-        lines.add(Line.plain(""));
-        lines.addAll(digests.lines());
+        if (!cluster.digests().isEmpty()) {
+            lines.add(Line.plain(""));
+            lines.addAll(digests.lines());
+        }
         return lines;
     }
 
