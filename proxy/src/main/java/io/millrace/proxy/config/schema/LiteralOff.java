@@ -15,6 +15,7 @@ final class LiteralOff {
             "cookie",
             "copy-headers",
             "domain",
+            "edits-headers",
             "external-names",
             "host",
             "index",

@@ -11,7 +11,6 @@ import io.millrace.proxy.traffic.policy.PolicyType;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** The policy {@code filters}. */
 @NullMarked
@@ -19,9 +18,11 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
     /**
      * The filters of a listener or route, in their order.
      *
-     * @param editedHeaders the request headers that they may set or remove; null for any
+     * @param editedHeaders the request headers that they list as set or removed
+     * @param mayEditAnyHeader whether one of them has no such list
      */
-    public record Filters(List<PluginUse> uses, @Nullable List<String> editedHeaders) implements PolicyConfig {
+    public record Filters(List<PluginUse> uses, List<String> editedHeaders, boolean mayEditAnyHeader)
+            implements PolicyConfig {
         @Override
         public String describe() {
             return uses.stream().map(PluginUse::name).collect(Collectors.joining(", ", "filters: ", ""));
@@ -40,7 +41,7 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
 
         @Override
         public boolean withholds(String header) {
-            return editedHeaders == null || editedHeaders.stream().anyMatch(header::equalsIgnoreCase);
+            return editedHeaders.stream().anyMatch(header::equalsIgnoreCase);
         }
 
         @Override
@@ -55,7 +56,8 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
 
     @Override
     public Filters build(List<Located<Values>> items) {
-        return new Filters(PluginSpec.filters(items), PluginSpec.editedHeaders(items));
+        return new Filters(
+                PluginSpec.filters(items), PluginSpec.editedHeaders(items), PluginSpec.mayEditAnyHeader(items));
     }
 
     /** A reload may replace the plug-in. */

@@ -47,7 +47,7 @@ public final class PluginSpec {
                     Scalars.text("a header name without *, such as X-Tenant", 64, "[A-Za-z0-9_.-]+", text -> text),
                     0,
                     200),
-            "any",
+            "unknown",
             "Request headers that a listener's filter sets or removes. Kubernetes objects cannot match on them");
     private static final Key<Duration> SOURCE_TIMEOUT = Key.withDefault(
             "timeout", Scalars.duration("10ms", "5m"), "10s", "Time for one call. The source is then interrupted");
@@ -105,14 +105,15 @@ public final class PluginSpec {
                 .toList();
     }
 
-    /** Null unless every filter lists its headers. */
-    static @Nullable List<String> editedHeaders(List<Located<Values>> items) {
-        return items.stream().allMatch(item -> item.value().says(EDITS_HEADERS))
-                ? items.stream()
-                        .flatMap(item -> item.value().items(EDITS_HEADERS).stream())
-                        .map(Located::value)
-                        .toList()
-                : null;
+    static List<String> editedHeaders(List<Located<Values>> items) {
+        return items.stream()
+                .flatMap(item -> item.value().items(EDITS_HEADERS).stream())
+                .map(Located::value)
+                .toList();
+    }
+
+    static boolean mayEditAnyHeader(List<Located<Values>> items) {
+        return items.stream().anyMatch(item -> !item.value().says(EDITS_HEADERS));
     }
 
     public static PluginUse source(String pool, Values keys) {

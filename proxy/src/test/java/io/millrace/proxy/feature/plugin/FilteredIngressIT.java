@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.plugin.FilterResult;
 import io.millrace.proxy.feature.kubernetes.FakeApi;
 import io.millrace.proxy.feature.kubernetes.Manifests;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.ExpectedLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ class FilteredIngressIT extends PluginFixture {
 
     @Test
     @ExpectedLog("kubernetes: ")
-    void aRouteMatchesOnlyHeadersThatNoFilterMayEdit() throws IOException {
+    void aRouteMatchesOnlyHeadersThatNoFilterLists() throws IOException {
         try (api) {
             api.apply(
                     Manifests.CLASS,
@@ -78,9 +79,11 @@ class FilteredIngressIT extends PluginFixture {
                               backendRefs: [ { name: app, port: 80 } ] }"""));
             start("", context -> request -> FilterResult.proceed());
 
-            assertThat(matchedWith("test")).containsExactly("X-Forwarded-Proto");
+            assertThat(matchedWith("test")).hasSize(4);
+            Await.until("a warning", () -> api.events().toString().contains("add edits-headers"));
             assertThat(matchedWith("{ name: test, edits-headers: x-a }")).containsExactly("X-B", "X-Forwarded-Proto");
-            assertThat(matchedWith("{ name: test, edits-headers: [] }, test")).containsExactly("X-Forwarded-Proto");
+            assertThat(matchedWith("{ name: test, edits-headers: x-a }, test"))
+                    .containsExactly("X-B", "X-Forwarded-Proto");
             assertThat(matchedWith("{ name: test, edits-headers: [] }")).hasSize(4);
             millrace.close();
         }

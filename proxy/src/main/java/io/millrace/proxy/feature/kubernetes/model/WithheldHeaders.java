@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.policy.ValueMatch;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;
 import io.millrace.proxy.traffic.wire.FieldName;
@@ -51,6 +52,19 @@ public final class WithheldHeaders {
                                 .toList())
                         .withWarnings(List.of("a rule on the header " + header + " never matches, because the listener "
                                 + route.listener() + " removes or replaces that header"));
+            }
+        }
+        return warnOfFilters(contribution);
+    }
+
+    /** Such a rule stays: without it, requests that it blocks or redirects would reach the next rule. */
+    private Contribution warnOfFilters(Contribution contribution) {
+        for (Contribution.RankedRoute route : contribution.routes()) {
+            if (!route.route().match().headers().isEmpty()
+                    && Objects.requireNonNull(listeners.get(route.listener())).policies().all().stream()
+                            .anyMatch(PolicyConfig::mayEditAnyHeader)) {
+                return contribution.withWarnings(List.of("a rule tests a header before the filters of the listener "
+                        + route.listener() + " can remove it; add edits-headers to each filter"));
             }
         }
         return contribution;
