@@ -9,6 +9,7 @@ import io.millrace.proxy.traffic.policy.PathChange;
 import io.millrace.proxy.traffic.policy.PathGroups;
 import io.millrace.proxy.traffic.policy.TextBuffer;
 import io.millrace.proxy.traffic.route.PathView;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -36,7 +37,7 @@ record GroupLocation(String url, Pattern regex, PathView form) implements PathCh
         StringBuilder text = new StringBuilder();
         int end = 0;
         for (Matcher reference = REFERENCE.matcher(literal.text()); reference.find(); end = reference.end()) {
-            char name = reference.group(1).charAt(0);
+            char name = Objects.requireNonNull(reference.group(1)).charAt(0);
             text.append(literal.text(), end, reference.start())
                     .append(name == '$' ? name : (char) (GROUP_0 + name - '0'));
         }
