@@ -51,8 +51,8 @@ final class ConnectionAdopter {
     private static final Endpoint.Way PLAIN =
             new Endpoint.Way(new UpstreamConfig(null, UpstreamProtocol.H1, null, SendProxy.OFF), null);
 
-    /** The name that the Kubernetes controller gives to a route of an Ingress. */
-    private static final Pattern INGRESS_ROUTE = Pattern.compile("ingress[.].+_[a-z0-9]+");
+    /** The name that the Kubernetes controller gives to a passthrough route of an Ingress, whole or shortened. */
+    private static final Pattern INGRESS_ROUTE = Pattern.compile("ingress[.].+_(tls[0-9]+|[0-9a-f]{20})");
 
     private final Workers workers;
     private final Admission admission;

@@ -43,6 +43,10 @@ public final class WithheldHeaders {
 
     /** Leaves out the routes that need such a header. Canaries and Gateway routes cannot match on a header's absence. */
     public Contribution hideFrom(Contribution contribution) {
+        return warnOfFilters(dropRoutes(contribution));
+    }
+
+    private Contribution dropRoutes(Contribution contribution) {
         for (Contribution.RankedRoute route : contribution.routes()) {
             String header = neededBy(route);
             if (header != null) {
@@ -54,7 +58,7 @@ public final class WithheldHeaders {
                                 + route.listener() + " removes or replaces that header"));
             }
         }
-        return warnOfFilters(contribution);
+        return contribution;
     }
 
     /** Such a rule stays: without it, requests that it blocks or redirects would reach the next rule. */
