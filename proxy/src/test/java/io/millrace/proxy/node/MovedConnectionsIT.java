@@ -28,6 +28,7 @@ import io.millrace.proxy.testing.SwitchableCheck;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireRequest;
 import io.millrace.proxy.testing.WireResponse;
+import io.millrace.proxy.testing.tls.Hellos;
 import io.millrace.proxy.testing.tls.TlsClients;
 import io.millrace.proxy.testing.tunnel.TunnelWay;
 import io.millrace.proxy.traffic.upgrade.ConnectionTransfer;
@@ -179,6 +180,20 @@ class MovedConnectionsIT {
         client.close();
         Await.until("closed", () -> node.admission().open() == 0);
         echo(connect());
+    }
+
+    @Test
+    void aPassthroughMovesAlthoughItsRouteIsNamedLikeAnIngress() throws Exception {
+        String text = start("""
+                listeners:
+                  - { name: web, bind: "127.0.0.1:0", protocol: tls-passthrough, routes: [ { name: ingress.prod_eu, pool: p } ] }
+                pools: [ { name: p, endpoints: [ "%s" ] } ]
+                """.formatted(backend(BackendScript.echo())));
+        byte[] hello = Hellos.hello().name("a.test").record();
+        RawClient client = connect();
+        assertThat(client.send(hello).readExactly(hello.length)).isEqualTo(hello);
+        upgrade(text);
+        echo(client);
     }
 
     @Test

@@ -84,6 +84,10 @@ class FilteredIngressIT extends PluginFixture {
             assertThat(matchedWith("{ name: test, edits-headers: x-a }")).containsExactly("X-B", "X-Forwarded-Proto");
             assertThat(matchedWith("{ name: test, edits-headers: x-a }, test"))
                     .containsExactly("X-B", "X-Forwarded-Proto");
+            Await.until("both warnings", () -> {
+                String status = admin("GET /status");
+                return status.contains("never matches") && status.contains("add edits-headers");
+            });
             assertThat(matchedWith("{ name: test, edits-headers: [] }")).hasSize(4);
             millrace.close();
         }
