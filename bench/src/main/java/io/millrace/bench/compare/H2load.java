@@ -40,7 +40,7 @@ public record H2load(List<Integer> cores) {
                 "--clients=" + traffic.connections(),
                 "--max-concurrent-streams=" + traffic.streams(),
                 "--duration=" + seconds,
-                // Otherwise h2load never ends if a handshake is unfinished when the time is over.
+                // h2load stops only the clients that have finished their handshake. This ends one that never does.
                 "--connection-inactivity-timeout=10",
                 "--tls13-ciphers=TLS_AES_128_GCM_SHA256"));
         if (traffic.kind().equals("http1")) {
