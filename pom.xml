@@ -329,6 +329,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <!-- bench/flame.sh fetches it. -->
         <groupId>tools.profiler</groupId>
         <artifactId>jfr-converter</artifactId>
         <version>${jfr-converter.version}</version>

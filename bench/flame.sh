@@ -11,10 +11,12 @@
 set -euo pipefail
 
 home=$(dirname -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")")
-classpath=$home/bench/target/flame.classpath
-[[ -f $classpath && ! $home/bench/pom.xml -nt $classpath ]] ||
-  mvn -B -q -f "$home/pom.xml" -pl bench -am -DskipTests test-compile dependency:build-classpath \
-    -Dmdep.outputFile=target/flame.classpath </dev/null >&2
+converter=$home/bench/target/jfr-converter.jar
+if [[ ! $converter -nt $home/pom.xml ]]; then
+  mvn -B -q -N -f "$home/pom.xml" dependency:copy "-Dartifact=tools.profiler:jfr-converter:\${jfr-converter.version}" \
+    -Dmdep.stripVersion -Dmdep.overWriteReleases "-DoutputDirectory=$home/bench/target" </dev/null >&2
+  touch -- "$converter"
+fi
 # shellcheck source=bench/jvm.sh
 source "$home/bench/jvm.sh"
 choose_java
@@ -39,7 +41,7 @@ if (($# >= 2)) && [[ ${*: -2:1} == *.data ]]; then
   stacks=$(mktemp --suffix=.collapsed)
   trap 'rm -f -- "$stacks"' EXIT
   perf script -i "${*: -2:1}" -F comm,ip,sym 2>/dev/null | collapse >"$stacks"
-  "$java" -cp "$(<"$classpath")" Main "${@:1:$#-2}" "$stacks" "${*: -1}"
+  "$java" -jar "$converter" "${@:1:$#-2}" "$stacks" "${*: -1}"
 else
-  exec "$java" -cp "$(<"$classpath")" Main "$@"
+  exec "$java" -jar "$converter" "$@"
 fi

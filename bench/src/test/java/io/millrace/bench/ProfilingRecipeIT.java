@@ -83,6 +83,7 @@ class ProfilingRecipeIT {
     @AfterEach
     void endWhatWasStarted() throws InterruptedException {
         for (Process process : processes) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
         }
     }
