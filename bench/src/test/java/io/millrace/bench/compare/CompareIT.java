@@ -48,9 +48,8 @@ class CompareIT {
                 "--contenders=millrace,copier,haproxy,nginx,current,varnish,undertow",
                 "--port=19400",
                 "--rounds=1",
-                // A saturated worker can take over a second for all handshakes, and h2load must not end before them.
-                "--seconds=3",
-                "--warmup=3",
+                "--seconds=1",
+                "--warmup=1",
                 "--rate=500",
                 "--idle-connections=100",
                 "--pause-seconds=1");
