@@ -110,13 +110,18 @@ class FastFailuresIT {
         }
     }
 
-    /** A TCP client waits for the backend to close: a connection that the client ends first is no error of the endpoint. */
+    /** The client waits for the trailers or the backend's close: what the client ends first is no error of the endpoint. */
     private static void closeAfterFailure(Watched watched, RawClient client, boolean http) throws IOException {
         if (http) {
+            awaitIdle(watched);
             client.halfClose();
         }
         client.drainTo(OutputStream.nullOutputStream());
         client.close();
+        awaitIdle(watched);
+    }
+
+    private static void awaitIdle(Watched watched) {
         Await.until(
                 "nothing in flight at the failing endpoint",
                 () -> watched.member(0).plan().traffic().inFlight() == 0);
