@@ -84,7 +84,7 @@ final class HandshakeScheduler implements AutoCloseable {
         if (!running) {
             running = true;
             lapNanos = ticket.queuedNanos();
-            nextRound.execute(this::beginSlice);
+            scheduleSlice();
         }
         return ticket;
     }
@@ -105,6 +105,11 @@ final class HandshakeScheduler implements AutoCloseable {
         newestFirstUntilNanos = clock.getAsLong() + NEWEST_FIRST_NANOS;
     }
 
+    /** The slice begins behind the round's other timers, such as those of downloads, so that it is not charged for them. */
+    private void scheduleSlice() {
+        nextRound.execute(() -> thisRound.execute(this::beginSlice));
+    }
+
     private void beginSlice() {
         sliceLeftNanos = Math.max(MIN_SLICE_NANOS, Math.min(lap() / OTHER_WORK_PER_SLICE, MAX_SLICE_NANOS));
         startNext();
@@ -114,7 +119,7 @@ final class HandshakeScheduler implements AutoCloseable {
         if (waiting.isEmpty()) {
             running = false;
         } else if (sliceLeftNanos <= 0) {
-            nextRound.execute(this::beginSlice);
+            scheduleSlice();
         } else {
             var furthest = waiting.tailMap(waiting.lastKey() & (-1L << CLIENT_BITS), true);
             var next = lapNanos - newestFirstUntilNanos < 0 ? furthest.pollLastEntry() : furthest.pollFirstEntry();

@@ -55,6 +55,28 @@ final class HandshakeSchedulerTest {
     }
 
     @Test
+    void otherTimersOfTheRoundDoNotUseUpTheSlice() {
+        Queue<Runnable> tasks = new ArrayDeque<>();
+        try (var queued = new HandshakeScheduler(() -> nowNanos, tasks::add, nextRound::add)) {
+            Runnable handshake = () -> {
+                started.add(started.size());
+                nowNanos += MILLI;
+            };
+            for (int client = 0; client < 100; client++) {
+                queued.add(client, 0, handshake, () -> {});
+            }
+            for (int round = 1; round <= 2; round++) {
+                tasks.add(nextRound.remove());
+                tasks.add(() -> nowNanos += 90 * MILLI);
+                while (!tasks.isEmpty()) {
+                    tasks.remove().run();
+                }
+                assertThat(started).hasSize(10 * round);
+            }
+        }
+    }
+
+    @Test
     void theNewestGoesFirstOnlyWhileClientsGiveUp() {
         List<Ticket> tickets = addAll(7, 100);
         assertThat(scheduler.cancel(tickets.get(0), CLIENT_GONE)).isEqualTo(CLIENT_GONE);
