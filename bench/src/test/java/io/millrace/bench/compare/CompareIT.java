@@ -19,7 +19,6 @@ class CompareIT {
             "production-h2",
             "latency-30",
             "production-h3",
-            "static-1m-h2",
             "json-browser",
             "cache-http1",
             "http-keep-alive",
@@ -35,6 +34,16 @@ class CompareIT {
 
     @Test
     void everyContenderDoesSomeWorkInEveryKindOfStudyWithoutAnError(@TempDir Path folder) throws Exception {
+        assertEveryContenderWorks(STUDIES, 1, folder);
+    }
+
+    /** Large downloads saturate the worker, and h2load only ends if all its handshakes fit into the run. */
+    @Test
+    void everyContenderServesLargeFilesWithoutAnError(@TempDir Path folder) throws Exception {
+        assertEveryContenderWorks(List.of("static-1m-h2"), 5, folder);
+    }
+
+    private static void assertEveryContenderWorks(List<String> studies, int seconds, Path folder) throws Exception {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         Path results = folder.resolve("runs.jsonl");
@@ -44,19 +53,19 @@ class CompareIT {
                 new PrintWriter(err, true),
                 "--tree=..",
                 "--results=" + results,
-                "--studies=" + String.join(",", STUDIES),
+                "--studies=" + String.join(",", studies),
                 "--contenders=millrace,copier,haproxy,nginx,current,varnish,undertow",
                 "--port=19400",
                 "--rounds=1",
-                "--seconds=1",
-                "--warmup=1",
+                "--seconds=" + seconds,
+                "--warmup=" + seconds,
                 "--rate=500",
                 "--idle-connections=100",
                 "--pause-seconds=1");
 
         assertThat(exit).as(err.toString()).isZero();
         List<Run> runs = new ResultFile(results).read();
-        assertThat(runs).extracting(Run::study).containsSubsequence(STUDIES);
+        assertThat(runs).extracting(Run::study).containsSubsequence(studies);
         assertThat(runs)
                 .filteredOn(run -> run.figures().containsKey(Figure.PER_CPU_SECOND.key()))
                 .allSatisfy(run -> {
@@ -64,7 +73,7 @@ class CompareIT {
                     assertThat(run.errors()).as(run.toString()).isEmpty();
                 });
         assertThat(out.toString())
-                .contains(Studies.named(STUDIES).stream().map(Study::title).toList());
+                .contains(Studies.named(studies).stream().map(Study::title).toList());
         assertThat(JavaPeer.UNDERTOW.version()).startsWith("undertow-core 2.");
         assertThat(Files.readString(folder.resolve("runs.jsonl.svg"))).endsWith("</svg>\n");
     }
