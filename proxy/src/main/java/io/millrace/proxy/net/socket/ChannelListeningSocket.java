@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
@@ -16,6 +17,7 @@ import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.util.concurrent.TimeUnit;
 
 /** A listening socket inside a Netty channel. */
 final class ChannelListeningSocket extends ListeningSocket {
@@ -75,6 +77,14 @@ final class ChannelListeningSocket extends ListeningSocket {
     @Override
     public void close() {
         channel.close().syncUninterruptibly();
+        EventLoop loop = channel.eventLoop();
+        if (!loop.inEventLoop()) {
+            // NIO keeps the port open until its selector runs again, in the next round.
+            loop.submit(() -> loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS))
+                    .syncUninterruptibly()
+                    .getNow()
+                    .awaitUninterruptibly();
+        }
     }
 
     private static final class Accepting extends ChannelInboundHandlerAdapter {
