@@ -2,14 +2,14 @@ package io.millrace.proxy.behaviour;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
-import io.millrace.proxy.testing.TestTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(90)
 @ExtendWith(CleanState.class)
 @Tag("lab")
+@NotOn(value = Transport.NIO, because = "NIO has no such socket options")
 final class SocketBuffersIT {
 
     private static final int MIB = 1 << 20;
@@ -56,7 +57,6 @@ final class SocketBuffersIT {
     SocketBuffersIT() throws IOException {}
 
     private void start(String protocol, String budget, int downloads) throws Exception {
-        assumeFalse(TestTransport.name().equals("nio"), "NIO has no such socket options");
         node = TestNode.startWithBudget(budget, """
                 listeners: [ { name: web, bind: "127.0.0.1:0", protocol: %s, pool: app } ]
                 pools: [ { name: app, endpoints: [ "127.0.0.1:%d" ], limits: { per-endpoint: %d, queue-timeout: 1m } } ]
@@ -126,7 +126,6 @@ final class SocketBuffersIT {
 
     @Test
     void aRelayIsNotIdleWhileItsClientDrainsALongSendQueue() throws Exception {
-        assumeFalse(TestTransport.name().equals("nio"), "NIO cannot ask the kernel");
         node = TestNode.startWithBudget("512MiB", """
                 listeners: [ { name: web, bind: "127.0.0.1:0", protocol: tcp, pool: app } ]
                 pools: [ { name: app, endpoints: [ "127.0.0.1:%d" ], timeouts: { stream-idle: 2s } } ]

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** The transport that nodes under test use: the system property {@code millrace.test.transport}, else auto. */
-public final class TestTransport {
+public final class TestTransport implements ExecutionCondition {
 
     private static final String NAME = System.getProperty("millrace.test.transport", "auto");
 
@@ -25,6 +27,11 @@ public final class TestTransport {
                 ? Transport.choose().transport()
                 : Transport.require(Transport.valueOf(NAME.toUpperCase(Locale.ROOT)))
                         .transport();
+    }
+
+    @Override
+    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+        return condition(context.getElement());
     }
 
     /** Skips, with the reason, what cannot run here: the kernel's, or that of {@link NotOn}. */
