@@ -618,6 +618,7 @@ public final class PoolHealth {
 
     /** Decides anew. Returns the same object as before when nothing changes. */
     Routing decide(long nowNanos) {
+        boolean wasOutage = outage.ongoing();
         boolean recovered = tryEndOutage(nowNanos);
         if (slow != null) {
             slow.detector.returnIfLast(nowNanos);
@@ -639,6 +640,7 @@ public final class PoolHealth {
         }
         undone = false;
         boolean open = restartGate.tryOpen(members, tierSelection);
+        skipHoldDownsIfNoMemberPasses(wasOutage);
         holds.impose(tierSelection, plan.tiers().manualFailback());
         Selection selected =
                 tierSelection.select(supplies, drill.active() ? suppliesWithoutDrill() : supplies, nowNanos);
@@ -646,8 +648,9 @@ public final class PoolHealth {
             // The backups have no traffic to win back.
             IntStream.range(1, tiers.size()).forEach(tierSelection::forget);
         }
+        int overHold = Math.min(holds.firstExceeded(selected), tierSelection.firstOverHold());
         int awaitedTier = open || tiers.isEmpty()
-                ? gate.awaitedTier(plan.firstCheck(), selected, tierSelection, tiers, holds.firstExceeded(selected))
+                ? gate.awaitedTier(plan.firstCheck(), selected, tierSelection, tiers, overHold)
                 : 0;
         boolean waits = awaitedTier >= 0;
         selection = waits
@@ -677,6 +680,19 @@ public final class PoolHealth {
         routing = next.equals(routing) ? routing : next;
         drill.onDecided(members, routing);
         return routing;
+    }
+
+    /**
+     * A hold-down keeps traffic on a tier that serves it. Without one, first results decide as they do at a start. As at
+     * the end of any outage, only an imposed hold outlasts one.
+     */
+    private void skipHoldDownsIfNoMemberPasses(boolean wasOutage) {
+        if (members.stream().noneMatch(LastResortSelection::passes)) {
+            members.stream()
+                    .filter(FirstCheckGate::mayBecomeAvailable)
+                    .mapToInt(member -> member.plan().tier())
+                    .forEach(wasOutage ? tierSelection::forget : tierSelection::skipHoldDown);
+        }
     }
 
     /** A tier without members forgets its failover, so one that discovery has emptied counts a closed member. */

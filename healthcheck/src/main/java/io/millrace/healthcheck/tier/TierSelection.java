@@ -203,6 +203,22 @@ public final class TierSelection {
         cap(tier).open();
     }
 
+    /** Lets a tier take traffic as soon as it is healthy, unless it waits for the operator. */
+    public void skipHoldDown(int tier) {
+        if (!cap(tier).held()) {
+            cap(tier).raiseTo(WHOLE);
+        }
+    }
+
+    /** The first tier whose last share exceeds its manual hold; the number of tiers if none does. */
+    public int firstOverHold() {
+        return caps.stream()
+                .filter(cap -> cap.held() && last.parts().get(cap.tier) > cap.withoutDrill())
+                .mapToInt(cap -> cap.tier)
+                .findFirst()
+                .orElse(caps.size());
+    }
+
     /** The tiers that have lost traffic for real and do not have all of it back. */
     public List<FailbackProgress> progress(long nowNanos) {
         return caps.stream()
@@ -331,7 +347,10 @@ public final class TierSelection {
             int more = Math.min(rest, warm[i] - parts[i]);
             parts[i] += more;
             rest -= more;
-            if (!coversForDrill(i)) {
+            // A hold ends when the later tiers have failed, not while their first results are missing.
+            boolean coversForUnknown =
+                    cap(i).held() && tiers.stream().skip(i + 1L).anyMatch(later -> later.unknownWeight() > 0);
+            if (!coversForDrill(i) && !coversForUnknown) {
                 cap(i).raiseTo(parts[i]);
             }
         }
@@ -500,6 +519,7 @@ public final class TierSelection {
 
         void raiseTo(int share) {
             parts = Math.max(parts, share);
+            barred &= parts < WHOLE;
             settleWhenFull();
         }
 
@@ -507,6 +527,10 @@ public final class TierSelection {
             if (full <= parts) {
                 settle();
             }
+        }
+
+        boolean held() {
+            return barred && policy.manualFailback();
         }
 
         boolean awaitsOperator() {

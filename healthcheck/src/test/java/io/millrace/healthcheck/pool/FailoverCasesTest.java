@@ -20,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failovers and failbacks as operators meet them, in simulated time, with the policy of a layer-4 pool. */
@@ -124,6 +125,68 @@ class FailoverCasesTest {
         rig.run(ofMillis(100));
         assertThat(rig.share(0)).isEqualTo(1);
         assertThat(rig.kinds()).containsOnly(Kind.ENDPOINT_UP);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.4, false", "0, false", "0, true"})
+    void correctingEveryAddressIsNoFailoverEvenIfTheBackupPassesFirst(double overprovisioning, boolean manual) {
+        TierPolicy policy = policy(overprovisioning, manual);
+        start(policy, "a", "b");
+        rig.kill("typo1");
+        rig.kill("typo2");
+        start(policy, "typo1", "typo2");
+        assertThat(rig.routing.mode()).isEqualTo(Mode.NONE);
+
+        rig.delay("a", ofMillis(300));
+        apply(policy, "a", "b");
+        rig.run(ofMillis(200));
+        assertThat(rig.status("b").health()).isEqualTo(Health.UP);
+        assertThat(rig.routing.lanes()).isEmpty();
+        rig.run(ofMillis(200));
+
+        assertThat(rig.share(0)).isEqualTo(1);
+        assertThat(rig.kinds()).doesNotContain(Kind.FAILOVER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a2, false", "b2, false", "a2, true", "b2, true"})
+    void thePrimaryServesWhenAllReturnFromAnOutageAtNewAddresses(String slower, boolean manual) {
+        start(policy(0, manual), "a", "b");
+        rig.kill("a");
+        kill("b");
+        rig.delay(slower, ofMillis(300));
+        start(policy(0, manual), "a2", "b2");
+        assertThat(rig.share(0)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a2", "b2"})
+    void replacingEveryAddressKeepsAManualHold(String slower) {
+        start(policy(0, true), "a", "b");
+        kill("a");
+        rig.delay(slower, ofMillis(300));
+        start(policy(0, true), "a2", "b2");
+        assertThat(rig.status("a2").health()).isEqualTo(Health.UP);
+        assertThat(rig.share(1)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHeldPrimaryWaitsForTheFirstCheckOfAReplacedBackup(boolean backupPasses) {
+        start(policy(0, true), "a", "b");
+        kill("a");
+        revive("a");
+        if (!backupPasses) {
+            rig.kill("moved");
+        }
+
+        rig.delay("moved", ofMillis(300));
+        apply(policy(0, true), "a", "moved");
+        rig.run(ofMillis(200));
+        assertThat(rig.routing.lanes()).isEmpty();
+        rig.run(ofMillis(200));
+
+        assertThat(rig.share(backupPasses ? 1 : 0)).isEqualTo(1);
     }
 
     @Test

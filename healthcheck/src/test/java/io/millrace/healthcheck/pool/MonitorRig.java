@@ -42,6 +42,7 @@ final class MonitorRig {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Set<Target> dead = new HashSet<>();
     private final Set<Target> silent = new HashSet<>();
+    private final Map<Target, Duration> delays = new HashMap<>();
     private final Map<String, PassOver> passOvers = new HashMap<>();
     private final Map<String, Traffic> traffics = new HashMap<>();
     final List<Transition> measured = new ArrayList<>();
@@ -100,7 +101,12 @@ final class MonitorRig {
             ProbeResult result = dead.contains(target)
                     ? ProbeResult.failed(Layer.L4, Reason.REFUSED, "")
                     : ProbeResult.passed(Layer.L4);
-            channel.eventLoop().execute(() -> listener.onResult(forced == null ? result : forced));
+            Runnable respond = () -> listener.onResult(forced == null ? result : forced);
+            if (delays.containsKey(target)) {
+                channel.eventLoop().schedule(respond, delays.get(target).toNanos(), TimeUnit.NANOSECONDS);
+            } else {
+                channel.eventLoop().execute(respond);
+            }
         }
         return attempt;
     }
@@ -252,6 +258,11 @@ final class MonitorRig {
 
     void revive(String member) {
         dead.remove(target(member));
+    }
+
+    /** Delays the results of a member's probes, by less than their timeout. */
+    void delay(String member, Duration delay) {
+        delays.put(target(member), delay);
     }
 
     void blackHole(int tier) {
