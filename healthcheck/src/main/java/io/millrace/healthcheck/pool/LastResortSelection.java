@@ -76,6 +76,10 @@ final class LastResortSelection {
         }
     }
 
+    int lastServingTier() {
+        return lastServingTier;
+    }
+
     /** Counts the tier that has the traffic as having served. */
     void confirmTakeover() {
         if (takeover != null) {

@@ -683,15 +683,22 @@ public final class PoolHealth {
     }
 
     /**
-     * A hold-down keeps traffic on a tier that serves it. Without one, first results decide as they do at a start. As at
-     * the end of any outage, only an imposed hold outlasts one.
+     * A hold-down keeps traffic on a tier that serves it. Without one, first results decide as they do at a start. A
+     * manual hold stays, unless it began on the way into an outage and no later tier has served.
      */
     private void skipHoldDownsIfNoMemberPasses(boolean wasOutage) {
-        if (members.stream().noneMatch(LastResortSelection::passes)) {
-            members.stream()
-                    .filter(FirstCheckGate::mayBecomeAvailable)
-                    .mapToInt(member -> member.plan().tier())
-                    .forEach(wasOutage ? tierSelection::forget : tierSelection::skipHoldDown);
+        if (members.stream().anyMatch(LastResortSelection::passes)) {
+            return;
+        }
+        for (int tier = 0; tier < tiers.size(); tier++) {
+            if (tiers.get(tier).stream().noneMatch(FirstCheckGate::mayBecomeAvailable)) {
+                continue;
+            }
+            if (wasOutage && tier >= lastResort.lastServingTier()) {
+                tierSelection.forget(tier);
+            } else {
+                tierSelection.skipHoldDown(tier);
+            }
         }
     }
 

@@ -89,6 +89,7 @@ public final class TierSelection {
 
     private TierPolicy policy;
     private Selection last = new Selection(Mode.NONE, List.of());
+    private int firstOverHold;
 
     public TierSelection(TierPolicy policy) {
         this.policy = policy;
@@ -120,6 +121,7 @@ public final class TierSelection {
         for (int i = 0; i < tiers.size(); i++) {
             cap(i).observe(tiers.get(i), withoutDrill.get(i), waived, nowNanos);
         }
+        firstOverHold = tiers.size();
         Mode mode = mode(tiers);
         int[] parts = switch (mode) {
             case NORMAL -> fill(tiers, waived);
@@ -210,13 +212,12 @@ public final class TierSelection {
         }
     }
 
-    /** The first tier whose last share exceeds its manual hold; the number of tiers if none does. */
+    /**
+     * The first tier that exceeds its manual hold in the last selection while later tiers lack results; the number of
+     * tiers if none does.
+     */
     public int firstOverHold() {
-        return caps.stream()
-                .filter(cap -> cap.held() && last.parts().get(cap.tier) > cap.withoutDrill())
-                .mapToInt(cap -> cap.tier)
-                .findFirst()
-                .orElse(caps.size());
+        return firstOverHold;
     }
 
     /** The tiers that have lost traffic for real and do not have all of it back. */
@@ -348,9 +349,9 @@ public final class TierSelection {
             parts[i] += more;
             rest -= more;
             // A hold ends when the later tiers have failed, not while their first results are missing.
-            boolean coversForUnknown =
-                    cap(i).held() && tiers.stream().skip(i + 1L).anyMatch(later -> later.unknownWeight() > 0);
-            if (!coversForDrill(i) && !coversForUnknown) {
+            if (more > 0 && cap(i).held() && tiers.stream().skip(i + 1L).anyMatch(later -> later.unknownWeight() > 0)) {
+                firstOverHold = Math.min(firstOverHold, i);
+            } else if (!coversForDrill(i)) {
                 cap(i).raiseTo(parts[i]);
             }
         }

@@ -171,6 +171,32 @@ class FailoverCasesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void correctingEveryAddressKeepsAManualHold(String slower) {
+        start(policy(0, true), "a", "b");
+        kill("a");
+        revive("a");
+        rig.kill("typo1");
+        rig.kill("typo2");
+        start(policy(0, true), "typo1", "typo2");
+
+        rig.delay(slower, ofMillis(300));
+        start(policy(0, true), "a", "b");
+
+        assertThat(rig.status("a").health()).isEqualTo(Health.UP);
+        assertThat(rig.share(1)).isEqualTo(1);
+    }
+
+    @Test
+    void addingABackupToAWeakPoolWithAManualHoldDelaysNothing() {
+        start(policy(1.4, true), "a1 a2 a3", "b1 b2 b3");
+        List.of("a1", "a2", "b1", "b2").forEach(this::kill);
+        rig.delay("b4", ofMillis(300));
+        apply(policy(1.4, true), "a1 a2 a3", "b1 b2 b3 b4");
+        assertThat(rig.serves("a3") && rig.serves("b3")).isTrue();
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aHeldPrimaryWaitsForTheFirstCheckOfAReplacedBackup(boolean backupPasses) {
         start(policy(0, true), "a", "b");
