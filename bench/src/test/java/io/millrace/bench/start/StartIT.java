@@ -58,7 +58,9 @@ class StartIT {
     }
 
     private Process start(Path classes, String more) throws IOException {
+        // The warm-up runs after the start and reads classes from jars until the process is killed.
         Path file = Files.writeString(folder.resolve("millrace.yaml"), """
+                node: { warm-up: off }
                 listeners:
                   - { name: web, bind: "127.0.0.1:0", protocol: http, pool: web }
                 pools:
