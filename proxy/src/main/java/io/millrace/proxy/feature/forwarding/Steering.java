@@ -39,6 +39,9 @@ final class Steering {
     private static final int BUCKETS_PER_STEP = 1_000;
     private static final String BUCKETS = "buckets";
 
+    /** A routing holds only indexes, so it can mean other endpoints in another version of the pool. */
+    private record Decision(Pool pool, Routing routing) {}
+
     private final NftTable table;
     private final Service service;
     private final Targets targets;
@@ -51,7 +54,7 @@ final class Steering {
     private boolean attached;
     private boolean decided;
     private boolean placed;
-    private @Nullable Routing applied;
+    private @Nullable Decision applied;
 
     /** As in the kernel; null if they must be read, as after a failed write. */
     private int @Nullable [] buckets;
@@ -107,10 +110,9 @@ final class Steering {
     }
 
     /** Applies the latest decision. */
-    @SuppressWarnings("ReferenceEquality") // Equal routings of two versions of a pool can mean different endpoints.
     synchronized void follow(Pool pool) throws IOException {
         Routing routing = pool.decisionOrNull();
-        if (!attached || routing == null || routing == applied) {
+        if (!attached || routing == null || new Decision(pool, routing).equals(applied)) {
             return;
         }
         Placement next = place(pool, routing);
@@ -134,7 +136,7 @@ final class Steering {
             reachable.retainAll(next.keepers());
             decided = true;
         }
-        applied = routing;
+        applied = new Decision(pool, routing);
     }
 
     /** Packets cannot wait for first checks, so this is null, and the previous buckets stay, until those have a result. */

@@ -128,6 +128,27 @@ class ForwardingIT {
     }
 
     @Test
+    void aReloadThatPutsOtherEndpointsInTheSamePositionsMovesNewClients(@TempDir Path unused) throws Exception {
+        // Without slow start, the weights are the same before and after each reload.
+        String zones = config(TCP, "", QUICK_FAILBACK);
+        String addresses = "zones: .*(\"\\S+\").*(\"\\S+\") ] } ]";
+        String drainingB = zones.replaceAll(addresses, "endpoints: [ $1, { address: $2, state: drain } ]");
+        String drainingA = zones.replaceAll(addresses, "endpoints: [ $2, { address: $1, state: drain } ]");
+        String unchecked = zones.replaceAll("health-check: .*", "");
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, drainingB);
+            lab.awaitNewClients(TCP, 'a');
+            lab.reload(0, drainingA);
+            lab.awaitNewClients(TCP, 'b');
+
+            lab.reload(0, unchecked.replaceAll(addresses, "endpoints: [ $1 ]"));
+            lab.connect(TCP, 5, 'a');
+            lab.reload(0, unchecked.replaceAll(addresses, "endpoints: [ $2 ]"));
+            lab.connect(TCP, 5, 'b');
+        }
+    }
+
+    @Test
     void aDeniedClientCannotConnectThroughTheEntryOfAnEarlierConnection(@TempDir Path unused) throws Exception {
         String denied = config(TCP, DENY, "");
         try (ForwardingLab lab = new ForwardingLab(null)) {
