@@ -29,13 +29,16 @@ final class ForwardingSite extends LabSite {
               - { name: files-%1$d, bind: "%2$s:80", protocol: tcp, pool: files%3$s }
             """;
 
-    /* The backend that gets no new connections is drained in one pool, and absent from the other. */
+    /*
+     * The backend that gets no new connections is drained in one pool, and absent from the other. The order is fixed,
+     * because release 0.4.0 misses a reload in which endpoints swap their positions. ForwardingIT covers that case.
+     */
     private static final String POOLS = """
             pools:
               - name: db
                 close-on-down: true
                 health-check: { type: tcp }
-                endpoints: [ "%1$s:5432", { address: "%2$s:5432", state: draining } ]
+                endpoints: [ %2$s, %3$s ]
               - name: files
                 health-check: { type: tcp }
                 endpoints: [ "%1$s:80" ]
@@ -104,7 +107,12 @@ final class ForwardingSite extends LabSite {
             String key = front.mode().equals("relay") ? "" : ", forwarding: " + front.mode();
             text.append(LISTENERS.formatted(fronts.indexOf(front), front.address(), key));
         }
-        configure(host, "lan", text + POOLS.formatted(address(backend), address(backend == OLD ? NEW : OLD)));
+        configure(
+                host, "lan", text + POOLS.formatted(address(backend), database(OLD, backend), database(NEW, backend)));
+    }
+
+    private String database(int host, int backend) {
+        return "{ address: \"%s:5432\", state: %s }".formatted(address(host), host == backend ? "ready" : "draining");
     }
 
     void awaitNewConnectionsAt(int backend, List<Front> fronts) {
