@@ -5,6 +5,7 @@ import io.millrace.healthcheck.tier.Selection;
 import io.millrace.healthcheck.tier.TierSelection;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a pool's new traffic waits for first health check results. It waits only while a missing result
@@ -15,31 +16,33 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class FirstCheckGate {
 
-    private boolean closed = true;
+    /** The selection that traffic follows; null while it waits. */
+    private @Nullable Selection active;
 
-    /**
-     * Returns the first tier whose results new traffic waits for, or -1 if {@code selected} may take effect.
-     *
-     * @param overHold the first tier that {@code selected} gives more than its failback hold allows
-     */
-    int awaitedTier(
-            FirstCheck policy, Selection selected, TierSelection shares, List<List<Member>> tiers, int overHold) {
-        boolean awaitsWholeTier = closed && policy == FirstCheck.AWAIT_TIER;
+    /** Returns the first tier whose results new traffic waits for, or -1 if {@code selected} may take effect. */
+    int awaitedTier(FirstCheck policy, Selection selected, TierSelection shares, List<List<Member>> tiers) {
+        boolean awaitsWholeTier = active == null && policy == FirstCheck.AWAIT_TIER;
+        boolean heldTierGains = false;
         int onLowerTiers = Selection.WHOLE;
         for (int tier = 0; tier < tiers.size(); tier++) {
             int share = selected.parts().get(tier);
             onLowerTiers -= share;
             boolean resultMatters = selected.mode() != Mode.NORMAL
                     || (onLowerTiers > 0 && shares.mayTakeMore(tier))
-                    || tier > overHold
+                    || heldTierGains
                     || (awaitsWholeTier && share > 0);
             if (resultMatters && tiers.get(tier).stream().anyMatch(FirstCheckGate::mayBecomeAvailable)) {
-                closed = true;
+                active = null;
                 return tier;
             }
+            heldTierGains |= shares.exceedsHold(tier) && share > activeParts(tier);
         }
-        closed = false;
+        active = selected;
         return -1;
+    }
+
+    private int activeParts(int tier) {
+        return active != null && tier < active.parts().size() ? active.parts().get(tier) : 0;
     }
 
     static boolean mayBecomeAvailable(Member member) {

@@ -128,15 +128,6 @@ final class ImposedHolds {
         imposed.values().forEach(hold -> shares.hold(hold.tier(), hold.parts()));
     }
 
-    /** The first tier that got more than its hold allows, for lack of other tiers; the number of tiers if none. */
-    int firstExceeded(Selection selected) {
-        return imposed.values().stream()
-                .filter(hold -> selected.parts().get(hold.tier()) > hold.parts())
-                .mapToInt(FailbackHold::tier)
-                .min()
-                .orElse(tiers.size());
-    }
-
     /** The held tiers that are healthy here, which an operator may release. */
     List<Integer> releasable() {
         return imposed.keySet().stream()

@@ -76,10 +76,6 @@ final class LastResortSelection {
         }
     }
 
-    int lastServingTier() {
-        return lastServingTier;
-    }
-
     /** Counts the tier that has the traffic as having served. */
     void confirmTakeover() {
         if (takeover != null) {

@@ -376,6 +376,7 @@ public final class PoolHealth {
         news |= outliers.probed(member, passed, nowNanos);
         news |= passed && restartGate.onPassed(member);
         if (passed && !restartGate.paused()) {
+            tierSelection.confirmHolds(member.plan().tier());
             holds.onPassed(member.plan().tier());
         }
     }
@@ -648,10 +649,8 @@ public final class PoolHealth {
             // The backups have no traffic to win back.
             IntStream.range(1, tiers.size()).forEach(tierSelection::forget);
         }
-        int overHold = Math.min(holds.firstExceeded(selected), tierSelection.firstOverHold());
-        int awaitedTier = open || tiers.isEmpty()
-                ? gate.awaitedTier(plan.firstCheck(), selected, tierSelection, tiers, overHold)
-                : 0;
+        int awaitedTier =
+                open || tiers.isEmpty() ? gate.awaitedTier(plan.firstCheck(), selected, tierSelection, tiers) : 0;
         boolean waits = awaitedTier >= 0;
         selection = waits
                 ? LastResortSelection.allTo(awaitedTier, Mode.RESERVE, tiers.size())
@@ -682,23 +681,13 @@ public final class PoolHealth {
         return routing;
     }
 
-    /**
-     * A hold-down keeps traffic on a tier that serves it. Without one, first results decide as they do at a start. A
-     * manual hold stays, unless it began on the way into an outage and no later tier has served.
-     */
+    /** A hold-down keeps traffic on a tier that serves it. Without one, first results decide as they do at a start. */
     private void skipHoldDownsIfNoMemberPasses(boolean wasOutage) {
-        if (members.stream().anyMatch(LastResortSelection::passes)) {
-            return;
-        }
-        for (int tier = 0; tier < tiers.size(); tier++) {
-            if (tiers.get(tier).stream().noneMatch(FirstCheckGate::mayBecomeAvailable)) {
-                continue;
-            }
-            if (wasOutage && tier >= lastResort.lastServingTier()) {
-                tierSelection.forget(tier);
-            } else {
-                tierSelection.skipHoldDown(tier);
-            }
+        if (members.stream().noneMatch(LastResortSelection::passes)) {
+            members.stream()
+                    .filter(FirstCheckGate::mayBecomeAvailable)
+                    .mapToInt(member -> member.plan().tier())
+                    .forEach(wasOutage ? tierSelection::forgetUnconfirmed : tierSelection::skipHoldDown);
         }
     }
 

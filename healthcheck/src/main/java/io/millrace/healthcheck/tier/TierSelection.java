@@ -89,7 +89,6 @@ public final class TierSelection {
 
     private TierPolicy policy;
     private Selection last = new Selection(Mode.NONE, List.of());
-    private int firstOverHold;
 
     public TierSelection(TierPolicy policy) {
         this.policy = policy;
@@ -121,7 +120,6 @@ public final class TierSelection {
         for (int i = 0; i < tiers.size(); i++) {
             cap(i).observe(tiers.get(i), withoutDrill.get(i), waived, nowNanos);
         }
-        firstOverHold = tiers.size();
         Mode mode = mode(tiers);
         int[] parts = switch (mode) {
             case NORMAL -> fill(tiers, waived);
@@ -212,12 +210,22 @@ public final class TierSelection {
         }
     }
 
-    /**
-     * The first tier that exceeds its manual hold in the last selection while later tiers lack results; the number of
-     * tiers if none does.
-     */
-    public int firstOverHold() {
-        return firstOverHold;
+    /** A member of this tier has passed a check. If the tier has traffic, that confirms the holds of earlier tiers. */
+    public void confirmHolds(int passingTier) {
+        if (carriedParts(passingTier) > 0) {
+            caps.subList(0, passingTier).forEach(cap -> cap.confirmed = cap.withoutDrill());
+        }
+    }
+
+    /** Forgets the failovers of a tier on the way into an outage: only a confirmed manual hold stays. */
+    public void forgetUnconfirmed(int tier) {
+        Cap cap = cap(tier);
+        cap.raiseTo(cap.held() ? cap.confirmed : WHOLE);
+    }
+
+    /** Whether the last selection gave a tier more than its manual hold allows, for lack of other tiers. */
+    public boolean exceedsHold(int tier) {
+        return cap(tier).held() && last.parts().get(tier) > cap(tier).withoutDrill();
     }
 
     /** The tiers that have lost traffic for real and do not have all of it back. */
@@ -349,9 +357,9 @@ public final class TierSelection {
             parts[i] += more;
             rest -= more;
             // A hold ends when the later tiers have failed, not while their first results are missing.
-            if (more > 0 && cap(i).held() && tiers.stream().skip(i + 1L).anyMatch(later -> later.unknownWeight() > 0)) {
-                firstOverHold = Math.min(firstOverHold, i);
-            } else if (!coversForDrill(i)) {
+            boolean coversForUnknown =
+                    cap(i).held() && tiers.stream().skip(i + 1L).anyMatch(later -> later.unknownWeight() > 0);
+            if (!coversForDrill(i) && !coversForUnknown) {
                 cap(i).raiseTo(parts[i]);
             }
         }
@@ -390,6 +398,9 @@ public final class TierSelection {
         private boolean waiting;
         private boolean ramping;
 
+        /** The share of the hold when a later tier last passed a check with traffic; {@code WHOLE} if none has. */
+        private int confirmed = WHOLE;
+
         /** Released while it was not healthy. */
         private boolean lifted;
 
@@ -415,6 +426,7 @@ public final class TierSelection {
                 // A reload may switch overprovisioning off in the middle of a split: the larger side gets all.
                 parts = parts >= WHOLE / 2 ? WHOLE : 0;
             }
+            confirmed = barred ? Math.max(confirmed, withoutDrill()) : WHOLE;
             full = fullStrength(supply, waived);
             fallTo(lastingStrength(withoutDrill, waived));
             fallForDrill(lastingStrength(supply, waived));

@@ -64,6 +64,12 @@ class FailoverCasesTest {
         rig.run(ofSeconds(1));
     }
 
+    /** Imposes each reported hold, as a node does. */
+    private void recordHolds() {
+        rig.monitor.onHold(hold -> rig.later(
+                () -> rig.monitor.setHolds("db", hold.ended() ? List.of() : List.of(hold), false, "a failover")));
+    }
+
     private void kill(String server) {
         rig.kill(server);
         rig.run(ofSeconds(4));
@@ -171,24 +177,65 @@ class FailoverCasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a", "b"})
-    void correctingEveryAddressKeepsAManualHold(String slower) {
-        start(policy(0, true), "a", "b");
+    @CsvSource({"0, a, a, 1", "0, a, b, 1", "1.4, a a2, a, 0.3", "1.4, a a2, b, 0.3"})
+    void correctingEveryAddressKeepsAManualHold(
+            double overprovisioning, String primaries, String slower, double backupShare) {
+        TierPolicy policy = policy(overprovisioning, true);
+        start(policy, primaries, "b");
         kill("a");
         revive("a");
         rig.kill("typo1");
         rig.kill("typo2");
-        start(policy(0, true), "typo1", "typo2");
+        start(policy, "typo1", "typo2");
 
         rig.delay(slower, ofMillis(300));
-        start(policy(0, true), "a", "b");
+        start(policy, primaries, "b");
 
         assertThat(rig.status("a").health()).isEqualTo(Health.UP);
-        assertThat(rig.share(1)).isEqualTo(1);
+        assertThat(rig.share(1)).isEqualTo(backupShare);
     }
 
     @Test
-    void addingABackupToAWeakPoolWithAManualHoldDelaysNothing() {
+    void correctingEveryAddressDoesNotRestoreAReleasedHold() {
+        TierPolicy policy = policy(0, true);
+        start(policy, "a", "b");
+        kill("a");
+        revive("a");
+        rig.monitor.failBack("db", ALICE);
+        rig.run(ofSeconds(1));
+        rig.kill("a");
+        kill("b");
+
+        start(policy, "a2", "b2");
+
+        assertThat(rig.share(0)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWeakHeldPrimaryDoesNotTakeTheShareOfAReplacedBackup(boolean recorded) {
+        if (recorded) {
+            recordHolds();
+        }
+        start(policy(1.4, true), "a1 a2 a3", "b");
+        List.of("a1", "a2").forEach(this::kill);
+        double held = rig.share(0);
+
+        rig.delay("moved", ofMillis(300));
+        apply(policy(1.4, true), "a1 a2 a3", "moved");
+        rig.run(ofMillis(200));
+        assertThat(rig.routing.lanes()).isEmpty();
+        rig.run(ofMillis(200));
+
+        assertThat(rig.share(0)).isEqualTo(held).isBetween(0.46, 0.47);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void addingABackupToAWeakPoolWithAManualHoldDelaysNothing(boolean recorded) {
+        if (recorded) {
+            recordHolds();
+        }
         start(policy(1.4, true), "a1 a2 a3", "b1 b2 b3");
         List.of("a1", "a2", "b1", "b2").forEach(this::kill);
         rig.delay("b4", ofMillis(300));

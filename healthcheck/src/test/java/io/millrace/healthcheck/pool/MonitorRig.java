@@ -188,6 +188,11 @@ final class MonitorRig {
         owed = new double[next.lanes().size()];
     }
 
+    /** Runs a task on the health loop, after its current work. */
+    void later(Runnable task) {
+        channel.eventLoop().execute(task);
+    }
+
     void run(Duration time) {
         long end = nanos + time.toNanos();
         while (end - nanos > 0) {
