@@ -5,7 +5,6 @@ import io.millrace.healthcheck.tier.Selection;
 import io.millrace.healthcheck.tier.TierSelection;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a pool's new traffic waits for first health check results. It waits only while a missing result
@@ -16,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class FirstCheckGate {
 
-    /** The selection that traffic follows; null while it waits. */
-    private @Nullable Selection active;
+    private boolean closed = true;
+
+    /** The shares that traffic follows; empty while it waits. */
+    private List<Integer> activeParts = List.of();
 
     /** Returns the first tier whose results new traffic waits for, or -1 if {@code selected} may take effect. */
     int awaitedTier(FirstCheck policy, Selection selected, TierSelection shares, List<List<Member>> tiers) {
-        boolean awaitsWholeTier = active == null && policy == FirstCheck.AWAIT_TIER;
+        boolean awaitsWholeTier = closed && policy == FirstCheck.AWAIT_TIER;
         boolean heldTierGains = false;
         int onLowerTiers = Selection.WHOLE;
         for (int tier = 0; tier < tiers.size(); tier++) {
@@ -32,17 +33,20 @@ final class FirstCheckGate {
                     || heldTierGains
                     || (awaitsWholeTier && share > 0);
             if (resultMatters && tiers.get(tier).stream().anyMatch(FirstCheckGate::mayBecomeAvailable)) {
-                active = null;
+                closed = true;
+                forgetShares();
                 return tier;
             }
-            heldTierGains |= shares.exceedsHold(tier) && share > activeParts(tier);
+            heldTierGains |= shares.exceedsHold(tier) && (tier >= activeParts.size() || share > activeParts.get(tier));
         }
-        active = selected;
+        closed = false;
+        activeParts = selected.parts();
         return -1;
     }
 
-    private int activeParts(int tier) {
-        return active != null && tier < active.parts().size() ? active.parts().get(tier) : 0;
+    /** Call it when servers have moved between tiers. */
+    void forgetShares() {
+        activeParts = List.of();
     }
 
     static boolean mayBecomeAvailable(Member member) {

@@ -248,6 +248,7 @@ public final class PoolHealth {
             Set<Object> now = servers(tiers.get(tier));
             if (!Collections.disjoint(now, known) && Collections.disjoint(now, servers(before.get(tier)))) {
                 tierSelection.forget(tier);
+                gate.forgetShares();
             }
         }
     }
@@ -344,6 +345,7 @@ public final class PoolHealth {
     /** Failures during an outage of the whole pool do not show that one member is worse than another. */
     private void forgetOutage(long nowNanos) {
         outliers.restart("the pool has recovered from an outage", nowNanos);
+        tierSelection.restoreHolds();
         for (Member member : members) {
             if (LastResortSelection.passes(member)) {
                 if (member.watch().pending()) {

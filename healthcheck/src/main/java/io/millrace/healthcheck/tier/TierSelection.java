@@ -179,7 +179,7 @@ public final class TierSelection {
     public boolean coversForDrill(int tier) {
         return policy.manualFailback()
                 && cap(tier).barred
-                && caps.stream().skip(tier + 1L).anyMatch(Cap::loweredByDrill);
+                && caps.stream().skip(tier + 1L).anyMatch(later -> later.weakenedByDrill);
     }
 
     /** Treats a tier as having failed over, down to this share. No effect unless failback is manual. */
@@ -221,6 +221,13 @@ public final class TierSelection {
     public void forgetUnconfirmed(int tier) {
         Cap cap = cap(tier);
         cap.raiseTo(cap.held() ? cap.confirmed : WHOLE);
+    }
+
+    /** At the end of an outage, returns to the shares of the confirmed manual holds, if there are any. */
+    public void restoreHolds() {
+        if (caps.stream().anyMatch(cap -> cap.held() && cap.confirmed < WHOLE)) {
+            caps.forEach(cap -> forgetUnconfirmed(cap.tier));
+        }
     }
 
     /** Whether the last selection gave a tier more than its manual hold allows, for lack of other tiers. */
@@ -407,6 +414,9 @@ public final class TierSelection {
         /** What {@code parts} would be without a drill; 0 once it is back there. */
         private int undrilled;
 
+        /** From the start of a drill until the ramp and the slow start after it have ended. */
+        private boolean weakenedByDrill;
+
         /** What the tier carried before that drill. */
         private int carriedBeforeDrill;
 
@@ -418,6 +428,7 @@ public final class TierSelection {
         }
 
         void observe(Supply supply, Supply withoutDrill, boolean waived, long nowNanos) {
+            weakenedByDrill &= supply.coldWeight() > 0;
             if (supply.members() == 0) {
                 open();
                 return;
@@ -430,6 +441,7 @@ public final class TierSelection {
             full = fullStrength(supply, waived);
             fallTo(lastingStrength(withoutDrill, waived));
             fallForDrill(lastingStrength(supply, waived));
+            weakenedByDrill |= loweredByDrill();
             if (full <= parts) {
                 settle();
             } else if (!waiting) {

@@ -195,6 +195,63 @@ class FailoverCasesTest {
         assertThat(rig.share(1)).isEqualTo(backupShare);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theSlowStartOfADrilledBackupKeepsAManualHold(boolean recorded) {
+        if (recorded) {
+            recordHolds();
+        }
+        start(policy(1.4, true), "a", "b");
+        kill("a");
+        revive("a");
+        rig.monitor.setDrill(
+                new InjectedFailure("test", false, true, false, (pool, member) -> member.tier() == 1, failure -> {}));
+        rig.run(ofSeconds(30));
+        assertThat(rig.share(0)).isEqualTo(1);
+
+        rig.monitor.setDrill(null);
+        rig.run(ofSeconds(120));
+
+        assertThat(rig.share(1)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, a, 1", "false, a, 1", "true, a a2, 0.3", "false, a a2, 0.3"})
+    void anOutageOfAllEndpointsKeepsTheSharesOfAManualHold(boolean recorded, String primaries, double backupShare) {
+        if (recorded) {
+            recordHolds();
+        }
+        start(policy(1.4, true), primaries, "b");
+        kill("a");
+        revive("a");
+        rig.kill(0);
+        kill("b");
+        assertThat(rig.routing.mode()).isEqualTo(Mode.NONE);
+
+        rig.revive(0);
+        revive("b");
+        rig.run(ofSeconds(120));
+
+        assertThat(rig.share(1)).isEqualTo(backupShare);
+    }
+
+    @Test
+    void aHeldServerDoesNotInheritTheShareOfTheTierThatItReturnsTo() {
+        recordHolds();
+        start(policy(0, true), "a", "b");
+        kill("a");
+        revive("a");
+        start(policy(0, true), "b", "a");
+
+        rig.delay("moved", ofMillis(300));
+        apply(policy(0, true), "a", "moved");
+        rig.run(ofMillis(200));
+        assertThat(rig.routing.lanes()).isEmpty();
+        rig.run(ofMillis(200));
+
+        assertThat(rig.share(1)).isEqualTo(1);
+    }
+
     @Test
     void correctingEveryAddressDoesNotRestoreAReleasedHold() {
         TierPolicy policy = policy(0, true);
