@@ -212,7 +212,7 @@ public final class TierSelection {
 
     /** A member of this tier has passed a check. If the tier has traffic, that confirms the holds of earlier tiers. */
     public void confirmHolds(int passingTier) {
-        if (carriedParts(passingTier) > 0) {
+        if (last.mode() == Mode.NORMAL && carriedParts(passingTier) > 0) {
             caps.subList(0, passingTier).forEach(cap -> cap.confirmed = cap.withoutDrill());
         }
     }

@@ -34,6 +34,10 @@ class FailoverCasesTest {
     private final MonitorRig rig = new MonitorRig();
 
     private static TierPolicy policy(double overprovisioning, boolean manual) {
+        return policy(overprovisioning, manual, 0);
+    }
+
+    private static TierPolicy policy(double overprovisioning, boolean manual, int panicPercent) {
         return new TierPolicy(
                 overprovisioning,
                 new MinAvailable(1, false),
@@ -41,9 +45,9 @@ class FailoverCasesTest {
                 10,
                 ofSeconds(10),
                 manual,
-                0,
+                panicPercent,
                 false,
-                LastResort.PASSING);
+                panicPercent == 0 ? LastResort.PASSING : LastResort.NONE);
     }
 
     /** Each of {@code tiers} lists its servers, separated by spaces. A leading minus drains one. */
@@ -233,6 +237,19 @@ class FailoverCasesTest {
         rig.run(ofSeconds(120));
 
         assertThat(rig.share(1)).isEqualTo(backupShare);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50})
+    void anOutageOfAllEndpointsCreatesNoManualHold(int panicPercent) {
+        start(policy(1.4, true, panicPercent), "a", "b");
+        rig.kill("a");
+        kill("b");
+
+        rig.revive("a");
+        revive("b");
+
+        assertThat(rig.share(0)).isEqualTo(1);
     }
 
     @Test
