@@ -144,7 +144,9 @@ public final class PoolHealth {
      * @param why the operator's words for states and weights that differ; empty for a change of the configuration
      */
     void apply(PoolPlan next, List<Cause> why, long nowNanos) {
-        releaseVerdicts(nowNanos);
+        if (plan != null && !outage.continuesWith(plan, next)) {
+            releaseVerdicts(nowNanos);
+        }
         Map<String, Member> before = new HashMap<>();
         members.forEach(member -> before.put(member.plan().name(), member));
         boolean addedLater = plan != null;
@@ -297,7 +299,7 @@ public final class PoolHealth {
 
     /** Takes over what is known of a member for another reason than that its own probes said so just now. */
     void inherit(Member member, Health health, String why, long nowNanos) {
-        if (member.health() != health) {
+        if (member.health() != health && !outage.holdsVerdictOf(member)) {
             events.inherited(member, health, why, nowNanos);
             member.health(health, nowNanos);
             news = true;

@@ -4,6 +4,7 @@ import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.VerdictChange;
 import io.millrace.healthcheck.verdict.CheckTiming;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -101,6 +102,21 @@ final class PoolOutage {
 
     boolean holdsVerdicts() {
         return !held.isEmpty();
+    }
+
+    boolean holdsVerdictOf(Member member) {
+        return held.containsKey(member);
+    }
+
+    /** A round continues only with the same members and checks: a new member would overtake the held verdicts. */
+    boolean continuesWith(PoolPlan before, PoolPlan next) {
+        return ongoing && checksOfOpenMembers(before).equals(checksOfOpenMembers(next));
+    }
+
+    private static Map<String, Check> checksOfOpenMembers(PoolPlan plan) {
+        Map<String, Check> checks = new HashMap<>();
+        plan.members().stream().filter(MemberPlan::open).forEach(member -> checks.put(member.name(), member.check()));
+        return checks;
     }
 
     boolean releaseDue(long nowNanos) {

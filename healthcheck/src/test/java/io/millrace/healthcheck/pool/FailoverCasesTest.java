@@ -252,6 +252,32 @@ class FailoverCasesTest {
         assertThat(rig.share(0)).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"b, a, b", "a, b, b added"})
+    void aReloadDuringTheRecoveryFromAnOutageMovesNoClientToTheBackup(String faster, String slower, String backups) {
+        start(SPILL, "a", "b");
+        kill(faster);
+        kill(slower);
+        rig.run(ofSeconds(20));
+        rig.delay(slower, ofMillis(700));
+        rig.revive(0);
+        rig.revive(1);
+        for (int step = 0; step < 1_200 && rig.status(faster).check().health() != Health.UP; step++) {
+            rig.run(ofMillis(10));
+        }
+        assertThat(rig.status(faster).check().health()).isEqualTo(Health.UP);
+        assertThat(rig.routing.mode()).isEqualTo(Mode.NONE);
+
+        apply(SPILL, "a", backups);
+        for (int step = 0; step < 100; step++) {
+            assertThat(rig.share(1)).isZero();
+            rig.run(ofMillis(10));
+        }
+
+        assertThat(rig.share(0)).isEqualTo(1);
+        assertThat(rig.status("b").health()).isEqualTo(Health.UP);
+    }
+
     @Test
     void aHeldServerDoesNotInheritTheShareOfTheTierThatItReturnsTo() {
         recordHolds();
