@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.pool;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -214,7 +215,7 @@ class FailoverCasesTest {
         assertThat(rig.share(0)).isEqualTo(1);
 
         rig.monitor.setDrill(null);
-        rig.run(ofSeconds(120));
+        rig.run(ofMinutes(2));
 
         assertThat(rig.share(1)).isEqualTo(1);
     }
@@ -234,7 +235,7 @@ class FailoverCasesTest {
 
         rig.revive(0);
         revive("b");
-        rig.run(ofSeconds(120));
+        rig.run(ofMinutes(2));
 
         assertThat(rig.share(1)).isEqualTo(backupShare);
     }
