@@ -154,8 +154,8 @@ class ForwardingIT {
         try (ForwardingLab lab = new ForwardingLab(null)) {
             lab.start(0, PLAIN);
             lab.awaitNewClients(TCP, 'a');
-            List<Client> first = lab.connect(TCP, 1, 'a');
-            List<Client> second = lab.connect(TCP, 1, 'a');
+            List<Client> first = connectFromOwnPorts(lab);
+            List<Client> second = connectFromOwnPorts(lab);
             List<Socket> accepted = List.copyOf(lab.backends.get(0).connections);
             List<Client> open = lab.connect(TCP, 1, 'a');
             lab.reload(0, denied);
@@ -177,6 +177,15 @@ class ForwardingIT {
             }
             expect(open, 'a');
         }
+    }
+
+    /** Without a bind, connections to different services can share a port, which then cannot be bound again. */
+    private static List<Client> connectFromOwnPorts(ForwardingLab lab) {
+        List<Client> clients = TCP.stream()
+                .map(service -> lab.client(service, new InetSocketAddress(0)))
+                .toList();
+        expect(clients, 'a');
+        return clients;
     }
 
     @Test
