@@ -195,7 +195,7 @@ final class QueueDetector {
                 * (serviceNanos + SLACK_NANOS + 2 * usual.standardErrorNanos())
                 / now.nanosSince(due);
         boolean piles = usual.known()
-                && now.delayedSince(recent, now.stretch() > responses.deviation ? 0.7 : 0.45)
+                && now.delayedSince(recent, promptShareBesideQueue(recent, now))
                 && now.open() > Math.max(expected + SEVERAL / 2.0, 1.1 * due.open());
 
         if (now.prompt() > last.prompt() && !now.delayedSince(recent, 0.6) && !(surge && piles)) {
@@ -208,6 +208,16 @@ final class QueueDetector {
         slowedFirst = (slowedFirst || (piles && !surge)) && !settled && now.open() > 4 * (harmlessOpen + SEVERAL);
         calmStretch += surge ? 0 : (earlier.stretch() - calmStretch) / 12;
         return surge && piles && !slowedFirst;
+    }
+
+    /**
+     * The share of prompt responses below which most requests are delayed. A growing queue withholds responses, so those that
+     * bypass it make up more of the rest. Only a shortfall of responses beyond chance raises the share.
+     */
+    private double promptShareBesideQueue(Mark from, Mark now) {
+        double requests = (double) now.sent() - from.sent();
+        double perResponse = (requests - Math.sqrt(requests)) / Math.max(1, now.answered() - from.answered());
+        return Math.min(0.7, 0.45 * Math.max(1, now.stretch() > responses.deviation ? perResponse : 1));
     }
 
     /** Whether open requests pile up over two spans, and even the quickest responses get as much later as a queue would make them. */

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ordinary situations in which {@code overload} must lose no request. Each runs with six seeds, on one to three nodes. */
+/** Ordinary situations in which {@code overload} must lose no request. Most run with six seeds, on one to three nodes. */
 final class NoHarmSimulationTest {
 
     private static final int SPARE = 10_000;
@@ -26,6 +26,22 @@ final class NoHarmSimulationTest {
     @Test
     void trafficTriplesAndSomeOfItIsSlowByNature() {
         triple(60);
+    }
+
+    /** By chance, the first slow responses can outnumber the quick ones for a moment. That takes many seeds to find. */
+    @Test
+    void theFirstSlowResponsesAreNoQueue() {
+        for (int seed = 0; seed < 200; seed++) {
+            Site site = new Site(seed, 1).zone(1, SPARE, false).start("overload: on");
+            Clients clients = site.clients(1, 30, random -> 0.1);
+            site.run(6);
+            clients.cost = random -> random.nextDouble() < 0.3 ? 1.2 : 0.1;
+            clients.rate(90);
+            site.run(3);
+            assertThat(site.node().pool.counters().limiter().enqueued())
+                    .as("seed %d", seed)
+                    .isZero();
+        }
     }
 
     @Tag("overload")

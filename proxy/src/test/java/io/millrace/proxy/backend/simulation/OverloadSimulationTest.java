@@ -155,6 +155,22 @@ final class OverloadSimulationTest {
         assertServes(CAPACITY, 120);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.3, 2", "0.2, 4"})
+    void aMinorityThatBypassesTheQueueDoesNotHideIt(double share, int load) {
+        for (int seed = 0; seed < 6; seed++) {
+            Site mixed = new Site(seed, 1).zone(1, 4, false).start(ON);
+            Clients queued = mixed.clients(1, 25, Shape.CONSTANT.times(0.1));
+            Clients quick = mixed.clients(2, 25 * share / (1 - share), random -> 0.05);
+            quick.needsWorker = false;
+            mixed.run(20);
+            queued.rate(load * CAPACITY);
+            quick.rate(load * CAPACITY * share / (1 - share));
+            mixed.measure(30);
+            assertThat(queued.served / 30.0).as("seed %d: %s", seed, queued).isGreaterThan(0.8 * CAPACITY);
+        }
+    }
+
     @Test
     void stickyClientsOverloadOnlyTheirOwnEndpoint() {
         start(1, 4, "overload: on", 2, 0);
