@@ -10,6 +10,7 @@ import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.TestNode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -116,17 +117,25 @@ class GunicornOverloadIT {
     @Tag("overload")
     void nothingIsShedWhenTrafficTriplesAndSomeOfItIsSlowByNature(@TempDir Path directory) throws Exception {
         List<String> mixed = List.of(EXPORT, EXPORT, EXPORT, PAGE, PAGE, PAGE, PAGE, PAGE, PAGE, PAGE);
+        Path accessLog = directory.resolve("access.log");
+        String logged = "protocol: http\n    access-log: { format: json, to: " + accessLog + " }";
         try (Gunicorn primary = Gunicorn.withSpareThreads(directory, 8031);
                 Gunicorn backup = Gunicorn.withSpareThreads(directory, 8032);
-                TestNode node = start(config(ON, zones(primary, backup)));
+                TestNode node = start(config(ON, zones(primary, backup)).replace("protocol: http", logged));
                 Clients clients = new Clients(PATIENCE, node.web())) {
             clients.send(30, 6, PAGES);
             Period tripled = clients.send(90, 20, mixed);
 
             assertGoodput("spare workers", tripled, 90, 98);
             assertThat(tripled.percent(Result::shed)).isZero();
-            assertThat(tripled.percent(result -> result.servedBy(backup))).isZero();
+            assertThat(removals(primary)).isEmpty();
+            // In about one run of 20, so many sampled requests in a row are slow that the backup gets some trials.
+            assertThat(tripled.percent(result -> result.servedBy(backup))).isLessThan(2);
         }
+        assertThat(Files.readAllLines(accessLog))
+                .hasSize(30 * 6 + 90 * 20)
+                .filteredOn(line -> !line.contains("\"zone\":\"a\""))
+                .allMatch(line -> line.contains("\"trial\":\"used\""));
     }
 
     @Test
