@@ -142,6 +142,13 @@ final class Stripe {
         numbers[LATEST_WAS_ERROR] = 1;
     }
 
+    void forgetErrors() {
+        if (numbers[ERROR_RATE] != 0) {
+            numbers[ERROR_RATE] = 0;
+            numbers[LATEST_WAS_ERROR] = 0;
+        }
+    }
+
     /** Threading: the one that writes. */
     double errorRate() {
         return (double) numbers[ERROR_RATE] / ALL_ERRORS;

@@ -119,6 +119,14 @@ public final class Traffic {
         return stripe != null && stripe.latestWasError();
     }
 
+    /** Resets {@link #errorRate} to 0. Threading: the event loop that counts in this stripe. */
+    public void forgetErrors(int stripeIndex) {
+        Stripe stripe = stripes.getPlain(stripeIndex);
+        if (stripe != null) {
+            stripe.forgetErrors();
+        }
+    }
+
     /** Whether the gateway failures since the last good response were all on one request path. */
     public boolean failsOnOnePath() {
         return gatewayStreak.paths.commonPath(gatewayFailuresInARow()) != FailedPaths.ANY_PATH;

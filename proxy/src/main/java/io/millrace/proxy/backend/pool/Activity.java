@@ -69,6 +69,10 @@ final class Activity implements Loads, Latencies {
         for (int index = 0; index < active.length; index++) {
             active[index] = traffic[index].inFlight();
             busy |= active[index] > 0;
+            if (!lanes.keeps(index)) {
+                // In a pool with sticky sessions, a returned endpoint may get too few requests to disprove old errors.
+                traffic[index].forgetErrors(worker);
+            }
             errors |= traffic[index].errorRate(worker) > ErrorThrottle.TOLERATED_RATE;
             if (latencies != null) {
                 latencies[index] = traffic[index].latencyNanos(worker, now);

@@ -6,12 +6,15 @@ import static io.millrace.proxy.backend.simulation.Yardstick.DEFAULTS;
 import static io.millrace.proxy.backend.simulation.Yardstick.OVERLOAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.backend.simulation.Backend.Fault;
 import io.millrace.proxy.backend.simulation.Backend.Model;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Full, failing and thrashing endpoints on a moved clock. Service times vary by half in both directions. */
 final class RecoverySimulationTest {
@@ -137,6 +140,39 @@ final class RecoverySimulationTest {
             one.status = 500;
             site.run(100);
             assertThat(others.moves).isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeEndpointServesAllStickyClientsOfAnOverloadedOne(boolean backup) {
+        Seeds.each(1, site -> {
+            Clients sticky = start(site.zone(1, 4, false).zone(1, SPARE, backup), OVERLOAD, 2, 1, 5);
+            sticky.homes = new int[50];
+            site.run(20);
+            sticky.rate(20);
+            site.run(15);
+            assertThat(site.node().pool.counters().limiter().waiting()).isPositive();
+
+            site.node().override(site.zones.get(0), AdminState.MAINTENANCE);
+            site.measure(30);
+            assertThat(sticky.servedShare()).isOne();
+        });
+    }
+
+    @Test
+    void oldErrorsDoNotKeepNewClientsFromAReturnedEndpoint() {
+        Seeds.each(1, site -> {
+            Clients sticky = start(site.zone(2, SPARE, false), DEFAULTS, 40, 1, 60);
+            sticky.homes = new int[200];
+            fail(site.backends.subList(0, 1), Fault.STATUS_502, 1);
+            site.run(20);
+            Arrays.fill(sticky.homes, 1);
+            fail(site.backends.subList(0, 1), Fault.NONE, 1);
+            site.run(120);
+
+            site.clients(1, 0, sticky.cost).burst(20);
+            assertThat(site.node().pool.endpoints().get(0).traffic().inFlight()).isEqualTo(20);
         });
     }
 
