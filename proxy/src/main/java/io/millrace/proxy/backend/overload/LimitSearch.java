@@ -70,6 +70,10 @@ final class LimitSearch {
 
     /** Until the endpoint queues, each prompt response makes room for one more request. */
     void onServed(double stretch, boolean reached) {
+        // If the baseline includes a queue, a much quicker response is the better measure of what is prompt.
+        if (starting && natural < -QueueDetector.PROMPT / 2) {
+            natural = Math.min(natural, stretch + DOUBLE);
+        }
         if (starting && reached && stretch - natural < QueueDetector.PROMPT / 2) {
             limit = Math.min(limit + 1, MAX_LIMIT);
         }
@@ -133,7 +137,8 @@ final class LimitSearch {
     private void undo(Round.Result round, double target, boolean tight) {
         double certain = Math.min(round.stretch(), higherStretch) - round.error() - Round.LOSS_STRETCH * round.lost();
         boolean tested = higherLimit > 3;
-        starting = certain - natural > (tested ? 3 : 6) * TARGET;
+        // Requests that are no slower than the baseline show no slowdown, however far `natural` has fallen.
+        starting = certain > 0 && certain - natural > (tested ? 3 : 6) * TARGET;
         double most = natural + (tested || !tight ? 1.5 * TARGET : 2 * MIN_STEP);
         natural = starting ? round.stretch() : Math.min(round.stretch() - target + MIN_STEP * 2 / 3, most);
         // Up to the baseline, nobody is outbid.

@@ -264,14 +264,10 @@ final class QueueDetector {
         if (lost < Math.max(SEVERAL, others / 5) || showsImpatience(responses.latestNanos, patienceNanos)) {
             return null;
         } else if (now.sampled() > losing.sampled()) {
+            // A baseline that has learned part of the queue hides that part from the search, so the limit starts lower.
+            double limit = now.open() / 2.0 * Math.exp(usual.unqueuedStretch());
             return worsens(now, losing)
-                    ? backlog(
-                            now.open() / 2.0,
-                            now,
-                            perNano,
-                            perNano,
-                            usual.unqueuedStretch(),
-                            (double) lost / (lost + others))
+                    ? backlog(limit, now, perNano, perNano, usual.unqueuedStretch(), (double) lost / (lost + others))
                     : null;
         }
         boolean collapsed = longPolls(now)

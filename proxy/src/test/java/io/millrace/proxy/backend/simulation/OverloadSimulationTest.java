@@ -203,6 +203,35 @@ final class OverloadSimulationTest {
         assertServes(CAPACITY, 30);
     }
 
+    /** The node takes the queue for the usual latency. Only some starts go wrong from that, so it takes many seeds to find one. */
+    @ParameterizedTest
+    @ValueSource(doubles = {1.5, 2})
+    void aNodeThatStartsInFrontOfAQueueSoonServesMost(double load) {
+        for (int seed = 0; seed < 100; seed++) {
+            Site started = new Site(seed, 1).zone(1, 4, false).start(ON);
+            for (int i = 0; i < CAPACITY; i++) {
+                started.backends.get(0).work(0.1, () -> {});
+            }
+            Clients clients = started.clients(1, load * CAPACITY, Shape.CONSTANT.times(0.1));
+            started.run(8);
+            clients.countFrom(0);
+            started.run(15);
+            assertThat(clients.served / 15.0).as("seed %d: %s", seed, clients).isGreaterThan(0.75 * CAPACITY);
+        }
+    }
+
+    /** Its usual latency is half of the clients' patience, but includes no queue. */
+    @Test
+    void aSurgeSoonAfterTheStartKeepsASlowServiceBusy() {
+        start(1, 40, ON);
+        normal.cost = Shape.CONSTANT.times(1);
+        normal.rate(30);
+        site.run(8);
+        normal.rate(80);
+        site.run(20);
+        assertServes(40, 20);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void theLimitFollowsTheBackend(int nodes) {
