@@ -36,6 +36,9 @@ final class LimitSearch {
     /** The stretch that is not due to a queue. */
     private double natural;
 
+    /** The lowest stretch while starting from a baseline that includes a queue. */
+    private double quickest = Double.POSITIVE_INFINITY;
+
     /** The limit from which it has been falling, and the stretch there; 0 while it does not fall. */
     private double higherLimit;
 
@@ -71,10 +74,11 @@ final class LimitSearch {
     /** Until the endpoint queues, each prompt response makes room for one more request. */
     void onServed(double stretch, boolean reached) {
         // If the baseline includes a queue, a much quicker response is the better measure of what is prompt.
+        // That response may be quick by nature, so it only slows this growth, and must not lower `natural`.
         if (starting && natural < -QueueDetector.PROMPT / 2) {
-            natural = Math.min(natural, stretch + DOUBLE);
+            quickest = Math.min(quickest, stretch);
         }
-        if (starting && reached && stretch - natural < QueueDetector.PROMPT / 2) {
+        if (starting && reached && stretch - Math.min(natural, quickest + DOUBLE) < QueueDetector.PROMPT / 2) {
             limit = Math.min(limit + 1, MAX_LIMIT);
         }
     }
@@ -145,6 +149,7 @@ final class LimitSearch {
         natural = settled ? Math.max(natural, Math.min(0, certain)) : natural;
         naturalLoss = starting ? round.lost() : naturalLoss;
         tightByNature = tight && (starting || limit() > 3);
+        quickest = Double.POSITIVE_INFINITY;
         limit = higherLimit;
         higherLimit = 0;
     }

@@ -220,6 +220,23 @@ final class OverloadSimulationTest {
         }
     }
 
+    /** A fifth of the responses are quick by nature, which must not make the others look queued. */
+    @Test
+    void aNodeThatStartsInFrontOfAQueueStopsSheddingWhenTheBackendGrows() {
+        for (int seed = 0; seed < 10; seed++) {
+            Site started = new Site(seed, 1).zone(1, 16, false).start(ON);
+            for (int i = 0; i < 160; i++) {
+                started.backends.get(0).work(0.1, () -> {});
+            }
+            Clients clients = started.clients(1, 2 * CAPACITY, random -> random.nextDouble() < 0.2 ? 0.005 : 0.5);
+            started.run(12);
+            started.backends.get(0).workers = 64;
+            started.run(10);
+            started.measure(15);
+            assertThat(clients.servedShare()).as("seed %d: %s", seed, clients).isOne();
+        }
+    }
+
     /** Its usual latency is half of the clients' patience, but includes no queue. */
     @Test
     void aSurgeSoonAfterTheStartKeepsASlowServiceBusy() {
