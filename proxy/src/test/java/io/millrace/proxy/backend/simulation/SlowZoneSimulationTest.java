@@ -211,8 +211,9 @@ class SlowZoneSimulationTest {
 
     @Tag("overload")
     @ParameterizedTest
-    @CsvSource({"4, 40, 2, 10", "500, 40, 2, 10", "4, 40, 10, 25", "4, 40, 30, 50", "4, 4000, 60, 70"})
-    void writesLeaveAZoneThatLosesThemAndDoNotTestItsReturn(int workers, double slowdown, double patience, int within) {
+    @CsvSource({"4, 40, 2, 10, 0", "500, 40, 2, 10, 0", "4, 40, 10, 25, 0", "4, 40, 30, 50, 20", "4, 4000, 60, 70, 0"})
+    void writesLeaveAZoneThatLosesThemAndDoNotTestItsReturn(
+            int workers, double slowdown, double patience, int within, int backlogSeconds) {
         simulate(1, 1, workers, site -> {
             Clients writers = site.clients(1, 20, USUAL);
             writers.writes = true;
@@ -221,6 +222,9 @@ class SlowZoneSimulationTest {
             site.slowPrimary(slowdown);
             site.measure(within);
             assertThat(site.node().primaryShare()).as("share when slow").isZero();
+            // The backup is overloaded until it has worked off the writes that were waiting for the primary.
+            site.measure(backlogSeconds);
+            assertThat(site.trials()).isZero();
             site.measure(40);
             assertThat(site.trials()).isZero();
             assertThat(writers.servedShare()).isGreaterThan(0.99);
