@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExpectedLog(Replay.EVENTS)
 final class WorldReplayIT {
     private static final double TOLERANCE = 0.05;
-    private static final int SIMULATIONS = 5;
+    private static final int SIMULATIONS = 25;
     private static final int SECONDS = 160;
     private static final int MAX_BACKENDS = 8;
     private static final int MAX_REQUESTS = 5_000;
