@@ -58,6 +58,8 @@ class JupyterIT {
                             .path("content")
                             .asText())
                     .isEqualTo("saved");
+            // Jupyter sends Last-Modified, so Chromium may reuse that response without asking the server.
+            browser.clearCache();
             assertThat(browser.run(
                                     "return fetch('/api/contents/note.txt', { credentials: 'omit' }).then(response => response.status)")
                             .asInt())
