@@ -3,6 +3,7 @@ package io.millrace.proxy.lab.site;
 /**
  * One request and its result. Times are on the clock of the {@link History}.
  *
+ * @param connectedMillis the start of the first request on its connection
  * @param idleSinceMillis when its connection was last used, or the start for a new connection
  * @param detail the backend of a served request; otherwise what went wrong
  */
@@ -11,6 +12,7 @@ record Call(
         String node,
         Service service,
         String path,
+        long connectedMillis,
         long idleSinceMillis,
         long startMillis,
         long endMillis,

@@ -189,9 +189,7 @@ record Excuses(History history) {
                 && stopsBefore(call)
                         .anyMatch(stop -> stoppedWith(stop, Kind.FULL_DISK)
                                 && history.had(call.node(), 0, stop.fromMillis(), wrongFiles)
-                                && servedSince(call, stop.untilMillis())
-                                        .findAny()
-                                        .isEmpty());
+                                && servedSince(call, stop.untilMillis()).allMatch(this::mayHaveDrained));
     }
 
     /** Whether the node has served the page, and no event could take it from the cache since. */
@@ -205,7 +203,12 @@ record Excuses(History history) {
                 .orElse(0);
         return !met(call, NEW_CACHE_KEYS)
                 && servedSince(call, lostMillis)
-                        .anyMatch(earlier -> !met(earlier, NEW_CACHE_KEYS) && !met(earlier, Kind.UPGRADE));
+                        .anyMatch(earlier -> !met(earlier, NEW_CACHE_KEYS) && !mayHaveDrained(earlier));
+    }
+
+    /** The old process of an upgrade keeps serving its connections, even after its successor has ended. */
+    private boolean mayHaveDrained(Call call) {
+        return history.had(call.node(), call.connectedMillis(), call.endMillis(), Kind.UPGRADE);
     }
 
     private Stream<History.Period> stopsBefore(Call call) {

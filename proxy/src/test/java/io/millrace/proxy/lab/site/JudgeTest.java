@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule of the site test can fail, and an event excuses only what it can cause. */
 class JudgeTest {
@@ -16,8 +18,8 @@ class JudgeTest {
 
     private void call(int second, Service service, Call.Result result, String detail) {
         long millis = second * 1000L;
-        history.calls.add(
-                new Call("alice", "lb-1", service, "/" + service.label(), millis, millis, millis + 10, result, detail));
+        history.calls.add(new Call(
+                "alice", "lb-1", service, "/" + service.label(), millis, millis, millis, millis + 10, result, detail));
     }
 
     private void assertFinds(String text) {
@@ -58,7 +60,7 @@ class JudgeTest {
         call(24, Service.RELAY, Call.Result.BROKEN, "");
         call(27, Service.RELAY, Call.Result.BROKEN, "");
         history.calls.add(new Call(
-                "bob", "lb-1", Service.RELAY, "/relay", 15_000, 15_000, 25_000, Call.Result.BROKEN, "timeout"));
+                "bob", "lb-1", Service.RELAY, "/relay", 15_000, 15_000, 15_000, 25_000, Call.Result.BROKEN, "timeout"));
         assertFinds("BROKEN for relay at lb-1 (3)");
         history.calls.clear();
         call(25, Service.CART, Call.Result.BROKEN, "");
@@ -74,6 +76,22 @@ class JudgeTest {
         assertFinds("ERROR for pages");
         event(8, 8, Kind.KILL, "lb-1");
         assertThat(Judge.findings(history)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPageFromADrainingProcessIsNotInTheCacheOfALaterOne(boolean successorKilled) {
+        event(1, 4, Kind.UPGRADE, "lb-1");
+        if (successorKilled) {
+            event(5, 5, Kind.KILL, "lb-1");
+        }
+        history.calls.add(
+                new Call("alice", "lb-1", Service.PAGES, "/pages", 0, 5500, 6000, 6010, Call.Result.SERVED, "a1"));
+        event(9, 60, Kind.DEAD, "a1", "a2", "b1", "b2");
+        call(12, Service.PAGES, Call.Result.ERROR, "503");
+        assertThat(Judge.findings(history)).isEmpty();
+        call(8, Service.PAGES, Call.Result.SERVED, "a1");
+        assertFinds("ERROR for pages");
     }
 
     @Test
@@ -158,7 +176,8 @@ class JudgeTest {
     }
 
     private void loseAnotherClient() {
-        history.calls.add(new Call("bob", "lb-1", Service.CART, "/cart", 1000, 1000, 5000, Call.Result.ERROR, "504"));
+        history.calls.add(
+                new Call("bob", "lb-1", Service.CART, "/cart", 1000, 1000, 1000, 5000, Call.Result.ERROR, "504"));
     }
 
     @Test
@@ -182,7 +201,8 @@ class JudgeTest {
         call(70, Service.CART, Call.Result.SERVED, "b1");
         assertFinds("moved without cause");
         event(60, 80, Kind.SLOW, "a1");
-        history.calls.add(new Call("bob", "lb-1", Service.CART, "/cart", 0, 61_000, 65_000, Call.Result.ERROR, "504"));
+        history.calls.add(
+                new Call("bob", "lb-1", Service.CART, "/cart", 0, 0, 61_000, 65_000, Call.Result.ERROR, "504"));
         assertFinds("too many trials");
     }
 

@@ -30,6 +30,7 @@ final class User {
     private final SplittableRandom random;
     private @Nullable Connection connection;
     private String cookie = "";
+    private long connectedMillis;
     private long lastUseMillis;
     private int requests;
 
@@ -71,6 +72,7 @@ final class User {
         requests++;
         String path = "/" + service.label() + (service == Service.PAGES ? "/" + requests % PAGES : "");
         long startMillis = history.nowMillis();
+        connectedMillis = connection == null ? startMillis : connectedMillis;
         long idleSinceMillis = connection == null ? startMillis : lastUseMillis;
         Call.Result result;
         String detail;
@@ -96,7 +98,17 @@ final class User {
             disconnect();
         }
         lastUseMillis = history.nowMillis();
-        return new Call(name, node.name, service, path, idleSinceMillis, startMillis, lastUseMillis, result, detail);
+        return new Call(
+                name,
+                node.name,
+                service,
+                path,
+                connectedMillis,
+                idleSinceMillis,
+                startMillis,
+                lastUseMillis,
+                result,
+                detail);
     }
 
     private Connection.Response checkedExchange(String path) throws IOException, GeneralSecurityException {
