@@ -222,8 +222,9 @@ class SlowZoneSimulationTest {
             site.slowPrimary(slowdown);
             site.measure(within);
             assertThat(site.node().primaryShare()).as("share when slow").isZero();
-            // The backup is overloaded until it has worked off the writes that were waiting for the primary.
+            // The node sheds some writes until the backup has worked off those that were waiting for the primary.
             site.measure(backlogSeconds);
+            assertThat(writers.lost).as("lost behind the backlog").isLessThanOrEqualTo(writers.served);
             assertThat(site.trials()).isZero();
             site.measure(40);
             assertThat(site.trials()).isZero();
