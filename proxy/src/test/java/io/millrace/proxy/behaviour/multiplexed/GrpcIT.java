@@ -54,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lab")
 class GrpcIT {
     private static final List<String> H2 = List.of("upstream-protocol: h2");
+    private static final String BACKEND_CONNECTIONS = "millrace.endpoint.http2.connections.open";
     private static final int FOUR_MEGABYTES = 4 << 20;
     private static final long BOUND_SECONDS = 20;
 
@@ -280,7 +281,10 @@ class GrpcIT {
         node.reload(config(List.of(H2.get(0), "connect-retry: off")));
         assertThat(client().unaryCall(SimpleRequest.getDefaultInstance()).getPayload())
                 .isEqualTo(payload(0));
+        assertThat(node.meter(BACKEND_CONNECTIONS)).isEqualTo(1);
         backend.close();
+        // A call on the old connection would fail without a connect, and so without a connect backoff.
+        Await.until("the node has seen the connection close", () -> node.meter(BACKEND_CONNECTIONS) == 0);
         assertThat(failure(SimpleRequest.getDefaultInstance()).getStatus().getCode())
                 .isEqualTo(Status.Code.UNAVAILABLE);
         awaitLogged("PANIC_ENTERED");
