@@ -71,6 +71,7 @@ class JudgeTest {
     void onlyAKillMayLoseACachedPage() {
         call(1, Service.PAGES, Call.Result.SERVED, "a1");
         event(2, 60, Kind.DEAD, "a1", "a2", "b1", "b2");
+        event(3, 4, Kind.UPGRADE, "lb-1");
         event(5, 6, Kind.RESTART, "lb-1");
         call(10, Service.PAGES, Call.Result.ERROR, "503");
         assertFinds("ERROR for pages");
@@ -92,6 +93,22 @@ class JudgeTest {
         assertThat(Judge.findings(history)).isEmpty();
         call(8, Service.PAGES, Call.Result.SERVED, "a1");
         assertFinds("ERROR for pages");
+    }
+
+    @Test
+    void aRollbackThatWasNotStoredJustifiesErrorsUntilTheCurrentProcessHasServed() {
+        event(0, 5, Kind.WRONG_PORT, "lb-1");
+        event(3, 60, Kind.DEAD, Site.REGISTRY);
+        event(10, 11, Kind.RESTART, "lb-1");
+        call(30, Service.CART, Call.Result.ERROR, "503");
+        assertFinds("ERROR for cart");
+        event(4, 12, Kind.FULL_DISK, "lb-1");
+        event(20, 22, Kind.UPGRADE, "lb-1");
+        history.calls.add(new Call(
+                "alice", "lb-1", Service.CART, "/cart", 15_000, 22_000, 23_000, 23_010, Call.Result.SERVED, "a1"));
+        assertThat(Judge.findings(history)).isEmpty();
+        call(25, Service.CART, Call.Result.SERVED, "a1");
+        assertFinds("ERROR for cart");
     }
 
     @Test
