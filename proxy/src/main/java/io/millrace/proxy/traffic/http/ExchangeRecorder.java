@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ExchangeRecorder {
 
+    private record Attempted(Endpoint endpoint, int tier) {}
+
     private static final InstantSource WALL_CLOCK = WallClock.source();
 
     final RequestOutcome outcome;
@@ -62,6 +64,9 @@ final class ExchangeRecorder {
     private @Nullable AccessRecord record;
     private @Nullable Pool pool;
     private @Nullable Endpoint endpoint;
+
+    /** The last attempt of a fetch, for its client's log. The endpoint may have left {@link #pool} since. */
+    private @Nullable Attempted attempted;
 
     private String ending = Ending.COMPLETE;
     private @Nullable String failure;
@@ -151,8 +156,8 @@ final class ExchangeRecorder {
         }
         affinity(ofFetch.affinity);
         endpoint = ofFetch.endpoint;
-        if (endpoint != null) {
-            logEndpoint(endpoint);
+        if (record != null && ofFetch.attempted != null) {
+            record.endpoint(ofFetch.attempted.endpoint(), ofFetch.attempted.tier());
         }
     }
 
@@ -305,6 +310,8 @@ final class ExchangeRecorder {
     private void logEndpoint(Endpoint to) {
         if (record != null) {
             record.endpoint(to, requireNonNull(pool).tierOf(to));
+        } else if (fetch) {
+            attempted = new Attempted(to, requireNonNull(pool).tierOf(to));
         }
     }
 
