@@ -216,6 +216,19 @@ class AccessLogIT {
     }
 
     @ParameterizedTest
+    @CsvSource({"h1, off", "h1, on", "h2, off", "h2, on"})
+    @ExpectedLog({"ENDPOINT_EJECTED", "PANIC_ENTERED"})
+    void aFailedConnectNamesItsEndpoint(String protocol, String cache) throws Exception {
+        backend = RecordingBackend.start(BackendScript.silent());
+        backend.refuse();
+        List<String> listener = List.of("cache: " + cache, "access-log: { to: " + file() + " }");
+        List<String> pool = List.of("upstream-protocol: " + protocol, "connect-retry: off");
+        node = TestNode.start(Setup.http(listener, pool, backend.address()));
+        assertThat(node.exchange(GET).status()).isEqualTo(503);
+        assertThat(text(line(), "endpoint", "tier")).isEqualTo(backend.address() + " 0");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"http", "tcp"})
     @ExpectedLog({"ENDPOINT_EJECTED", "FAILOVER"})
     void theTierTellsThatABackupServed(String protocol) throws Exception {

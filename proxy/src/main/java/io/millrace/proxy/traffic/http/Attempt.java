@@ -69,6 +69,7 @@ final class Attempt {
         assert state == State.ENDED;
         state = State.SENDING;
         endpoint = picked;
+        exchange.recorder.attempt(picked);
         exchange.tap.attempt(call.pool(), picked, sampling.isTrial());
         passage.begin(picked.traffic(), call.worker.index(), nowNanos);
         if (kind != 0) {

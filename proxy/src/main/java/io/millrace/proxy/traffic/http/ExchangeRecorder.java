@@ -294,7 +294,6 @@ final class ExchangeRecorder {
     void connecting(Endpoint to, long nowNanos) {
         course.connecting(to.tally(), nowNanos);
         outcome.endpoint(to);
-        logEndpoint(to);
     }
 
     /** The request goes out to this endpoint. */
@@ -303,11 +302,11 @@ final class ExchangeRecorder {
         outcome.sending(to, nowNanos);
         explain(null, null);
         course.found(to.tally(), nowNanos);
-        logEndpoint(to);
         to.exchanges().increment();
     }
 
-    private void logEndpoint(Endpoint to) {
+    /** An attempt begins at an endpoint of the current {@link #pool}. */
+    void attempt(Endpoint to) {
         if (record != null) {
             record.endpoint(to, requireNonNull(pool).tierOf(to));
         } else if (fetch) {
