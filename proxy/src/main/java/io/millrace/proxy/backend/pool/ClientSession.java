@@ -5,6 +5,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.sessionsync.key.KeyKind;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -65,10 +66,31 @@ public final class ClientSession extends Deadline {
         found = seat.endpoint(kind, key, nowNanos);
         if (found != NONE) {
             bound(found);
-            if (table.placeOf(found) < 0) {
-                pool.counters().affinity().ignored().increment();
-                outcome = AffinityOutcome.IGNORED;
-            }
+            noteIfIgnored();
+        }
+    }
+
+    /**
+     * Continues with the pool's next version. The session is not looked up again, so a client that was bound only now
+     * stays free to go elsewhere. Returns false if that version recognises clients in another way.
+     */
+    public boolean moveTo(Pool next) {
+        if (!(next.affinityOrNull() instanceof TableAffinity by)
+                || by.on() != table.on()
+                || !Arrays.equals(by.name(), table.name())) {
+            return false;
+        }
+        pool = next;
+        table = by;
+        seat = by.seat(worker);
+        noteIfIgnored();
+        return true;
+    }
+
+    private void noteIfIgnored() {
+        if (found != NONE && outcome != AffinityOutcome.IGNORED && table.placeOf(found) < 0) {
+            pool.counters().affinity().ignored().increment();
+            outcome = AffinityOutcome.IGNORED;
         }
     }
 

@@ -3,6 +3,7 @@ package io.millrace.proxy.backend.pool;
 import io.millrace.proxy.config.HashConfig;
 import io.millrace.proxy.config.HashConfig.On;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Locale;
 
 /** What the key of a pool that hashes is made of, in the form in which requests are searched for it. Threading: immutable. */
@@ -32,5 +33,15 @@ public final class KeyRule {
     /** The name of the header, in lower case, of the cookie or of the query parameter. Ownership: shared, not to be changed. */
     public byte[] name() {
         return name;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof KeyRule rule && on == rule.on && Arrays.equals(name, rule.name);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * on.hashCode() + Arrays.hashCode(name);
     }
 }

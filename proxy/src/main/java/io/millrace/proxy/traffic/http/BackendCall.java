@@ -150,7 +150,8 @@ public final class BackendCall {
         receiver.begin();
         recorder.pool(chosen);
         sentBody.begin();
-        long key = readAffinity(chosen, unedited, nowNanos);
+        long key = hashKey(chosen, unedited);
+        readAffinity(chosen, unedited, nowNanos);
         request.plan().forwarding().edit(request);
         sender.openStages();
         chosen.load(worker).exchangeBegun();
@@ -158,14 +159,12 @@ public final class BackendCall {
         search.begin(chosen, key, nowNanos);
     }
 
-    /** Finds the client's sticky session, and returns the request's key for a pool that hashes. */
-    private long readAffinity(Pool chosen, RequestHead head, long nowNanos) {
-        long key = hashKey(chosen, head);
+    /** Finds the client's sticky session. It removes the affinity cookie, so take the hash key first. */
+    private void readAffinity(Pool chosen, RequestHead head, long nowNanos) {
         bond.read(chosen, head, request.client(), nowNanos);
         if (request.trusted()) {
             bond.readForwarded(head);
         }
-        return key;
     }
 
     private long hashKey(Pool chosen, RequestHead head) {
@@ -173,17 +172,22 @@ public final class BackendCall {
         return rule == null ? 0 : RequestKey.of(rule, head, request.client());
     }
 
-    /** A reload or discovery has replaced the pool while the request had no endpoint. Returns the new hash key. */
-    long moveTo(Pool current) {
+    /**
+     * A reload or discovery has replaced the pool while the request had no endpoint. Returns the hash key, which is
+     * taken again only for a new rule, because the route may have edited the head since.
+     */
+    long moveTo(Pool current, long key) {
+        boolean sameRule = Objects.equals(pool().keyRuleOrNull(), current.keyRuleOrNull());
+        long nextKey = sameRule ? key : hashKey(current, request.head());
         pool().load(worker).exchangeEnded();
         current.load(worker).exchangeBegun();
         pool = current;
         recorder.pool(current);
-        if (bond.moveTo(current, worker.nowNanos())) {
-            return hashKey(current, request.head());
+        if (!bond.moveTo(current)) {
+            bond.end();
+            readAffinity(current, request.head(), worker.nowNanos());
         }
-        bond.end();
-        return readAffinity(current, request.head(), worker.nowNanos());
+        return nextKey;
     }
 
     /** Whether the request waits for an endpoint below its limit. */

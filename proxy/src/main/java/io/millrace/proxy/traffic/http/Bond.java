@@ -63,12 +63,11 @@ final class Bond {
      * Carries the session to the pool's next version, because the head may no longer have its cookie or key.
      * Returns false if the request must be read again.
      */
-    boolean moveTo(Pool next, long nowNanos) {
+    boolean moveTo(Pool next) {
         return switch (way) {
             case NONE -> false;
             case COOKIE -> next.affinityOrNull() instanceof CookieAffinity affinity && cookie.moveTo(next, affinity);
-            case TABLE ->
-                next.affinityOrNull() instanceof TableAffinity affinity && table.moveTo(next, affinity, nowNanos);
+            case TABLE -> table.session().moveTo(next);
         };
     }
 

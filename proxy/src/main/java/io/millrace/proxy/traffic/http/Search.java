@@ -156,8 +156,8 @@ final class Search extends EndpointSearch {
 
     @Override
     protected void onPoolReplaced() {
-        lost = null;
-        key = exchange.moveTo(pool());
+        lost = lost != null && pool().has(lost) ? lost : null;
+        key = exchange.moveTo(pool(), key);
     }
 
     @Override
@@ -228,9 +228,9 @@ final class Search extends EndpointSearch {
         lost = endpoint;
     }
 
-    /** Begins once more for the same exchange. */
+    /** Begins once more for the same exchange, among the endpoints that discovery reports now. */
     void again() {
-        againIn(pool());
+        againIn(pool().latest());
     }
 
     /** Begins once more for the same exchange, at {@code endpoint} and over HTTP/1.1. */

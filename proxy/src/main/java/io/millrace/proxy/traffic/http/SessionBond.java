@@ -14,7 +14,6 @@ import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.millrace.sessionsync.key.KeyKind;
-import java.util.Arrays;
 
 /**
  * What binds the client of one request to an endpoint where its pool has a table of sessions: by what the request is recognised, and by what
@@ -28,11 +27,6 @@ final class SessionBond {
     private final ClientSession session;
     private TableAffinity table;
     private SessionSeat seat;
-
-    /** The hash of the value that the request came with, valid if {@link #hashed}. */
-    private long key;
-
-    private boolean hashed;
 
     SessionBond(Worker worker) {
         this.worker = worker;
@@ -48,7 +42,6 @@ final class SessionBond {
     void read(Pool pool, TableAffinity affinity, RequestHead head, Client client, long nowNanos) {
         table = affinity;
         seat = affinity.seat(worker);
-        hashed = false;
         if (affinity.on() == On.SOURCE) {
             SourceKey source = client.sourceKey();
             session.begin(pool, affinity, source.kind(), source.number(), nowNanos);
@@ -58,22 +51,8 @@ final class SessionBond {
         if (part == HeadPart.MISSING) {
             session.beginUnrecognised(pool, affinity);
         } else {
-            key = hash(head, part);
-            hashed = true;
-            session.begin(pool, affinity, KeyKind.HASH64, key, nowNanos);
+            session.begin(pool, affinity, KeyKind.HASH64, hash(head, part), nowNanos);
         }
-    }
-
-    /** Continues with the pool's next version under the same key. Returns false if the request must be read again. */
-    boolean moveTo(Pool next, TableAffinity affinity, long nowNanos) {
-        if (!hashed || affinity.on() != table.on() || !Arrays.equals(affinity.name(), table.name())) {
-            return false;
-        }
-        session.end();
-        table = affinity;
-        seat = affinity.seat(worker);
-        session.begin(next, affinity, KeyKind.HASH64, key, nowNanos);
-        return true;
     }
 
     /** Whether the table has a session for the request's client. Call it before {@link #read}. */

@@ -56,6 +56,11 @@ final class ConnectionSession {
         return begun;
     }
 
+    /** See {@link ClientSession#moveTo}. */
+    boolean moveTo(Pool next) {
+        return session.moveTo(next);
+    }
+
     private long hash(String tlsSession) {
         byte[] bytes = tlsSession.getBytes(StandardCharsets.ISO_8859_1);
         return seat.hash(bytes, 0, bytes.length);

@@ -305,10 +305,12 @@ public final class TcpDownstream extends ProtocolConnection
 
         @Override
         protected void onPoolReplaced() {
-            endSession();
-            session = null;
             pool = pool();
-            beginSession();
+            if (session == null || !session.moveTo(pool)) {
+                endSession();
+                session = null;
+                beginSession();
+            }
         }
 
         @Override

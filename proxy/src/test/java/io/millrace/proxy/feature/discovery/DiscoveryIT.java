@@ -22,8 +22,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -110,9 +112,9 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
                         .equals(wanted));
     }
 
-    private void awaitWaitingClient() {
+    private void awaitWaitingClients(int count) {
         Await.until(
-                "a waiting client",
+                count + " waiting clients",
                 () -> node.node()
                                 .inForce()
                                 .pools()
@@ -120,7 +122,7 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
                                 .counters()
                                 .connectsWaiting()
                                 .get()
-                        == 1);
+                        == count);
     }
 
     private WireResponse get() throws IOException {
@@ -226,7 +228,7 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
         a.refuse();
         try (Background background = new Background()) {
             Future<WireResponse> waiting = background.start(this::get);
-            awaitWaitingClient();
+            awaitWaitingClients(1);
             list(b);
             assertThat(waiting.get(30, TimeUnit.SECONDS).text()).isEqualTo("b");
         }
@@ -248,11 +250,92 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
             list(dead);
             awaitEndpoints(dead);
             Future<WireResponse> waiting = background.start(() -> get("X-Id: 7\r\nCookie: " + cookies + "\r\n"));
-            awaitWaitingClient();
+            awaitWaitingClients(1);
 
             list(a, b);
 
             assertThat(Background.result(waiting).text()).isEqualTo("b");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "tcp"})
+    void aNewClientThatWaitsWhileThePoolChangesIsNotBoundToADeadEndpoint(String protocol) throws Exception {
+        list(a);
+        start(protocol, "connect-retry: { window: 60s }, affinity: { table: { on: source }, on-down: fail }");
+        a.refuse();
+        try (Background background = new Background()) {
+            Future<WireResponse> waiting = background.start(this::get);
+            awaitWaitingClients(1);
+
+            list(a, b);
+
+            assertThat(Background.result(waiting).text()).isEqualTo("b");
+        }
+    }
+
+    @Test
+    void aClientThatWaitsWhileThePoolChangesKeepsItsHashKey() throws Exception {
+        try (Background background = new Background();
+                RecordingBackend dead = RecordingBackend.start(BackendScript.silent())) {
+            dead.refuse();
+            list(dead);
+            start(
+                    "http, request-headers: { remove: [ X-Id ] }",
+                    "balance: maglev, hash: { on: { header: X-Id } }, connect-retry: { window: 60s }");
+            List<Future<WireResponse>> waiting = IntStream.range(0, 12)
+                    .mapToObj(id -> background.start(() -> get("X-Id: " + id + "\r\n")))
+                    .toList();
+            awaitWaitingClients(waiting.size());
+
+            list(a, b);
+
+            for (int id = 0; id < waiting.size(); id++) {
+                assertThat(Background.result(waiting.get(id)).text())
+                        .isEqualTo(get("X-Id: " + id + "\r\n").text());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "HTTP/1.1 503 Stopping\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"})
+    void aRetryLeavesAnEndpointThatHasBeenReplaced(String response) throws Exception {
+        CountDownLatch replaced = new CountDownLatch(1);
+        a.script(connection -> {
+            connection.requestOrNull();
+            Await.passed(replaced);
+            connection.send(response);
+        });
+        list(a);
+        start("http, retries: { count: 1, statuses: [ 503 ] }", "");
+        try (Background background = new Background()) {
+            Future<WireResponse> waiting = background.start(this::get);
+            Await.until("the request at the endpoint", () -> a.receivedBytes() > 0);
+            list(b);
+            awaitEndpoints(b);
+
+            replaced.countDown();
+
+            assertThat(Background.result(waiting).text()).isEqualTo("b");
+        }
+    }
+
+    @Test
+    void aRetryReturnsToAnEndpointThatIsStillTheOnlyOneThatWorks() throws Exception {
+        a.script(BackendScript.silent());
+        b.refuse();
+        list(a);
+        start("http", "connect-retry: off");
+        try (Background background = new Background()) {
+            Future<WireResponse> waiting = background.start(this::get);
+            Await.until("the request at the endpoint", () -> a.receivedBytes() > 0);
+            list(a, b);
+            awaitEndpoints(a, b);
+            a.script(BackendScript.ok("a"));
+
+            a.connection(0).reset();
+
+            assertThat(Background.result(waiting).text()).isEqualTo("a");
         }
     }
 
