@@ -63,17 +63,10 @@ public final class ClientSession extends Deadline {
         kind = newKind;
         key = newKey;
         begunNanos = nowNanos;
-        found = seat.endpoint(kind, key, nowNanos);
-        if (found != NONE) {
-            bound(found);
-            noteIfIgnored();
-        }
+        lookUp(nowNanos);
     }
 
-    /**
-     * Continues with the pool's next version. The session is not looked up again, so a client that was bound only now
-     * stays free to go elsewhere. Returns false if that version recognises clients in another way.
-     */
+    /** Continues with the pool's next version. Returns false if that version recognises clients in another way. */
     public boolean moveTo(Pool next) {
         if (!(next.affinityOrNull() instanceof TableAffinity by)
                 || by.on() != table.on()
@@ -83,11 +76,21 @@ public final class ClientSession extends Deadline {
         pool = next;
         table = by;
         seat = by.seat(worker);
-        noteIfIgnored();
+        if (kind != null) {
+            lookUp(worker.nowNanos());
+        }
         return true;
     }
 
-    private void noteIfIgnored() {
+    /** A binding that this search has made does not count as found, so a new client stays free to go elsewhere. */
+    private void lookUp(long nowNanos) {
+        long stored = seat.endpoint(kind, key, nowNanos);
+        if (stored != NONE && stored != bound) {
+            found = stored;
+            moving = false;
+            proposal = NONE;
+            bound(stored);
+        }
         if (found != NONE && outcome != AffinityOutcome.IGNORED && table.placeOf(found) < 0) {
             pool.counters().affinity().ignored().increment();
             outcome = AffinityOutcome.IGNORED;

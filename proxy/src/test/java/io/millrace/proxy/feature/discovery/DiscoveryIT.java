@@ -282,7 +282,7 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
             list(dead);
             start(
                     "http, request-headers: { remove: [ X-Id ] }",
-                    "balance: maglev, hash: { on: { header: X-Id } }, connect-retry: { window: 60s }");
+                    "balance: maglev, hash: { on: { header: X-Id }, bounded-load: off }, connect-retry: { window: 60s }");
             List<Future<WireResponse>> waiting = IntStream.range(0, 12)
                     .mapToObj(id -> background.start(() -> get("X-Id: " + id + "\r\n")))
                     .toList();
@@ -317,6 +317,28 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
             replaced.countDown();
 
             assertThat(Background.result(waiting).text()).isEqualTo("b");
+        }
+    }
+
+    @Test
+    void aRetryFollowsASessionThatHasMovedMeanwhile() throws Exception {
+        a.script(BackendScript.silent());
+        list(a);
+        start("http", "balance: first-available, affinity: { table: { on: source } }");
+        try (Background background = new Background();
+                RecordingBackend first = RecordingBackend.start(BackendScript.ok("first"))) {
+            Future<WireResponse> waiting = background.start(this::get);
+            Await.until("the request at the endpoint", () -> a.receivedBytes() > 0);
+            list(b);
+            awaitEndpoints(b);
+            assertThat(get().text()).isEqualTo("b");
+            list(first, b);
+            awaitEndpoints(first, b);
+
+            a.connection(0).reset();
+
+            assertThat(Background.result(waiting).text()).isEqualTo("b");
+            assertThat(get().text()).isEqualTo("b");
         }
     }
 
