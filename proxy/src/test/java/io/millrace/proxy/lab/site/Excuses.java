@@ -85,6 +85,11 @@ record Excuses(History history) {
         return history.had(call.node(), call.startMillis(), call.endMillis(), kinds);
     }
 
+    /** A rollback does not reach a draining process, which keeps the file that it had at the upgrade. */
+    private boolean metFile(Call call, Kind... files) {
+        return met(call, files) || drains(call).anyMatch(upgrade -> stoppedWith(upgrade, files));
+    }
+
     private boolean connectionMet(Call call, Kind... kinds) {
         return history.had(call.node(), call.idleSinceMillis() - CLOSE_MILLIS, call.endMillis(), kinds);
     }
@@ -103,7 +108,7 @@ record Excuses(History history) {
             case PAGES -> poolFails(call) && !cached(call);
             case ACCOUNT ->
                 poolFails(call)
-                        || met(call, Kind.WRONG_KEYS, Kind.WRONG_AUDIENCE)
+                        || metFile(call, Kind.WRONG_KEYS, Kind.WRONG_AUDIENCE)
                         || cannotRelearn(call, Site.IDENTITY, Kind.WRONG_KEYS);
             case CART, STOCK, RELAY -> poolFails(call);
             case LIMITED -> false;
@@ -114,7 +119,7 @@ record Excuses(History history) {
     private boolean poolFails(Call call) {
         long fromMillis = call.startMillis() - RECOVERY_MILLIS;
         boolean usesRegistry = call.service() != Service.STOCK;
-        return (usesRegistry && (met(call, WRONG_PORTS) || cannotRelearn(call, Site.REGISTRY, WRONG_PORTS)))
+        return (usesRegistry && (metFile(call, WRONG_PORTS) || cannotRelearn(call, Site.REGISTRY, WRONG_PORTS)))
                 || backendDied(call)
                 || allHad(fromMillis, call.endMillis(), Kind.DEAD)
                 || mayMeetFailingBackend(call)
@@ -192,7 +197,7 @@ record Excuses(History history) {
                                 && servedSince(call, stop.untilMillis()).allMatch(this::mayHaveDrained));
     }
 
-    /** Whether the node has served the page, and no event could take it from the cache since. */
+    /** Whether the call's process knows the page from an earlier call, and no event could take it from the cache since. */
     private boolean cached(Call call) {
         long lostMillis = stopsBefore(call)
                 .filter(stop -> stop.kind() == Kind.KILL
@@ -201,14 +206,20 @@ record Excuses(History history) {
                 .mapToLong(History.Period::untilMillis)
                 .max()
                 .orElse(0);
-        return !met(call, NEW_CACHE_KEYS)
+        return !metFile(call, NEW_CACHE_KEYS)
                 && servedSince(call, lostMillis)
+                        .filter(earlier -> drains(call).allMatch(upgrade -> earlier.endMillis() < upgrade.fromMillis()))
                         .anyMatch(earlier -> !met(earlier, NEW_CACHE_KEYS) && !mayHaveDrained(earlier));
     }
 
     /** The old process of an upgrade keeps serving its connections, even after its successor has ended. */
+    private Stream<History.Period> drains(Call call) {
+        return history.of(call.node(), Kind.UPGRADE)
+                .filter(upgrade -> upgrade.overlaps(call.connectedMillis(), call.endMillis()));
+    }
+
     private boolean mayHaveDrained(Call call) {
-        return history.had(call.node(), call.connectedMillis(), call.endMillis(), Kind.UPGRADE);
+        return drains(call).findAny().isPresent();
     }
 
     private Stream<History.Period> stopsBefore(Call call) {

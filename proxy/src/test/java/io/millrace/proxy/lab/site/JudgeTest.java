@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule of the site test can fail, and an event excuses only what it can cause. */
@@ -20,6 +21,21 @@ class JudgeTest {
         long millis = second * 1000L;
         history.calls.add(new Call(
                 "alice", "lb-1", service, "/" + service.label(), millis, millis, millis, millis + 10, result, detail));
+    }
+
+    private void failOnOldConnection(int connectedSecond, int second, Service service) {
+        long millis = second * 1000L;
+        history.calls.add(new Call(
+                "alice",
+                "lb-1",
+                service,
+                "/" + service.label(),
+                connectedSecond * 1000L,
+                millis,
+                millis,
+                millis + 10,
+                Call.Result.ERROR,
+                "503"));
     }
 
     private void assertFinds(String text) {
@@ -42,6 +58,30 @@ class JudgeTest {
         call(3, Service.ACCOUNT, Call.Result.ERROR, "503");
         call(6, Service.ACCOUNT, Call.Result.ERROR, "503");
         assertFinds("(1)\n    6000..");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WRONG_AUDIENCE", "WRONG_KEYS", "WRONG_PORT"})
+    void onlyADrainingProcessKeepsAWrongFileAfterItsRollback(Kind file) {
+        event(1, 5, file, "lb-1");
+        event(8, 9, Kind.UPGRADE, "lb-1");
+        failOnOldConnection(2, 10, Service.ACCOUNT);
+        assertFinds("(1)\n    10000..");
+        event(3, 4, Kind.UPGRADE, "lb-1");
+        assertThat(Judge.findings(history)).isEmpty();
+        failOnOldConnection(5, 6, Service.ACCOUNT);
+        assertFinds("(1)\n    6000..");
+    }
+
+    @Test
+    void aDrainingProcessHasOnlyThePagesFromBeforeTheUpgrade() {
+        event(3, 4, Kind.UPGRADE, "lb-1");
+        call(5, Service.PAGES, Call.Result.SERVED, "a1");
+        event(6, 60, Kind.DEAD, "a1", "a2", "b1", "b2");
+        failOnOldConnection(2, 8, Service.PAGES);
+        assertThat(Judge.findings(history)).isEmpty();
+        call(1, Service.PAGES, Call.Result.SERVED, "a1");
+        assertFinds("ERROR for pages");
     }
 
     @Test
