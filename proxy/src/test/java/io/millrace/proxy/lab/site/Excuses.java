@@ -85,9 +85,14 @@ record Excuses(History history) {
         return history.had(call.node(), call.startMillis(), call.endMillis(), kinds);
     }
 
-    /** A rollback does not reach a draining process, which keeps the file that it had at the upgrade. */
+    /** A rollback does not reach a draining process, which takes HTTP requests until its grace period ends. */
     private boolean metFile(Call call, Kind... files) {
-        return met(call, files) || drains(call).anyMatch(upgrade -> stoppedWith(upgrade, files));
+        long earliestMillis = call.startMillis() - SiteConfig.SHUTDOWN_GRACE_MILLIS - CLOSE_MILLIS;
+        return met(call, files)
+                || (call.service() != Service.RELAY
+                        && drains(call)
+                                .anyMatch(upgrade ->
+                                        upgrade.untilMillis() >= earliestMillis && stoppedWith(upgrade, files)));
     }
 
     private boolean connectionMet(Call call, Kind... kinds) {

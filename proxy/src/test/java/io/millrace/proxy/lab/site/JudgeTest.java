@@ -64,6 +64,7 @@ class JudgeTest {
     @EnumSource(names = {"WRONG_AUDIENCE", "WRONG_KEYS", "WRONG_PORT"})
     void onlyADrainingProcessKeepsAWrongFileAfterItsRollback(Kind file) {
         event(1, 5, file, "lb-1");
+        event(2, 3, Kind.REFUSED_UPGRADE, "lb-1");
         event(8, 9, Kind.UPGRADE, "lb-1");
         failOnOldConnection(2, 10, Service.ACCOUNT);
         assertFinds("(1)\n    10000..");
@@ -71,6 +72,12 @@ class JudgeTest {
         assertThat(Judge.findings(history)).isEmpty();
         failOnOldConnection(5, 6, Service.ACCOUNT);
         assertFinds("(1)\n    6000..");
+        history.calls.clear();
+        failOnOldConnection(2, 21, Service.ACCOUNT);
+        assertFinds("(1)\n    21000..");
+        history.calls.clear();
+        failOnOldConnection(2, 6, Service.RELAY);
+        assertFinds("ERROR for relay");
     }
 
     @Test

@@ -30,5 +30,7 @@ enum Kind {
     RESTART,
     KILL,
     /** Only in the history: from the signal of a restart or kill until the node is ready. */
-    DOWN
+    DOWN,
+    /** Only in the history: an upgrade that the node refuses, so that no process drains. */
+    REFUSED_UPGRADE
 }

@@ -54,7 +54,8 @@ record Operator(Site site, History history) {
     private void command(Event event, SiteNode node) throws Exception {
         synchronized (node) {
             boolean stops = event.kind() == Kind.RESTART || event.kind() == Kind.KILL;
-            history.during(stops ? Kind.DOWN : event.kind(), event.targets(), () -> {
+            boolean refused = event.kind() == Kind.UPGRADE && refusesUpgrade(node);
+            history.during(stops ? Kind.DOWN : refused ? Kind.REFUSED_UPGRADE : event.kind(), event.targets(), () -> {
                 switch (event.kind()) {
                     case RENEWAL ->
                         node.post("/certificates/renew", "{\"name\":\"" + SiteConfig.HOST + "\"}", 200, 202);
@@ -69,7 +70,7 @@ record Operator(Site site, History history) {
                         node.write(Kind.GOOD_RELOAD);
                         node.post("/reload", "{}", 200);
                     }
-                    case UPGRADE -> upgrade(node);
+                    case UPGRADE -> upgrade(node, refused);
                     case RESTART, KILL -> {
                         history.during(event.kind(), event.targets(), () -> node.stop(event.kind() == Kind.RESTART));
                         pause(event);
@@ -83,14 +84,17 @@ record Operator(Site site, History history) {
     }
 
     /** A node rightly refuses an upgrade while a guard watches, or while the file is one that the guard reverted. */
-    private static void upgrade(SiteNode node) throws Exception {
+    private static boolean refusesUpgrade(SiteNode node) throws Exception {
         JsonNode reload = node.get("/reload/status");
-        boolean refuses = reload.at("/guard/state").asText().equalsIgnoreCase("watching")
+        return reload.at("/guard/state").asText().equalsIgnoreCase("watching")
                 || reload.required("fileDiffers").asBoolean();
+    }
+
+    private static void upgrade(SiteNode node, boolean refused) throws Exception {
         Shell.Result result = node.upgrade();
         assertThat(result.exit())
                 .as("upgrade of %s: %s", node.name, result.output())
-                .isEqualTo(refuses ? 1 : 0);
+                .isEqualTo(refused ? 1 : 0);
     }
 
     private void reloadAndRollBack(Event event, SiteNode node) throws Exception {
