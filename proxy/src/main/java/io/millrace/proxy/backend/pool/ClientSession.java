@@ -82,7 +82,7 @@ public final class ClientSession extends Deadline {
         return true;
     }
 
-    /** A binding that this search has made does not count as found, so a new client stays free to go elsewhere. */
+    /** A binding that this search has already used does not count as found, so a new client may still go elsewhere. */
     private void lookUp(long nowNanos) {
         long stored = seat.endpoint(kind, key, nowNanos);
         if (stored != NONE && stored != bound) {

@@ -270,7 +270,7 @@ public final class Pool {
         if (lanes.pending(place)) {
             return null;
         }
-        if (tried == null) {
+        if (tried == null || !tried.contains(endpoints[place])) {
             boolean ignoresBackoff = !endpoints[place].passOver().inUse() && lanes.keeps(place) && inOutage(nowNanos);
             Endpoint own = keptOrNull(worker, place, nowNanos);
             if (own != null) {
@@ -285,7 +285,9 @@ public final class Pool {
                 counters.picks().count(worker.index(), tiers[place]);
                 return endpoints[place];
             }
-            counters.affinity().unusable().increment();
+            if (tried == null) {
+                counters.affinity().unusable().increment();
+            }
         }
         return affinity.failsWhenDown() && !onIdleTier(place) ? null : pickOrNull(worker, tried, key, nowNanos);
     }

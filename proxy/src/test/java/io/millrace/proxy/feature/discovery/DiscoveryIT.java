@@ -342,6 +342,29 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"rebind", "fail"})
+    void aRetryGoesToTheClientsOwnEndpointIfThatHasJoined(String onDown) throws Exception {
+        a.script(BackendScript.silent());
+        list(b);
+        start("http", "balance: first-available, affinity: { cookie: LB, on-down: " + onDown + " }");
+        String cookie = get().fields().one("set-cookie").split(";", 2)[0];
+        list(a);
+        awaitEndpoints(a);
+        try (Background background = new Background();
+                RecordingBackend first = RecordingBackend.start(BackendScript.ok("first"))) {
+            Future<WireResponse> waiting = background.start(() -> get("Cookie: " + cookie + "\r\n"));
+            Await.until("the request at the endpoint", () -> a.receivedBytes() > 0);
+            list(first, a, b);
+            awaitEndpoints(first, a, b);
+            a.script(BackendScript.ok("a"));
+
+            a.connection(0).reset();
+
+            assertThat(Background.result(waiting).text()).isEqualTo("b");
+        }
+    }
+
     @Test
     void aRetryReturnsToAnEndpointThatIsStillTheOnlyOneThatWorks() throws Exception {
         a.script(BackendScript.silent());
