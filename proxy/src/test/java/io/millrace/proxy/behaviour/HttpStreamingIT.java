@@ -42,6 +42,9 @@ class HttpStreamingIT {
     /** On bare descriptors what waits is in the kernel, but for what a small write leaves over. */
     private static final long HELD_BY_DESCRIPTORS_BYTES = 2 * 1024;
 
+    /** Two reads. The check for room is an estimate and is skipped after a small write, so a read may rarely not fit. */
+    private static final long LEFT_OVER_BYTES = 2 * 64 * 1024;
+
     @AutoClose
     private RecordingBackend backend;
 
@@ -227,8 +230,10 @@ class HttpStreamingIT {
                 begun.on(client);
             }
             node.requireIdle();
-            long mostHeld = TestTransport.inForce() == Transport.EPOLL ? HELD_BY_DESCRIPTORS_BYTES : HELD_BYTES;
-            assertThat(Memory.heldBytes() - held).isLessThanOrEqualTo(STALLED * mostHeld);
+            long mostHeld = TestTransport.inForce() == Transport.EPOLL
+                    ? STALLED * HELD_BY_DESCRIPTORS_BYTES + LEFT_OVER_BYTES
+                    : STALLED * HELD_BYTES;
+            assertThat(Memory.heldBytes() - held).isLessThanOrEqualTo(mostHeld);
             assertThat(Memory.directBytes() - direct).isLessThan(STALLED * HELD_BYTES + POOLED_BYTES);
             assertThat(Memory.liveHeapBytes() - heap).isLessThan(STALLED * HELD_BYTES + POOLED_BYTES);
         } finally {
