@@ -280,7 +280,9 @@ class TakeoverIT {
             List<Future<List<Player>>> players = Stream.of(1, 2, 3, 4)
                     .map(network -> background.start(() -> play(network, game, enough)))
                     .toList();
-            Await.risesTo(3000, "known flows", () -> (long) sessions(other, "game"));
+            Await.risesTo(2600, "known flows", () -> (long) sessions(other, "game"));
+            long knownNanos = System.nanoTime();
+            Await.until("those flows are old enough to count", () -> System.nanoTime() - knownNanos > OLD_NANOS);
             enough.set(true);
             List<Player> all = new ArrayList<>();
             for (Future<List<Player>> each : players) {
