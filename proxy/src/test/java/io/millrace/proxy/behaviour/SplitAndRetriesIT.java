@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Weighted splits, and the retries and timeouts of a route. */
 @ExtendWith(CleanState.class)
@@ -165,6 +167,34 @@ class SplitAndRetriesIT {
             assertThat(node.exchange(GET).text()).isEqualTo("/x/[b]");
         }
         assertThat(canary.connections()).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rebind, 1, 2, busy", "rebind, 2, 2, other", "fail, 2, 3, busy"})
+    void aStickyClientIsRetriedAtItsOwnEndpointFirst(String onDown, int count, int ownAttempts, String body)
+            throws Exception {
+        AtomicInteger rejected = new AtomicInteger();
+        stable.script(BackendScript.http(request -> {
+            if (request.target().equals("/login")) {
+                return Answers.ok("stable");
+            }
+            rejected.incrementAndGet();
+            return UNAVAILABLE;
+        }));
+        canary.script(BackendScript.ok("other"));
+        String retries = "retries: { count: " + count + ", statuses: 503 }";
+        String endpoints = "affinity: { cookie: LB, on-down: " + onDown + " }, endpoints: [ " + stable.address();
+        node = TestNode.start(1, route(retries, endpoints + " ]"));
+        String cookie = node.exchange("GET /login HTTP/1.1\r\nHost: a\r\n\r\n")
+                .fields()
+                .one("Set-Cookie")
+                .replaceFirst(";.*", "");
+        node.reload(route(retries, endpoints + ", " + canary.address() + " ]"));
+
+        assertThat(node.exchange("GET / HTTP/1.1\r\nHost: a\r\nCookie: " + cookie + "\r\n\r\n")
+                        .text())
+                .isEqualTo(body);
+        assertThat(rejected).hasValue(ownAttempts);
     }
 
     @Test
