@@ -72,8 +72,13 @@ final class ConnectionProbes {
         return node -> Shell.HOST.run(script, address).equals(inode);
     }
 
+    /** Sends two requests, because a draining connection may still answer one before it closes. */
     private static Observer connection(Sample sample, RawClient client) {
-        return unlessClosed(node -> client.exchange(sample.request("/")).status() == 200);
+        return unlessClosed(node -> {
+            int first = client.exchange(sample.request("/")).status();
+            int second = client.exchange(sample.request("/")).status();
+            return first == 200 && second == 200;
+        });
     }
 
     private static Observer tlsConnection(Sample sample) throws IOException {
