@@ -417,10 +417,10 @@ public final class Listener implements ConnectionOwner {
         TapPoint.of(worker).end(capture, Capture.State.refused(course, result));
     }
 
-    /** Whether half of the listener's or the node's slots are taken. */
+    /** Whether half of the listener's or the node's slots are taken. Rounding down protects a single slot too. */
     boolean halfFull() {
         int limit = settings().maxConnections();
-        return (limit > 0 && 2L * open.get() >= limit) || 2L * process.open() >= process.limit();
+        return (limit > 0 && open.get() >= limit / 2) || process.open() >= process.limit() / 2;
     }
 
     /** Takes a slot, even above the limits. */

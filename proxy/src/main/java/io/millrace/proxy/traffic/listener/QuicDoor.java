@@ -70,7 +70,7 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
         Listener listener = owner.owner();
         TlsCounters handshakes = listener.tlsCounters();
         return listener.halfFull()
-                || 2L * (handshakes.inProgress() + handshakes.queuedQuic().get()) >= tls().maxHandshakes();
+                || handshakes.inProgress() + handshakes.queuedQuic().get() >= tls().maxHandshakes() / 2;
     }
 
     @Override

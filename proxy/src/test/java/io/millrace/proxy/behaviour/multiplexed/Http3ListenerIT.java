@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a listener's certificates, limits, reloads and stop apply to HTTP/3. */
@@ -342,6 +343,7 @@ class Http3ListenerIT {
     void aClientWaitsForASlotIfTheListenerSaysSo() throws Exception {
         CompletableFuture<String> waiting;
         try (Http3Client first = site.start("max-connections: 1", "when-full: wait")) {
+            double retries = site.node.meter("millrace.quic.retries");
             waiting = CompletableFuture.supplyAsync(() -> {
                 try (Http3Client second = site.connect()) {
                     return second.get("/").status();
@@ -349,11 +351,37 @@ class Http3ListenerIT {
                     throw new UncheckedIOException(e);
                 }
             });
-            Await.until("its Retry", () -> site.node.meter("millrace.quic.retries") > 0);
+            Await.until("its Retry", () -> site.node.meter("millrace.quic.retries") > retries);
             assertThat(first.get("/").status()).isEqualTo("200");
             assertThat(waiting).isNotDone();
         }
         assertThat(waiting.get(10, TimeUnit.SECONDS)).isEqualTo("200");
+    }
+
+    /** The unproven packet may be forged, or be a late part of a ClientHello whose first part got a Retry. */
+    @ParameterizedTest
+    @CsvSource({"1, 100, 100", "100, 1, 100", "100, 100, 1"})
+    void anUnprovenAddressCannotTakeTheOnlySlot(int ofListener, int ofNode, int handshakes) throws Exception {
+        site.tls = ", max-handshakes: " + handshakes;
+        site.node = TestNode.start(
+                site.setup("max-connections: " + ofListener) + "limits: { connections: " + ofNode + " }\n");
+        byte[] hello = firstDatagramOfAClient();
+        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            silent.setSoTimeout(10_000);
+            send(silent, hello);
+            silent.receive(new DatagramPacket(new byte[2048], 2048));
+
+            assertThat(site.node.meter("millrace.listener.connections.open")).isZero();
+            closeAfterARequest(site.connect());
+        }
+    }
+
+    private byte[] firstDatagramOfAClient() throws IOException {
+        try (UdpDetour detour = new UdpDetour(site.node.web())) {
+            closeAfterARequest(Http3Client.connect(detour.address()));
+            site.awaitMeter(0, "millrace.listener.connections.open");
+            return detour.firstDatagram();
+        }
     }
 
     @Test
@@ -362,11 +390,7 @@ class Http3ListenerIT {
         site.node = TestNode.start(1, site.setup());
         List<byte[]> hellos = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            try (UdpDetour detour = new UdpDetour(site.node.web())) {
-                closeAfterARequest(Http3Client.connect(detour.address()));
-                hellos.add(detour.firstDatagram());
-                site.awaitMeter(0, "millrace.listener.connections.open");
-            }
+            hellos.add(firstDatagramOfAClient());
         }
         try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             for (byte[] hello : hellos) {
