@@ -358,22 +358,32 @@ class Http3ListenerIT {
         assertThat(waiting.get(10, TimeUnit.SECONDS)).isEqualTo("200");
     }
 
-    /** The unproven packet may be forged, or be a late part of a ClientHello whose first part got a Retry. */
+    /** An unproven packet may be forged, or be a late part of a ClientHello whose first part got a Retry. */
     @ParameterizedTest
-    @CsvSource({"1, 100, 100", "100, 1, 100", "100, 100, 1"})
-    void anUnprovenAddressCannotTakeTheOnlySlot(int ofListener, int ofNode, int handshakes) throws Exception {
-        site.tls = ", max-handshakes: " + handshakes;
+    @CsvSource({
+        "1, 100, 100, 0",
+        "100, 1, 100, 0",
+        "100, 100, 1, 0",
+        "3, 100, 100, 1",
+        "100, 3, 100, 1",
+        "100, 100, 3, 1"
+    })
+    void unprovenAddressesTakeAtMostHalfOfTheSlots(int ofListener, int ofNode, int handshakes, int taken)
+            throws Exception {
+        site.tls = ", handshake-timeout: 1m, max-handshakes: " + handshakes;
         site.node = TestNode.start(
                 site.setup("max-connections: " + ofListener) + "limits: { connections: " + ofNode + " }\n");
-        byte[] hello = firstDatagramOfAClient();
-        try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            silent.setSoTimeout(10_000);
-            send(silent, hello);
-            silent.receive(new DatagramPacket(new byte[2048], 2048));
-
-            assertThat(site.node.meter("millrace.listener.connections.open")).isZero();
-            closeAfterARequest(site.connect());
+        List<byte[]> hellos = List.of(firstDatagramOfAClient(), firstDatagramOfAClient());
+        for (byte[] hello : hellos) {
+            try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+                silent.setSoTimeout(10_000);
+                send(silent, hello);
+                silent.receive(new DatagramPacket(new byte[2048], 2048));
+            }
         }
+
+        assertThat(site.node.meter("millrace.listener.connections.open")).isEqualTo(taken);
+        closeAfterARequest(site.connect());
     }
 
     private byte[] firstDatagramOfAClient() throws IOException {
