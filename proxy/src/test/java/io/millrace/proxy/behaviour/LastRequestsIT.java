@@ -8,20 +8,25 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.Ending;
 import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.WireResponse;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that were here when their listener ended: the node was busy, and had not read them yet. */
 @ExtendWith(CleanState.class)
@@ -83,6 +88,36 @@ class LastRequestsIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @NotOn(
+            value = Transport.IO_URING,
+            because = "a listener is closed there when its loop has asked the ring, from which this test keeps it")
+    void aRemovedListenerServesTheRequestThatHasArrivedOnAnIdleConnection(boolean poolRemoved) throws Exception {
+        String pool = poolRemoved ? "other" : "app";
+        String next = """
+                listeners: [ { name: other, bind: "127.0.0.1:0", protocol: http, pool: %s } ]
+                pools: [ { name: %s, zones: [ { name: a, role: primary, endpoints: [ "%s" ] } ] } ]
+                """.formatted(pool, pool, backend.address());
+        try (RawClient idle = node.connect()) {
+            idle.exchange(GET);
+            Held held = new Held().begun();
+            idle.send(GET);
+            LoopTurns.letArrive();
+            Future<?> reload = background.start(() -> {
+                node.reload(next);
+                return null;
+            });
+            held.runOnlyTasksUntil(reload);
+            reload.get();
+
+            WireResponse response = idle.response();
+            assertThat(response.text()).isEqualTo("last");
+            assertThat(response.closes()).isTrue();
+            assertThat(idle.ending()).isEqualTo(Ending.FIN);
+        }
+    }
+
     private Callable<Void> stop() {
         return () -> {
             node.stop(LONG);
@@ -114,6 +149,18 @@ class LastRequestsIT {
         /** Returns when a task waits behind this. */
         void awaitTask() {
             Await.until("a task waits", () -> loop.pendingTasks() > 0);
+        }
+
+        /** Lets the loop run tasks, but read no socket, until {@code work} is done. Then releases it. */
+        void runOnlyTasksUntil(Future<?> work) {
+            Await.until("a task waits or the work is done", () -> loop.pendingTasks() > 0 || work.isDone());
+            if (work.isDone()) {
+                release();
+                return;
+            }
+            Held next = new Held();
+            release();
+            next.begun().runOnlyTasksUntil(work);
         }
 
         void release() {
