@@ -13,6 +13,7 @@ import io.millrace.proxy.testing.LoopTurns;
 import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.Setup;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
@@ -88,24 +89,19 @@ class LastRequestsIT {
         }
     }
 
+    /** The port stays, because NIO and io_uring cannot close it while the loop is held. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    @NotOn(
-            value = Transport.IO_URING,
-            because = "a listener is closed there when its loop has asked the ring, from which this test keeps it")
-    void aRemovedListenerServesTheRequestThatHasArrivedOnAnIdleConnection(boolean poolRemoved) throws Exception {
-        String pool = poolRemoved ? "other" : "app";
-        String next = """
-                listeners: [ { name: other, bind: "127.0.0.1:0", protocol: http, pool: %s } ]
-                pools: [ { name: %s, zones: [ { name: a, role: primary, endpoints: [ "%s" ] } ] } ]
-                """.formatted(pool, pool, backend.address());
-        try (RawClient idle = node.connect()) {
+    @ValueSource(strings = {"app", "other"})
+    void aRenamedListenerServesTheRequestThatHasArrivedOnAnIdleConnection(String nextPool) throws Exception {
+        int port = ReservedPort.next();
+        node.reload(site("before", port, "app"));
+        try (RawClient idle = RawClient.connect(node.address("before"))) {
             idle.exchange(GET);
             Held held = new Held().begun();
             idle.send(GET);
             LoopTurns.letArrive();
             Future<?> reload = background.start(() -> {
-                node.reload(next);
+                node.reload(site("after", port, nextPool));
                 return null;
             });
             held.runOnlyTasksUntil(reload);
@@ -116,6 +112,13 @@ class LastRequestsIT {
             assertThat(response.closes()).isTrue();
             assertThat(idle.ending()).isEqualTo(Ending.FIN);
         }
+    }
+
+    private String site(String listener, int port, String pool) {
+        return """
+                listeners: [ { name: %s, bind: "127.0.0.1:%d", protocol: http, pool: %s } ]
+                pools: [ { name: %s, endpoints: [ "%s" ] } ]
+                """.formatted(listener, port, pool, pool, backend.address());
     }
 
     private Callable<Void> stop() {
