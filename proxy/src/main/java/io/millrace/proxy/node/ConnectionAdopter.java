@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Protocol;
@@ -15,20 +16,24 @@ import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
+import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
 import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
 import io.millrace.proxy.traffic.listener.Admission;
+import io.millrace.proxy.traffic.listener.BoundSocket;
 import io.millrace.proxy.traffic.listener.Listener;
+import io.millrace.proxy.traffic.listener.ListenerAddress;
 import io.millrace.proxy.traffic.upgrade.MovedRelay;
 import io.millrace.proxy.traffic.upgrade.MovedRelay.RelayBinding;
 import io.netty.util.concurrent.Future;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -56,6 +61,7 @@ final class ConnectionAdopter {
 
     private final Workers workers;
     private final Admission admission;
+    private final Supplier<List<BoundSocket>> sockets;
     private final Supplier<InForce> inForce;
     private final Supplier<Snapshot> snapshot;
     private final Map<String, Listener> removedListeners = new HashMap<>();
@@ -63,9 +69,15 @@ final class ConnectionAdopter {
     private final Tally removedRoutes = new Tally();
     private int turn;
 
-    ConnectionAdopter(Workers workers, Admission admission, Supplier<InForce> inForce, Supplier<Snapshot> snapshot) {
+    ConnectionAdopter(
+            Workers workers,
+            Admission admission,
+            Supplier<List<BoundSocket>> sockets,
+            Supplier<InForce> inForce,
+            Supplier<Snapshot> snapshot) {
         this.workers = workers;
         this.admission = admission;
+        this.sockets = sockets;
         this.inForce = inForce;
         this.snapshot = snapshot;
     }
@@ -107,15 +119,11 @@ final class ConnectionAdopter {
 
     private void adoptIdle(Worker worker, IdleHttp idle) {
         TcpSocket socket = Sockets.adopt(worker, idle.socket());
-        Listener listener = listenerNamed(idle.accepted().listener(), true);
-        if (listener == null) {
-            listener = listenerAt(
-                    socket.localAddress(), idle.accepted().client().source().getAddress());
-        }
-        if (listener == null) {
+        ListenerAddress address = addressFor(socket.localAddress(), idle.accepted());
+        if (address == null) {
             socket.close();
         } else {
-            listener.adoptIdle(worker, socket, idle);
+            address.listener().adoptIdle(address, worker, socket, idle);
         }
     }
 
@@ -146,23 +154,30 @@ final class ConnectionAdopter {
         return null;
     }
 
-    /** The plain HTTP listener that would accept the connection now, as after a rename. */
-    private @Nullable Listener listenerAt(InetSocketAddress local, InetAddress client) {
-        Listener found = null;
-        for (BoundListener each : inForce.get().listeners()) {
-            boolean wildcard = each.addresses().stream()
-                    .anyMatch(bound -> bound.getPort() == local.getPort()
-                            && bound.getAddress().isAnyLocalAddress());
-            boolean binds = each.addresses().contains(local) || (found == null && wildcard);
-            if (binds && each.config().protocol() != Protocol.UDP) {
-                found = each.listener();
-            }
-        }
-        if (found == null || found.protocol() != Protocol.HTTP) {
+    /** At its own listener if that still has the address, else at the one that would accept the connection now. */
+    private @Nullable ListenerAddress addressFor(InetSocketAddress local, Accepted from) {
+        Predicate<BoundSocket> own = socket -> socket.owner().name().equals(from.listener());
+        // The path of a Unix connection is not known, so its listener's name must do.
+        boolean unix = local.getPort() == 0;
+        BoundSocket found = sockets.get().stream()
+                .filter(socket ->
+                        unix ? own.test(socket) && UnixAddress.isUnix(socket.bound()) : covers(socket.bound(), local))
+                .max(Comparator.comparing(own::test)
+                        .thenComparing(socket -> socket.bound().equals(local)))
+                .orElse(null);
+        if (found == null || found.owner().protocol() != Protocol.HTTP) {
             return null;
         }
-        Networks allowed = found.settings().entrance().clients();
-        return allowed == null || allowed.contains(client) ? found : null;
+        Networks allowed = found.address().settings().entrance().clients();
+        boolean admitted = own.test(found)
+                || allowed == null
+                || allowed.contains(from.client().source().getAddress());
+        return admitted ? found.address() : null;
+    }
+
+    private static boolean covers(InetSocketAddress bound, InetSocketAddress local) {
+        return bound.equals(local)
+                || (bound.getPort() == local.getPort() && bound.getAddress().isAnyLocalAddress());
     }
 
     private Endpoint endpoint(@Nullable Pool pool, RelayTarget target) {

@@ -27,6 +27,7 @@ import io.millrace.proxy.traffic.listener.BindException;
 import io.millrace.proxy.traffic.listener.BoundSocket;
 import io.millrace.proxy.traffic.listener.FlowTransfer;
 import io.millrace.proxy.traffic.listener.Listener;
+import io.millrace.proxy.traffic.listener.ListenerAddress;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import java.io.DataInput;
 import java.io.IOException;
@@ -78,7 +79,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     /** @param permissions null unless it is a Unix socket */
     private record Binding(
             BoundSocket socket,
-            Listener owner,
+            ListenerAddress owner,
             ListenerConfig config,
             @Nullable SocketPermissions permissions) {}
 
@@ -219,11 +220,15 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         };
         try {
             for (ListenerConfig config : next.listeners()) {
-                Listener owner = listenerFor(config);
-                nextListeners.put(config.name(), owner);
+                Listener listener = listenerFor(config);
+                nextListeners.put(config.name(), listener);
                 for (int index = 0; index < config.binds().size(); index++) {
                     BindKey key = BindKey.of(config, index);
                     Binding kept = bindings.get(key);
+                    ListenerAddress owner =
+                            kept != null && kept.owner().listener().equals(listener)
+                                    ? kept.owner()
+                                    : new ListenerAddress(listener);
                     if (UnixAddress.isUnix(key.address())) {
                         nextBindings.put(
                                 key,
@@ -248,17 +253,24 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             abort.run();
             throw e;
         }
+        Set<ListenerAddress> lost =
+                bindings.values().stream().map(Binding::owner).collect(Collectors.toCollection(HashSet::new));
+        nextBindings.values().forEach(binding -> lost.remove(binding.owner()));
+        lost.forEach(ListenerAddress::freeze);
         return new Prepared<>(
                 nextListeners,
                 () -> {
-                    commit(nextListeners, nextBindings);
+                    commit(nextListeners, nextBindings, lost);
                     Set<Listener> reduced = quicChange.commit(next);
                     if (!reduced.isEmpty()) {
                         drain(connection -> connection.overQuic()
                                 && reduced.contains(connection.owner().listener()));
                     }
                 },
-                abort);
+                () -> {
+                    lost.forEach(ListenerAddress::unfreeze);
+                    abort.run();
+                });
     }
 
     private Listener listenerFor(ListenerConfig config) {
@@ -269,7 +281,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     }
 
     private BoundSocket open(
-            BindKey key, Listener owner, ListenerConfig config, VirtualAddresses ha, List<BoundSocket> opened)
+            BindKey key, ListenerAddress owner, ListenerConfig config, VirtualAddresses ha, List<BoundSocket> opened)
             throws BindException {
         int port = key.address().getPort();
         boolean portIsOurs = holds(key.datagrams(), port, opened) || (key.datagrams() && quic.holds(port));
@@ -288,7 +300,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     }
 
     /** Keeps an open socket unless it has lost its file. */
-    private Binding bindUnix(BindKey key, Listener owner, ListenerConfig config, List<BoundSocket> opened)
+    private Binding bindUnix(BindKey key, ListenerAddress owner, ListenerConfig config, List<BoundSocket> opened)
             throws BindException {
         Binding known = bindings.get(key);
         Binding kept = known == null || known.socket().lostFile() ? null : known;
@@ -315,7 +327,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 "listener " + config.name() + ": cannot bind " + key.text() + ": " + cause.getMessage());
     }
 
-    private void commit(Map<String, Listener> nextListeners, Map<BindKey, Binding> nextBindings) {
+    private void commit(
+            Map<String, Listener> nextListeners, Map<BindKey, Binding> nextBindings, Set<ListenerAddress> lost) {
         Collection<Listener> removed = new ArrayList<>(listeners.values());
         removed.removeAll(nextListeners.values());
         listeners = nextListeners;
@@ -335,8 +348,10 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         });
         bindings = nextBindings;
         admission.onLimitsChanged();
-        if (!removed.isEmpty()) {
-            drain(connection -> removed.contains(connection.owner().listener()));
+        if (!lost.isEmpty()) {
+            // A relay that an upgrade has moved here knows only its listener.
+            drain(connection -> lost.contains(connection.owner().address())
+                    || removed.contains(connection.owner().listener()));
         }
     }
 
@@ -352,7 +367,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                         name -> bandwidthGroups.getOrDefault(name, new BandwidthGroup(name, config.bitsPerSecond())));
                 group.bitsPerSecond(config.bitsPerSecond());
             }
-            binding.owner().bandwidthGroup(group);
+            binding.owner().listener().bandwidthGroup(group);
         }
         bandwidthGroups = groups;
     }
@@ -401,6 +416,14 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     List<BoundSocket> sockets() {
         return Stream.concat(bindings.values().stream().map(Binding::socket), quic.sockets())
+                .toList();
+    }
+
+    /** Those that accept TCP or Unix connections. Threading: any thread. */
+    List<BoundSocket> streamSockets() {
+        return bindings.values().stream()
+                .map(Binding::socket)
+                .filter(socket -> !socket.datagrams())
                 .toList();
     }
 

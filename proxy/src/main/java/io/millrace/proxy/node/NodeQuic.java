@@ -10,6 +10,7 @@ import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.traffic.listener.BindException;
 import io.millrace.proxy.traffic.listener.BoundSocket;
 import io.millrace.proxy.traffic.listener.Listener;
+import io.millrace.proxy.traffic.listener.ListenerAddress;
 import io.millrace.proxy.traffic.listener.QuicSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,13 +51,13 @@ final class NodeQuic {
 
     /** The sockets of the next configuration, while it is prepared. */
     final class Change {
-        private final Map<QuicSocket, Listener> owners = new LinkedHashMap<>();
+        private final Map<QuicSocket, ListenerAddress> owners = new LinkedHashMap<>();
 
         /** Those that did not serve before. */
         private final List<QuicSocket> added = new ArrayList<>();
 
         /** Binds the UDP port with the number of {@code tcp}'s, or keeps it. */
-        void bind(BoundSocket tcp, Listener owner, boolean portIsOurs, boolean virtual) throws BindException {
+        void bind(BoundSocket tcp, ListenerAddress owner, boolean portIsOurs, boolean virtual) throws BindException {
             InetSocketAddress address = new InetSocketAddress(
                     tcp.configured().getAddress(), tcp.bound().getPort());
             String key = InheritedSockets.key("quic", address);
@@ -84,7 +85,7 @@ final class NodeQuic {
         Set<Listener> commit(Config next) {
             Set<Listener> reduced = new HashSet<>();
             for (QuicSocket socket : sockets.values()) {
-                Listener owner = owners.get(socket);
+                ListenerAddress owner = owners.get(socket);
                 if (owner != null) {
                     socket.socket().handTo(owner);
                     socket.socket().startAccepting();

@@ -468,6 +468,23 @@ class MovedConnectionsIT {
         assertThat(response.closes()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anIdleHttpConnectionDoesNotFollowItsListenerToAnotherAddress(boolean inTheUpgrade) throws Exception {
+        String text = start(Setup.http(backend(BackendScript.ok("ok"))));
+        String moved = text.replace("127.0.0.1:0", "127.0.0.2:0");
+        RawClient client = connect();
+        client.exchange(GET);
+
+        upgrade(inTheUpgrade ? moved : text);
+        if (!inTheUpgrade) {
+            assertThat(client.exchange(GET).closes()).isFalse();
+            node.reload(TestNode.config(3, moved));
+        }
+
+        assertThat(client.ending()).isEqualTo(Ending.FIN);
+    }
+
     @Test
     void aRequestUnderWayGetsTheLastResponseOfItsConnection() throws Exception {
         String text = start(Setup.http(backend(BackendScript.silent())));

@@ -65,6 +65,17 @@ class UnixUpgradeIT {
     }
 
     @Test
+    void anIdleHttpConnectionMoves() throws Exception {
+        String get = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
+        Node old = nodes.start(config(1, socket(), "600", "old"));
+        try (UnixPeer client = UnixPeer.connect(socket())) {
+            assertThat(client.send(get).response().text()).isEqualTo("old");
+            nodes.upgrade(old, config(1, socket(), "600", "new"));
+            assertThat(client.send(get).response().text()).isEqualTo("new");
+        }
+    }
+
+    @Test
     void aFailedSuccessorChangesNothing() throws Exception {
         Node old = nodes.start(config(1, socket(), "600", "old"));
         InProcessUpgrade failing = nodes.begin(old, config(1, socket(), "666", "new"));

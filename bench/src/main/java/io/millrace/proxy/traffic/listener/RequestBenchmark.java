@@ -62,7 +62,8 @@ public class RequestBenchmark {
 
     @Setup
     public void start() throws Exception {
-        site = new MemorySite(workload, Listener::accept);
+        site = new MemorySite(
+                workload, (listener, worker, socket) -> listener.accept(new ListenerAddress(listener), worker, socket));
     }
 
     @Setup(Level.Invocation)

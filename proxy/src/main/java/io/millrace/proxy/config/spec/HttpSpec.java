@@ -45,7 +45,7 @@ final class HttpSpec {
             "tunnel-drain",
             Scalars.duration("0s", MAX_WAIT),
             "5m",
-            "Grace period for upgraded connections (WebSocket) when the listener is removed. Shutdown uses"
+            "Grace period for upgraded connections (WebSocket) when their listener or address is removed. Shutdown uses"
                     + " node.shutdown-grace");
     private static final Key<Duration> ABORT_ON_CLOSE = Key.withDefault(
             "abort-on-close",

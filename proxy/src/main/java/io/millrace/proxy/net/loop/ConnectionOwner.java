@@ -10,6 +10,11 @@ public interface ConnectionOwner {
         return this;
     }
 
+    /** The listener's address that accepted the connection, if this owner stands in for it. */
+    default ConnectionOwner address() {
+        return this;
+    }
+
     /** The connection is closed and carries nothing any more. Threading: the connection's worker; called once. */
     void onConnectionEnded(Worker worker, DownstreamConnection connection);
 }

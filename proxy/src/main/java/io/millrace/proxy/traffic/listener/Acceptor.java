@@ -125,15 +125,16 @@ final class Acceptor implements AcceptListener, Door {
 
     /** A successor inherits the backlog but not the held clients, so those are served here, even above the limit. */
     private void releaseHeld() {
-        Listener listener = listener();
+        ListenerAddress address = owner.address();
+        Listener listener = address.listener();
         listener.pausedAcceptors().remove(this);
         waiting = false;
         while (!held.isEmpty()) {
             if (yielding) {
                 listener.enter();
-                listener.serve(worker, held.remove());
+                listener.serve(address, worker, held.remove());
             } else {
-                listener.accept(worker, held.remove());
+                listener.accept(address, worker, held.remove());
             }
         }
     }
@@ -149,13 +150,14 @@ final class Acceptor implements AcceptListener, Door {
             pausedBefore = false;
             LOG.info("listener {}: accepting again", listener().name());
         }
-        Listener listener = listener();
+        ListenerAddress address = owner.address();
+        Listener listener = address.listener();
         if (closed || !listener.waitsWhenFull()) {
-            listener.accept(worker, accepted);
+            listener.accept(address, worker, accepted);
         } else if (waiting) {
             held.add(accepted);
         } else if (listener.tryEnter()) {
-            listener.serve(worker, accepted);
+            listener.serve(address, worker, accepted);
         } else {
             listener.pauses().increment();
             socket.accepting(false);
@@ -167,16 +169,18 @@ final class Acceptor implements AcceptListener, Door {
 
     /** Ends the wait of the first held client if there is a slot, or the listener now refuses. Threading: any thread. */
     boolean tryGiveTurn() {
-        Listener listener = listener();
+        ListenerAddress address = owner.address();
+        Listener listener = address.listener();
         boolean hasSlot = listener.tryEnter();
         if (!hasSlot && listener.waitsWhenFull()) {
             return false;
         }
-        worker.tryExecute(() -> takeTurn(listener, hasSlot));
+        worker.tryExecute(() -> takeTurn(address, hasSlot));
         return true;
     }
 
-    private void takeTurn(Listener listener, boolean hasSlot) {
+    private void takeTurn(ListenerAddress address, boolean hasSlot) {
+        Listener listener = address.listener();
         TcpSocket client = held.poll();
         if (client == null) {
             // Closed since the turn was given.
@@ -190,9 +194,9 @@ final class Acceptor implements AcceptListener, Door {
             listener.pausedAcceptors().add(this);
         }
         if (hasSlot) {
-            listener.serve(worker, client);
+            listener.serve(address, worker, client);
         } else {
-            listener.accept(worker, client);
+            listener.accept(address, worker, client);
         }
         resume();
     }

@@ -52,7 +52,7 @@ public final class BoundSocket {
     private final AtomicLong lookedNanos = new AtomicLong(NanoClock.now() - LOOK_NANOS);
     private final List<Door> doors = new ArrayList<>();
     private volatile InetSocketAddress bound;
-    private volatile Listener listener;
+    private volatile ListenerAddress owner;
     private TcpKeepalive keepalive;
 
     /** Null for an IP address, and until a predecessor's Unix socket is taken over. */
@@ -71,12 +71,12 @@ public final class BoundSocket {
     private boolean offered;
 
     private BoundSocket(
-            Workers workers, String key, InetSocketAddress configured, Listener listener, Inheritance inheritance) {
+            Workers workers, String key, InetSocketAddress configured, ListenerAddress owner, Inheritance inheritance) {
         this.workers = workers;
         this.key = key;
         this.configured = configured;
         this.bound = configured;
-        this.listener = listener;
+        this.owner = owner;
         this.inheritance = inheritance;
     }
 
@@ -96,10 +96,10 @@ public final class BoundSocket {
             InetSocketAddress address,
             boolean portIsOurs,
             boolean virtual,
-            Listener listener,
+            ListenerAddress owner,
             Inheritance inheritance)
             throws BindException {
-        return open(new BoundSocket(workers, key, address, listener, inheritance), portIsOurs, virtual);
+        return open(new BoundSocket(workers, key, address, owner, inheritance), portIsOurs, virtual);
     }
 
     /** As {@link #open}, for the UDP sockets of an HTTP/3 listener. */
@@ -109,11 +109,11 @@ public final class BoundSocket {
             InetSocketAddress address,
             boolean portIsOurs,
             boolean virtual,
-            Listener listener,
+            ListenerAddress owner,
             Inheritance inheritance,
             BiFunction<BoundSocket, Worker, Door> doors)
             throws BindException {
-        BoundSocket socket = new BoundSocket(workers, key, address, listener, inheritance);
+        BoundSocket socket = new BoundSocket(workers, key, address, owner, inheritance);
         socket.quicDoors = doors;
         return open(socket, portIsOurs, virtual);
     }
@@ -171,10 +171,10 @@ public final class BoundSocket {
             String key,
             InetSocketAddress address,
             SocketPermissions permissions,
-            Listener listener,
+            ListenerAddress owner,
             Inheritance inheritance)
             throws IOException {
-        BoundSocket socket = new BoundSocket(workers, key, address, listener, inheritance);
+        BoundSocket socket = new BoundSocket(workers, key, address, owner, inheritance);
         if (inheritance.sockets().bound(key) == null) {
             socket.file = SocketFile.listen(address, permissions, Acceptor.BACKLOG);
             socket.bindRemainingWorkers();
@@ -201,7 +201,7 @@ public final class BoundSocket {
                 file.permit(permissions);
             }
         } catch (IOException e) {
-            LOG.error("listener {}: cannot set the permissions of {}: {}", listener.name(), this, e.getMessage());
+            LOG.error("listener {}: cannot set the permissions of {}: {}", owner.name(), this, e.getMessage());
         }
     }
 
@@ -211,7 +211,7 @@ public final class BoundSocket {
     }
 
     private String cannotBind(Exception cause) {
-        return cannotBind(listener.name(), configured, quic(), cause);
+        return cannotBind(owner.name(), configured, quic(), cause);
     }
 
     private static String cannotBind(String listener, InetSocketAddress configured, boolean quic, Exception cause) {
@@ -280,7 +280,7 @@ public final class BoundSocket {
 
     /** Whether datagrams come in, rather than connections; the two have ports of their own. */
     public boolean datagrams() {
-        return quic() || listener.protocol() == Protocol.UDP;
+        return quic() || owner().protocol() == Protocol.UDP;
     }
 
     public boolean quic() {
@@ -298,15 +298,20 @@ public final class BoundSocket {
     }
 
     /** Gives all later connections and flows to {@code next}. Flows of the listener before end. */
-    public void handTo(Listener next) {
-        if (listener != next) {
-            listener = next;
+    public void handTo(ListenerAddress next) {
+        if (owner != next) {
+            owner = next;
             doors.forEach(Door::handedOver);
         }
     }
 
     public Listener owner() {
-        return listener;
+        return owner.listener();
+    }
+
+    /** Owns the connections that it accepts now. */
+    public ListenerAddress address() {
+        return owner;
     }
 
     /** Sets TCP keepalive for the connections that arrive from now on. */

@@ -22,7 +22,8 @@ public final class ConnectionLimit implements Step {
     private final Networks exempt;
 
     /** The owner of a counted connection. Each protocol passes it on to the next. */
-    private record Slot(Listener listener, String group, SourceKey client) implements ConnectionOwner {
+    private record Slot(Listener listener, ConnectionOwner address, String group, SourceKey client)
+            implements ConnectionOwner {
         @Override
         public String name() {
             return listener.name();
@@ -46,7 +47,7 @@ public final class ConnectionLimit implements Step {
             if (!listener.clientCounts().tryEnter(config, client.sourceKey(), NanoClock::now)) {
                 return false;
             }
-            connection.owner(new Slot(listener, config.group(), client.sourceKey()));
+            connection.owner(new Slot(listener, connection.owner().address(), config.group(), client.sourceKey()));
         }
         return true;
     }
@@ -55,7 +56,7 @@ public final class ConnectionLimit implements Step {
     void adopt(Listener listener, DownstreamConnection connection, Client client) {
         if (appliesTo(client)) {
             listener.clientCounts().add(config.group(), client.sourceKey(), 1);
-            connection.owner(new Slot(listener, config.group(), client.sourceKey()));
+            connection.owner(new Slot(listener, connection.owner().address(), config.group(), client.sourceKey()));
         }
     }
 

@@ -23,7 +23,6 @@ import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.http.HttpCounters;
-import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.downstream.Http1Downstream;
 import io.millrace.proxy.traffic.http.downstream.Http2Downstream;
@@ -83,7 +82,6 @@ public final class Listener implements ConnectionOwner {
     private final LogBudget refusalLog = new LogBudget();
     private final LogBudget entranceLog = new LogBudget();
     private final LogBudget faultLog = new LogBudget();
-    private final Supplier<HttpSettings> httpSettings = () -> http(settings());
     private volatile Latest latest = new Latest(null, null);
     private volatile BandwidthGroup bandwidthGroup;
 
@@ -260,11 +258,11 @@ public final class Listener implements ConnectionOwner {
     }
 
     /** Admits a connection, or turns it away. Ownership: takes the socket, which has not begun. */
-    void accept(Worker worker, TcpSocket client) {
+    void accept(ListenerAddress address, Worker worker, TcpSocket client) {
         if (tryEnter()) {
-            serve(worker, client);
+            serve(address, worker, client);
         } else {
-            turnAway(worker, client, settings());
+            turnAway(worker, client, address.settings());
         }
     }
 
@@ -281,19 +279,20 @@ public final class Listener implements ConnectionOwner {
     }
 
     /** Serves a connection whose slot is taken. Ownership: takes the socket, which has not begun. */
-    void serve(Worker worker, TcpSocket client) {
-        ListenerSettings settings = settings();
+    void serve(ListenerAddress address, Worker worker, TcpSocket client) {
+        ListenerSettings settings = address.settings();
         TcpSocket socket = inBandwidthGroup(worker, client);
         accepted.increment();
         worker.memory().noteGrowth(Sockets.CONNECTION_BYTES);
         DownstreamConnection connection;
         try {
-            connection = arrival(worker, socket, settings);
+            connection = arrival(address, worker, socket, settings);
         } catch (RuntimeException | Error e) {
             leave();
             fail(worker, socket, e);
             return;
         }
+        connection.owner(address);
         worker.connections().add(connection);
         begin(worker, socket, connection);
     }
@@ -314,12 +313,12 @@ public final class Listener implements ConnectionOwner {
     }
 
     /** Serves an idle HTTP/1 connection from another process. Ownership: takes the socket, which has not begun. */
-    public void adoptIdle(Worker worker, TcpSocket client, IdleHttp idle) {
+    public void adoptIdle(ListenerAddress address, Worker worker, TcpSocket client, IdleHttp idle) {
         TcpSocket socket = inBandwidthGroup(worker, client);
         HttpWorker http = httpWorkers.get(worker.index());
         Accepted from = idle.accepted();
-        Http1Downstream connection =
-                new Http1Downstream(this, http, socket, httpCounters, httpSettings, from.ageNanos(), idle.served());
+        Http1Downstream connection = new Http1Downstream(
+                address, http, socket, httpCounters, address.httpSettings, from.ageNanos(), idle.served());
         socket.bound(settings().bufferBytes());
         if (socket.begin(false)) {
             Client known = Client.of(socket).restored(from.client());
@@ -448,11 +447,12 @@ public final class Listener implements ConnectionOwner {
         return true;
     }
 
-    private DownstreamConnection arrival(Worker worker, TcpSocket socket, ListenerSettings settings) {
+    private DownstreamConnection arrival(
+            ListenerAddress address, Worker worker, TcpSocket socket, ListenerSettings settings) {
         List<Step> steps = settings.entrance().newSteps();
         return steps.isEmpty()
-                ? newConnection(worker, socket, null)
-                : new Entrance(this, this::newConnection, worker, socket, settings.bufferBytes(), steps);
+                ? newConnection(address, worker, socket, null)
+                : new Entrance(this, address::newConnection, worker, socket, settings.bufferBytes(), steps);
     }
 
     /**
@@ -462,28 +462,24 @@ public final class Listener implements ConnectionOwner {
      *
      * @param routeOrNull the route of a connection that carries bytes, where it is settled already
      */
-    ProtocolConnection newConnection(Worker worker, TcpSocket socket, PoolRoute routeOrNull) {
-        if (settings() instanceof ListenerSettings.Tcp tcp) {
+    ProtocolConnection newConnection(ListenerAddress address, Worker worker, TcpSocket socket, PoolRoute routeOrNull) {
+        ListenerSettings settings = address.settings();
+        if (settings instanceof ListenerSettings.Tcp tcp) {
             TcpSettings settled = routeOrNull == null ? tcp.tcp() : tcp.tcp().with(routeOrNull);
             return new TcpDownstream(this, worker, socket, settled, connectionFailures, outcomes);
         }
         if (routeOrNull != null) {
-            TcpSettings passthrough = new TcpSettings(
-                    routeOrNull, settings().bufferBytes(), settings().accessLog());
+            TcpSettings passthrough = new TcpSettings(routeOrNull, settings.bufferBytes(), settings.accessLog());
             return new TcpDownstream(this, worker, socket, passthrough, connectionFailures, outcomes);
         }
         HttpWorker http = httpWorkers.get(worker.index());
         return Alpn.choseHttp2(socket)
-                ? new Http2Downstream(this, http, socket, httpCounters, httpSettings)
-                : new Http1Downstream(this, http, socket, httpCounters, httpSettings);
+                ? new Http2Downstream(this, http, socket, httpCounters, address.httpSettings)
+                : new Http1Downstream(this, http, socket, httpCounters, address.httpSettings);
     }
 
-    ProtocolConnection newHttp3Connection(Worker worker, QuicConnection quic) {
-        return new Http3Downstream(this, httpWorkers.get(worker.index()), quic, httpCounters, httpSettings);
-    }
-
-    private static HttpSettings http(ListenerSettings settings) {
-        return ((ListenerSettings.Http) settings).http();
+    ProtocolConnection newHttp3Connection(ListenerAddress address, Worker worker, QuicConnection quic) {
+        return new Http3Downstream(this, httpWorkers.get(worker.index()), quic, httpCounters, address.httpSettings);
     }
 
     /** Counts a connection that found no slot. */

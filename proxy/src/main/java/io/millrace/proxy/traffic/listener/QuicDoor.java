@@ -44,19 +44,18 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
 
     @Override
     public QuicLimits limits() {
-        return Http3Downstream.transportLimits(
-                ((ListenerSettings.Http) owner.owner().settings()).http());
+        return Http3Downstream.transportLimits(owner.address().httpSettings.get());
     }
 
     @Override
     public ServerTls tls() {
-        return owner.owner().settings().entrance().tls();
+        return owner.address().settings().entrance().tls();
     }
 
     @Override
     public boolean admits(InetSocketAddress client) {
         Listener listener = owner.owner();
-        Networks allowed = listener.settings().entrance().clients();
+        Networks allowed = owner.address().settings().entrance().clients();
         if (allowed == null || allowed.contains(client.getAddress())) {
             return true;
         }
@@ -87,11 +86,12 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
     @Override
     public void onOpened(QuicConnection connection) {
         socket.onOpened();
-        Listener listener = owner.owner();
+        ListenerAddress address = owner.address();
+        Listener listener = address.listener();
         if (shut || socket.retired()) {
             connection.refuse();
         } else if (listener.tryEnter()) {
-            QuicEntrance entrance = new QuicEntrance(listener, worker, connection, tls());
+            QuicEntrance entrance = new QuicEntrance(address, worker, connection, tls());
             worker.connections().add(entrance);
             entrance.begin();
         } else if (listener.waitsWhenFull()) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** A QUIC connection during its handshake. It holds a connection slot, and a place among the listener's handshakes. */
 @NullMarked
 final class QuicEntrance extends DownstreamConnection implements QuicConnection.Handler, HandshakeQueue.Waiting {
+    private final ListenerAddress address;
     private final Listener listener;
     private final QuicConnection quic;
     private final ServerTls tls;
@@ -32,9 +33,10 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
     private boolean draining;
     private boolean over;
 
-    QuicEntrance(Listener listener, Worker worker, QuicConnection quic, ServerTls tls) {
-        super(listener, worker);
-        this.listener = listener;
+    QuicEntrance(ListenerAddress address, Worker worker, QuicConnection quic, ServerTls tls) {
+        super(address, worker);
+        this.address = address;
+        this.listener = address.listener();
         this.quic = quic;
         this.tls = tls;
         this.inProgress = listener.handshakes(worker);
@@ -89,14 +91,14 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
             return;
         }
         // Only now is the address proven. A forged one must not use up another client's limit.
-        ConnectionLimit limit = listener.settings().entrance().limit();
+        ConnectionLimit limit = address.settings().entrance().limit();
         if (limit != null && !limit.admit(listener, this, client)) {
             refuse(EntranceFailure.CONNECTION_LIMITED, ConnectionLimit.REFUSAL);
             return;
         }
         try {
             Client known = client.secured(quic.handshake().facts());
-            ProtocolConnection protocol = listener.newHttp3Connection(worker, quic);
+            ProtocolConnection protocol = listener.newHttp3Connection(address, worker, quic);
             protocol.owner(owner());
             leave();
             listener.accepted().increment();

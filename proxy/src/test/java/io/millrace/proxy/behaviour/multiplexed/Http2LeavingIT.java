@@ -118,6 +118,18 @@ class Http2LeavingIT {
     }
 
     @Test
+    void theConnectionsOfAnAddressThatTheListenerGivesUpLeaveWithTheOldRoutes() throws Exception {
+        listen("");
+        try (Http2Client client = clientWithARequestUnderWay()) {
+            node.reload("listeners: [ { name: web, bind: '127.0.0.2:0', protocol: http, respond: { body: new } } ]\n");
+            client.next(GOAWAY);
+            assertThat(client.get(3, "/old").answer(3).body()).isEqualTo("/old");
+            held.countDown();
+            assertThat(client.answer(1).body()).isEqualTo("/held");
+        }
+    }
+
+    @Test
     void aClientThatDoesNotAnswerThePingIsNotWaitedFor() throws Exception {
         listen(", max-requests: 1");
         try (Http2Client client = clientWithARequestUnderWay()) {

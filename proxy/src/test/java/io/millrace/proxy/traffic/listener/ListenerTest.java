@@ -71,7 +71,7 @@ class ListenerTest {
                             if (refusedByTheLoop) {
                                 sockets[i].failToBegin();
                             }
-                            listener.accept(worker, sockets[i]);
+                            listener.accept(new ListenerAddress(listener), worker, sockets[i]);
                         }
                         assertThat(worker.connections().size()).isZero();
                     })

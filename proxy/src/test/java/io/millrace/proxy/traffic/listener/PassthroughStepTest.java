@@ -85,7 +85,8 @@ class PassthroughStepTest {
     }
 
     private void open(MemorySocket socket, Step step, byte[] said) {
-        Entrance entrance = new Entrance(listener, listener::newConnection, worker, socket, 65536, List.of(step));
+        Entrance entrance = new Entrance(
+                listener, new ListenerAddress(listener)::newConnection, worker, socket, 65536, List.of(step));
         entrances.add(entrance);
         onLoop(() -> {
             entrance.begin();
