@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Protocol;
@@ -14,7 +13,6 @@ import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.stats.tally.Tally;
-import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
@@ -27,6 +25,7 @@ import io.millrace.proxy.traffic.listener.ListenerAddress;
 import io.millrace.proxy.traffic.upgrade.MovedRelay;
 import io.millrace.proxy.traffic.upgrade.MovedRelay.RelayBinding;
 import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -119,7 +118,7 @@ final class ConnectionAdopter {
 
     private void adoptIdle(Worker worker, IdleHttp idle) {
         TcpSocket socket = Sockets.adopt(worker, idle.socket());
-        ListenerAddress address = addressFor(socket.localAddress(), idle.accepted());
+        ListenerAddress address = addressFor(socket, idle.accepted());
         if (address == null) {
             socket.close();
         } else {
@@ -155,29 +154,21 @@ final class ConnectionAdopter {
     }
 
     /** At its own listener if that still has the address, else at the one that would accept the connection now. */
-    private @Nullable ListenerAddress addressFor(InetSocketAddress local, Accepted from) {
+    private @Nullable ListenerAddress addressFor(TcpSocket connection, Accepted from) {
+        InetSocketAddress local = Sockets.acceptedAt(connection);
         Predicate<BoundSocket> own = socket -> socket.owner().name().equals(from.listener());
-        // The path of a Unix connection is not known, so its listener's name must do.
-        boolean unix = local.getPort() == 0;
+        Predicate<BoundSocket> exact = socket -> socket.bound().equals(local);
         BoundSocket found = sockets.get().stream()
-                .filter(socket ->
-                        unix ? own.test(socket) && UnixAddress.isUnix(socket.bound()) : covers(socket.bound(), local))
-                .max(Comparator.comparing(own::test)
-                        .thenComparing(socket -> socket.bound().equals(local)))
+                .filter(socket -> socket.covers(local))
+                .max(Comparator.comparing(own::test).thenComparing(exact::test))
                 .orElse(null);
         if (found == null || found.owner().protocol() != Protocol.HTTP) {
             return null;
         }
-        Networks allowed = found.address().settings().entrance().clients();
-        boolean admitted = own.test(found)
-                || allowed == null
-                || allowed.contains(from.client().source().getAddress());
-        return admitted ? found.address() : null;
-    }
-
-    private static boolean covers(InetSocketAddress bound, InetSocketAddress local) {
-        return bound.equals(local)
-                || (bound.getPort() == local.getPort() && bound.getAddress().isAnyLocalAddress());
+        ListenerAddress address = found.address();
+        InetAddress peer = connection.remoteAddress().getAddress();
+        InetAddress client = from.client().source().getAddress();
+        return own.test(found) || address.settings().entrance().admits(peer, client) ? address : null;
     }
 
     private Endpoint endpoint(@Nullable Pool pool, RelayTarget target) {

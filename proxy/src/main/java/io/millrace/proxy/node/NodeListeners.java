@@ -260,12 +260,11 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         return new Prepared<>(
                 nextListeners,
                 () -> {
-                    commit(nextListeners, nextBindings, lost);
-                    Set<Listener> reduced = quicChange.commit(next);
-                    if (!reduced.isEmpty()) {
-                        drain(connection -> connection.overQuic()
-                                && reduced.contains(connection.owner().listener()));
-                    }
+                    Set<Listener> removed = new HashSet<>(listeners.values());
+                    removed.removeAll(nextListeners.values());
+                    commit(nextListeners, nextBindings);
+                    // The drain comes last, when no socket accepts for a lost address any more.
+                    drainLost(lost, quicChange.commit(next), removed);
                 },
                 () -> {
                     lost.forEach(ListenerAddress::unfreeze);
@@ -327,10 +326,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 "listener " + config.name() + ": cannot bind " + key.text() + ": " + cause.getMessage());
     }
 
-    private void commit(
-            Map<String, Listener> nextListeners, Map<BindKey, Binding> nextBindings, Set<ListenerAddress> lost) {
-        Collection<Listener> removed = new ArrayList<>(listeners.values());
-        removed.removeAll(nextListeners.values());
+    private void commit(Map<String, Listener> nextListeners, Map<BindKey, Binding> nextBindings) {
         listeners = nextListeners;
         refreshSettings();
         joinBandwidthGroups(nextBindings.values());
@@ -348,11 +344,6 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         });
         bindings = nextBindings;
         admission.onLimitsChanged();
-        if (!lost.isEmpty()) {
-            // A relay that an upgrade has moved here knows only its listener.
-            drain(connection -> lost.contains(connection.owner().address())
-                    || removed.contains(connection.owner().listener()));
-        }
     }
 
     /** A group that keeps its name keeps its queues and counters. */
@@ -392,6 +383,16 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         return config.listeners().stream()
                 .filter(listener -> !listener.passthrough().isEmpty())
                 .collect(Collectors.toMap(ListenerConfig::name, ListenerConfig::passthrough));
+    }
+
+    /** @param removed for the relays that an upgrade has moved here, which know only their listener */
+    private void drainLost(Set<ListenerAddress> lost, Set<ListenerAddress> withoutQuic, Set<Listener> removed) {
+        if (!lost.isEmpty() || !withoutQuic.isEmpty()) {
+            drain(connection -> lost.contains(connection.owner().address())
+                    || (connection.overQuic()
+                            && withoutQuic.contains(connection.owner().address()))
+                    || removed.contains(connection.owner().listener()));
+        }
     }
 
     private void drain(Predicate<DownstreamConnection> which) {

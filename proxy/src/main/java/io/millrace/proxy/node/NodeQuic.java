@@ -9,7 +9,6 @@ import io.millrace.proxy.net.transfer.InheritedSockets;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.traffic.listener.BindException;
 import io.millrace.proxy.traffic.listener.BoundSocket;
-import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerAddress;
 import io.millrace.proxy.traffic.listener.QuicSocket;
 import java.io.IOException;
@@ -81,16 +80,16 @@ final class NodeQuic {
             owners.put(socket, owner);
         }
 
-        /** Returns the listeners whose QUIC connections must drain. */
-        Set<Listener> commit(Config next) {
-            Set<Listener> reduced = new HashSet<>();
+        /** Returns the addresses whose QUIC connections must drain. */
+        Set<ListenerAddress> commit(Config next) {
+            Set<ListenerAddress> reduced = new HashSet<>();
             for (QuicSocket socket : sockets.values()) {
                 ListenerAddress owner = owners.get(socket);
                 if (owner != null) {
                     socket.socket().handTo(owner);
                     socket.socket().startAccepting();
                 } else if (!socket.retired()) {
-                    reduced.add(socket.socket().owner());
+                    reduced.add(socket.socket().address());
                     socket.retire();
                 }
             }

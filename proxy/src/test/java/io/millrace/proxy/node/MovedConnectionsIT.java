@@ -3,6 +3,7 @@ package io.millrace.proxy.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.micrometer.core.instrument.Gauge;
 import io.millrace.proxy.backend.pool.Pool;
@@ -35,7 +36,9 @@ import io.millrace.proxy.traffic.upgrade.ConnectionTransfer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of open connections in an upgrade. */
@@ -483,6 +487,53 @@ class MovedConnectionsIT {
         }
 
         assertThat(client.ending()).isEqualTo(Ending.FIN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, '', true",
+        "false, 'access: { allow: [ 10.0.0.0/8 ] }', false",
+        "true, '', false",
+        "true, 'proxy-protocol: { from: [ 10.0.0.0/8 ] }', false"
+    })
+    void anIdleHttpConnectionMovesToAnotherListenerOnlyIfThatAdmitsIt(boolean proxied, String guard, boolean moves)
+            throws Exception {
+        String address = backend(BackendScript.ok("ok"));
+        String bind = "127.0.0.1:" + ReservedPort.next();
+        start(Setup.http(List.of(proxied ? BEHIND_PROXY : ""), List.of(), address)
+                .replace("127.0.0.1:0", bind));
+        RawClient client = connect();
+        client.exchange(proxied ? PROXY_HEADER + GET : GET);
+
+        upgrade(Setup.http(List.of(guard), List.of(), address)
+                .replace("127.0.0.1:0", bind)
+                .replace("name: web", "name: other"));
+
+        assertMoved(client, moves);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[::], ::1, true", "[::], 127.0.0.1, true", "0.0.0.0, 127.0.0.1, true", "0.0.0.0, ::1, false"})
+    void anIdleHttpConnectionMovesToAWildcardThatCoversItsFamily(String wildcard, String host, boolean moves)
+            throws Exception {
+        assumeThat(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")))
+                .isNotNull();
+        int port = ReservedPort.next();
+        String text = start(Setup.http(backend(BackendScript.ok("ok"))).replace("127.0.0.1:0", "'[::]:" + port + "'"));
+        RawClient client = closing(RawClient.connect(new InetSocketAddress(host, port)));
+        client.exchange(GET);
+
+        upgrade(text.replace("[::]", wildcard));
+
+        assertMoved(client, moves);
+    }
+
+    private static void assertMoved(RawClient client, boolean expected) throws IOException {
+        if (expected) {
+            assertThat(client.exchange(GET).text()).isEqualTo("ok");
+        } else {
+            assertThat(client.ending()).isEqualTo(Ending.FIN);
+        }
     }
 
     @Test

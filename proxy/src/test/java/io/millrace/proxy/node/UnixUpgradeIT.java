@@ -76,6 +76,16 @@ class UnixUpgradeIT {
     }
 
     @Test
+    void anIdleHttpConnectionDoesNotFollowItsListenerToAnotherPath() throws Exception {
+        Node old = nodes.start(config(1, socket(), "600", "old"));
+        try (UnixPeer client = UnixPeer.connect(socket())) {
+            client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").response();
+            nodes.upgrade(old, config(1, directory.resolve("other.sock"), "600", "new"));
+            assertThat(client.input().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
     void aFailedSuccessorChangesNothing() throws Exception {
         Node old = nodes.start(config(1, socket(), "600", "old"));
         InProcessUpgrade failing = nodes.begin(old, config(1, socket(), "666", "new"));

@@ -258,6 +258,13 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
         return local;
     }
 
+    /** As {@link Sockets#acceptedAt}. */
+    InetSocketAddress acceptedAt() {
+        return unix
+                ? UnixAddress.of(descriptor.calls().localDomainSocketAddress().path())
+                : localAddress();
+    }
+
     // ---- events ---------------------------------------------------------------------------------------------------
 
     @Override

@@ -52,6 +52,11 @@ public final class Sockets {
         return EpollSocket.adopted(EpollShare.of(worker), detached);
     }
 
+    /** The local address of a client's socket from {@link #adopt}; for a Unix socket, its path. */
+    public static InetSocketAddress acceptedAt(TcpSocket adopted) {
+        return ((EpollSocket) adopted).acceptedAt();
+    }
+
     /**
      * Listens on {@code address}, beside the other workers (SO_REUSEPORT). Accepts nothing until {@link
      * ListeningSocket#accepting}.

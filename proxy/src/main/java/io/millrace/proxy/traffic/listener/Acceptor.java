@@ -169,18 +169,16 @@ final class Acceptor implements AcceptListener, Door {
 
     /** Ends the wait of the first held client if there is a slot, or the listener now refuses. Threading: any thread. */
     boolean tryGiveTurn() {
-        ListenerAddress address = owner.address();
-        Listener listener = address.listener();
+        Listener listener = listener();
         boolean hasSlot = listener.tryEnter();
         if (!hasSlot && listener.waitsWhenFull()) {
             return false;
         }
-        worker.tryExecute(() -> takeTurn(address, hasSlot));
+        worker.tryExecute(() -> takeTurn(listener, hasSlot));
         return true;
     }
 
-    private void takeTurn(ListenerAddress address, boolean hasSlot) {
-        Listener listener = address.listener();
+    private void takeTurn(Listener listener, boolean hasSlot) {
         TcpSocket client = held.poll();
         if (client == null) {
             // Closed since the turn was given.
@@ -193,10 +191,15 @@ final class Acceptor implements AcceptListener, Door {
         if (waiting) {
             listener.pausedAcceptors().add(this);
         }
-        if (hasSlot) {
+        // A reload may have given the address to another listener since the turn was given.
+        ListenerAddress address = owner.address();
+        if (hasSlot && address.listener() == listener) {
             listener.serve(address, worker, client);
         } else {
-            listener.accept(address, worker, client);
+            if (hasSlot) {
+                listener.leave();
+            }
+            address.listener().accept(address, worker, client);
         }
         resume();
     }

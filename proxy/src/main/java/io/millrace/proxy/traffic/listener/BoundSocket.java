@@ -17,7 +17,9 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.InheritedSockets;
 import io.millrace.proxy.net.transfer.TransferSink;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
@@ -295,6 +297,17 @@ public final class BoundSocket {
     /** The address in use. */
     public InetSocketAddress bound() {
         return bound;
+    }
+
+    /** Whether it could have accepted a connection at {@code local}. */
+    public boolean covers(InetSocketAddress local) {
+        if (UnixAddress.isUnix(configured)) {
+            return UnixAddress.isUnix(local) && SocketFile.pathOf(configured).equals(SocketFile.pathOf(local));
+        }
+        InetAddress own = configured.getAddress();
+        boolean wildcard =
+                own.isAnyLocalAddress() && (own instanceof Inet6Address || local.getAddress() instanceof Inet4Address);
+        return bound.getPort() == local.getPort() && (wildcard || own.equals(local.getAddress()));
     }
 
     /** Gives all later connections and flows to {@code next}. Flows of the listener before end. */

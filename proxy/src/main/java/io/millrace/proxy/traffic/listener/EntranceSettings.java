@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.listener;
 
 import io.millrace.proxy.net.tls.ServerTls;
 import io.millrace.proxy.traffic.client.Networks;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,6 +20,13 @@ public record EntranceSettings(
 
     /** The protocol begins with the first byte. */
     public static final EntranceSettings NONE = new EntranceSettings(null, null, null, null, null);
+
+    /** Whether a connection from {@code peer} that another listener has accepted for {@code client} would be let in. */
+    public boolean admits(InetAddress peer, InetAddress client) {
+        boolean believed =
+                proxyHeader == null ? client.equals(peer) : proxyHeader.from().contains(peer);
+        return believed && (clients == null || clients.contains(client));
+    }
 
     /** The steps of one connection, in their order; empty where its protocol begins with the first byte. */
     List<Step> newSteps() {

@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -545,6 +546,24 @@ class Http3ListenerIT {
             detour.deaf = false;
 
             assertThat(call.reply().body()).isEqualTo("done");
+        }
+    }
+
+    @Test
+    void onlyTheConnectionsOfAnAddressThatTheListenerGivesUpDrain() throws Exception {
+        site.node = TestNode.start(site.setup().replace("bind: 127.0.0.1:0", "bind: [ 127.0.0.1:0, 127.0.0.1:0 ]"));
+        List<InetSocketAddress> addresses =
+                site.node.node().inForce().listeners().get(0).addresses();
+        try (Http3Client kept = Http3Client.connect(addresses.get(0));
+                Http3Client lost = Http3Client.connect(addresses.get(1))) {
+            assertThat(kept.get("/").status()).isEqualTo("200");
+            assertThat(lost.get("/").status()).isEqualTo("200");
+
+            site.node.reload(site.setup());
+
+            Await.until("GOAWAY", () -> !lost.goAways.isEmpty());
+            assertThat(kept.get("/").status()).isEqualTo("200");
+            assertThat(kept.goAways).isEmpty();
         }
     }
 
