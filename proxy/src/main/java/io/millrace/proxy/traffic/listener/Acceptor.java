@@ -199,7 +199,7 @@ final class Acceptor implements AcceptListener, Door {
             if (hasSlot) {
                 listener.leave();
             }
-            address.listener().accept(address, worker, client);
+            onAccepted(client);
         }
         resume();
     }
