@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.micrometer.core.instrument.Gauge;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.Transport;
@@ -36,7 +37,6 @@ import io.millrace.proxy.traffic.upgrade.ConnectionTransfer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
@@ -516,7 +516,7 @@ class MovedConnectionsIT {
     @CsvSource({"[::], ::1, true", "[::], 127.0.0.1, true", "0.0.0.0, 127.0.0.1, true", "0.0.0.0, ::1, false"})
     void anIdleHttpConnectionMovesToAWildcardThatCoversItsFamily(String wildcard, String host, boolean moves)
             throws Exception {
-        assumeThat(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")))
+        assumeThat(NetworkInterface.getByInetAddress(IpLiteral.parseOrNull("::1")))
                 .isNotNull();
         int port = ReservedPort.next();
         String text = start(Setup.http(backend(BackendScript.ok("ok"))).replace("127.0.0.1:0", "'[::]:" + port + "'"));
