@@ -90,8 +90,10 @@ final class QueuedHandshakesIT {
         AtomicInteger queued = new AtomicInteger();
         Await.until("a QUIC client waits", () -> {
             workers.onEach(worker -> worker.connections()
-                    .forEach(each -> queued.set(
-                            ((Listener) each.owner()).tlsCounters().queuedQuic().get())));
+                    .forEach(each -> queued.set(((Listener) each.owner().listener())
+                            .tlsCounters()
+                            .queuedQuic()
+                            .get())));
             return queued.get() == 1;
         });
     }
