@@ -152,7 +152,7 @@ final class Acceptor implements AcceptListener, Door {
         }
         ListenerAddress address = owner.address();
         Listener listener = address.listener();
-        if (closed || !listener.waitsWhenFull()) {
+        if (closed || !address.waitsWhenFull()) {
             listener.accept(address, worker, accepted);
         } else if (waiting) {
             held.add(accepted);
@@ -169,37 +169,35 @@ final class Acceptor implements AcceptListener, Door {
 
     /** Ends the wait of the first held client if there is a slot, or the listener now refuses. Threading: any thread. */
     boolean tryGiveTurn() {
-        Listener listener = listener();
+        ListenerAddress address = owner.address();
+        Listener listener = address.listener();
         boolean hasSlot = listener.tryEnter();
-        if (!hasSlot && listener.waitsWhenFull()) {
+        if (!hasSlot && address.waitsWhenFull()) {
             return false;
         }
         worker.tryExecute(() -> takeTurn(listener, hasSlot));
         return true;
     }
 
+    /** A close or a reload since the turn was given can cancel it. The held clients then keep their order. */
     private void takeTurn(Listener listener, boolean hasSlot) {
-        TcpSocket client = held.poll();
+        ListenerAddress address = owner.address();
+        boolean valid = hasSlot ? address.listener() == listener : !address.waitsWhenFull();
+        TcpSocket client = valid ? held.poll() : null;
+        waiting = !held.isEmpty();
+        if (waiting) {
+            listener.pausedAcceptors().add(this);
+        }
         if (client == null) {
-            // Closed since the turn was given.
             if (hasSlot) {
                 listener.leave();
             }
             return;
         }
-        waiting = !held.isEmpty();
-        if (waiting) {
-            listener.pausedAcceptors().add(this);
-        }
-        // A reload may have given the address to another listener since the turn was given.
-        ListenerAddress address = owner.address();
-        if (hasSlot && address.listener() == listener) {
+        if (hasSlot) {
             listener.serve(address, worker, client);
         } else {
-            if (hasSlot) {
-                listener.leave();
-            }
-            onAccepted(client);
+            address.listener().accept(address, worker, client);
         }
         resume();
     }

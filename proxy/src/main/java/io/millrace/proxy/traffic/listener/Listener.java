@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.listener;
 
 import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.config.WhenFull;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
 import io.millrace.proxy.net.bandwidth.ThrottledSocket;
 import io.millrace.proxy.net.loop.ConnectionOwner;
@@ -268,10 +267,6 @@ public final class Listener implements ConnectionOwner {
 
     ClientCounts clientCounts() {
         return process.clients();
-    }
-
-    boolean waitsWhenFull() {
-        return settings().whenFull() == WhenFull.WAIT;
     }
 
     PausedAcceptors pausedAcceptors() {

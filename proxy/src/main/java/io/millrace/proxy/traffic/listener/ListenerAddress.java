@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.listener;
 
 import io.millrace.proxy.backend.pool.PoolRoute;
+import io.millrace.proxy.config.WhenFull;
 import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.Worker;
@@ -44,6 +45,10 @@ public final class ListenerAddress implements ConnectionOwner {
         ListenerSettings current = listener.settings();
         ListenerSettings last = frozen;
         return last == null ? current : last;
+    }
+
+    boolean waitsWhenFull() {
+        return settings().whenFull() == WhenFull.WAIT;
     }
 
     /** Keeps the current settings. Must precede the switch to a configuration that takes this address away. */

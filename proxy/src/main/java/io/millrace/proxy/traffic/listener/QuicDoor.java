@@ -94,7 +94,9 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
             QuicEntrance entrance = new QuicEntrance(address, worker, connection, tls());
             worker.connections().add(entrance);
             entrance.begin();
-        } else if (listener.waitsWhenFull()) {
+        } else if (address.waitsWhenFull()) {
+            // The failed attempt held the listener's slot for a moment, which can hide it from a waiting TCP client.
+            listener.pausedAcceptors().wake();
             connection.close();
         } else {
             listener.countRefused(worker, connection::remoteAddress, Spoken.UDP, 0);
