@@ -9,11 +9,14 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.UnixPeer;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.millrace.proxy.traffic.listener.Admission;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -100,6 +103,38 @@ class WhenFullIT {
             }
             assertThat(meter(node, "paused")).isZero();
             assertThat(meter(node, "connections.refused")).isZero();
+        }
+    }
+
+    /** A failed attempt can hide a free slot for a moment. A raised limit that wakes nobody stands in for that race. */
+    @Test
+    void anHttp3ClientThatFindsNoSlotWakesTheWaitingTcpClients(@TempDir Path directory) throws Exception {
+        Certificates.PemFiles pem = Certificates.write(directory, "a", Certificates.ecdsa("a.test"));
+        String secure = """
+                  - { name: secure, bind: "127.0.0.1:0", protocol: https, http3: on, respond: { status: 200 }, %s,
+                      tls: { certificates: { certificate: "%s", key: "%s" } } }
+                """.formatted(ONE, pem.chain(), pem.key());
+        try (TestNode node = TestNode.start(1, web("when-full: wait") + secure);
+                Background background = new Background()) {
+            Future<String> second;
+            try (Http3Client first = Http3Client.connect(node.address("secure"))) {
+                assertThat(first.get("/").status()).isEqualTo("200");
+                Admission admission = node.node().admission();
+                admission.limit(1);
+                RawClient held = waiting(node);
+                admission.limit(10);
+                assertThat(meter(node, "paused")).isEqualTo(1);
+
+                second = background.start(() -> {
+                    try (Http3Client client = Http3Client.connect(node.address("secure"))) {
+                        return client.get("/").status();
+                    }
+                });
+
+                assertThat(held.response().status()).isEqualTo(200);
+                held.close();
+            }
+            assertThat(Background.result(second)).isEqualTo("200");
         }
     }
 
