@@ -106,7 +106,10 @@ class WhenFullIT {
         }
     }
 
-    /** A failed attempt can hide a free slot for a moment. A raised limit that wakes nobody stands in for that race. */
+    /**
+     * At the node's limit, a failed attempt can hide the listener's free slot for a moment. A raised limit that wakes
+     * nobody stands in for that race, so the attempt here fails at a listener's limit, which takes the same path.
+     */
     @Test
     void anHttp3ClientThatFindsNoSlotWakesTheWaitingTcpClients(@TempDir Path directory) throws Exception {
         Certificates.PemFiles pem = Certificates.write(directory, "a", Certificates.ecdsa("a.test"));
