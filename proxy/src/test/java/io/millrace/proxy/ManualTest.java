@@ -39,8 +39,9 @@ final class ManualTest {
         Files.walkFileTree(HOME, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+                // "manual" has copies of a release's pages.
                 boolean skipped = !directory.equals(HOME)
-                        && directory.getFileName().toString().matches("target|\\..*");
+                        && directory.getFileName().toString().matches("target|manual|\\..*");
                 return skipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
             }
 

@@ -19,7 +19,7 @@ public final class Baselines {
     static final Path DIRECTORY = Path.of("src/test/resources/io/millrace/proxy/compat");
 
     /** The releases that lack some baselines, oldest first. */
-    private static final List<String> EARLY_RELEASES = List.of("f26268db", "086bcbee", "0c889612");
+    private static final List<String> EARLY_RELEASES = List.of("f26268db", "086bcbee", "0c889612", "7f7c900c");
 
     /** The baselines that began with the release after this one. Any other missing baseline is an error. */
     private static final Map<String, Set<String>> ADDED_AFTER = Map.of(
@@ -28,7 +28,12 @@ public final class Baselines {
             "086bcbee",
             Set.of("acme", "upgrade-messages.txt"),
             "0c889612",
-            Set.of("acme-order", "cache", "chart-values.txt", "cookie-secret", "flows", "stored/services.txt"));
+            Set.of("acme-order", "cache", "chart-values.txt", "cookie-secret", "flows", "stored/services.txt"),
+            "7f7c900c",
+            Set.of("manual"));
+
+    /** Only the early releases list every public type of a library. Later ones record what their manual shows. */
+    static final Set<String> LIBRARY_LISTS = Set.of("healthcheck.txt", "sessionsync.txt", "gtm.txt");
 
     private Baselines() {}
 
@@ -44,6 +49,9 @@ public final class Baselines {
     }
 
     private static boolean has(String release, String name) {
+        if (LIBRARY_LISTS.contains(name) && !EARLY_RELEASES.contains(release)) {
+            return false;
+        }
         return EARLY_RELEASES.stream()
                 .dropWhile(earlier -> !earlier.equals(release))
                 .noneMatch(each -> ADDED_AFTER.get(each).contains(name));

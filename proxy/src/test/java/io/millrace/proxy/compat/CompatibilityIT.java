@@ -111,7 +111,7 @@ class CompatibilityIT {
     }
 
     private static void assertCompatible(String baseline, Surface current) throws IOException {
-        if (Baselines.RECORDING) {
+        if (Baselines.RECORDING && !Baselines.LIBRARY_LISTS.contains(baseline)) {
             Baselines.record(baseline, current.text());
         }
         assertThat(Baselines.ofEveryRelease(baseline)).isNotEmpty().allSatisfy(file -> {

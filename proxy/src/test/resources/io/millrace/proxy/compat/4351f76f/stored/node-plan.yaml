@@ -1,0 +1,3 @@
+name: lose-n1
+fail: [ { node: n1 } ]
+duration: 1m
