@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.millrace</groupId>
     <artifactId>millrace</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>millrace-sessionsync</artifactId>
   <name>Millrace sessionsync</name>
