@@ -122,8 +122,18 @@ final class ReleaseUpgradeIT {
     }
 
     @Test
+    void from050KeepsClientsAndStateAndCanRollBack() throws Exception {
+        assertUpgradeCanRollBack("4351f76f", "0.5.0");
+    }
+
+    @Test
+    @Tag("upgrade")
     void from040KeepsClientsAndStateAndCanRollBack() throws Exception {
-        Process old = start(EarlierRelease.build("7f7c900c"), CONFIGURATION);
+        assertUpgradeCanRollBack("7f7c900c", "0.4.0");
+    }
+
+    private void assertUpgradeCanRollBack(String commit, String version) throws Exception {
+        Process old = start(EarlierRelease.build(commit), CONFIGURATION);
         String token = "Authorization: Bearer " + issuer.token("id", "api");
         assertThat(List.of(get("/limited"), get("/former/page"), get("/api/", token)))
                 .allMatch(response -> response.startsWith("HTTP/1.1 200"));
@@ -132,7 +142,7 @@ final class ReleaseUpgradeIT {
         post("/reload", "{}");
         backend.removeContext("/jwks");
 
-        assertUpgradeKeepsClientsAndState(old, "0.4.0");
+        assertUpgradeKeepsClientsAndState(old, version);
 
         assertThat(get("/limited")).startsWith("HTTP/1.1 429");
         assertThat(get("/api/")).startsWith("HTTP/1.1 200");
@@ -168,8 +178,8 @@ final class ReleaseUpgradeIT {
     @ParameterizedTest(name = "live: {0}")
     @ValueSource(booleans = {true, false})
     @Tag("upgrade")
-    void backTo040KeepsTheStateOfBothVersions(boolean live) throws Exception {
-        EarlierRelease release = EarlierRelease.build("7f7c900c");
+    void backTo050KeepsTheStateOfBothVersions(boolean live) throws Exception {
+        EarlierRelease release = EarlierRelease.build("4351f76f");
         start(release, CONFIGURATION.replace("workers: 1", "workers: 1, state-dir: state"));
         String token = "Authorization: Bearer " + issuer.token("id", "api");
         assertThat(List.of(get("/limited"), get("/cached/page"), get("/former/page"), get("/api/", token)))
@@ -187,7 +197,7 @@ final class ReleaseUpgradeIT {
         String laterCookie = newCookie();
 
         replace(release.home(), live);
-        assertThat(version()).isEqualTo("0.4.0");
+        assertThat(version()).isEqualTo("0.5.0");
         assertThat(List.of(weight("app"), weight("former"))).containsExactly(7, 9);
         assertThat(get("/cached/page")).contains("millrace; hit").endsWith("content of /cached/page");
         assertThat(get("/cached/later")).contains("millrace; hit").endsWith("content of /cached/later");

@@ -65,6 +65,12 @@ final class ReleasedProgramIT {
             """;
 
     @Test
+    void aProgramFor050StartsReloadsAndStopsANode(@TempDir Path directory) throws Exception {
+        assertRuns("4351f76f", directory);
+    }
+
+    @Test
+    @Tag("upgrade")
     void aProgramFor040StartsReloadsAndStopsANode(@TempDir Path directory) throws Exception {
         assertRuns("7f7c900c", directory);
     }

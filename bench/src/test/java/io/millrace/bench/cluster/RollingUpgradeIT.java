@@ -20,7 +20,13 @@ final class RollingUpgradeIT {
     private static final int CLIENTS = 40;
 
     @ParameterizedTest(name = "release {0}")
-    @CsvSource({"f26268db, false, false", "086bcbee, true, false", "0c889612, true, true", "7f7c900c, true, true"})
+    @CsvSource({
+        "f26268db, false, false",
+        "086bcbee, true, false",
+        "0c889612, true, true",
+        "7f7c900c, true, true",
+        "4351f76f, true, true"
+    })
     void noSessionOrSharedDecisionIsLost(String commit, boolean sharesDecisions, boolean handsOver) throws Exception {
         assumeThat(Lan.obstacleOrNull()).as("why there is no lab network").isNull();
         EarlierRelease earlier = EarlierRelease.build(commit);

@@ -87,7 +87,7 @@ final class VrrpRecoveryIT {
     }
 
     @ParameterizedTest(name = "release {0}")
-    @ValueSource(strings = {"086bcbee", "0c889612", "7f7c900c"})
+    @ValueSource(strings = {"086bcbee", "0c889612", "7f7c900c", "4351f76f"})
     void aNodeOfAnEarlierReleaseSharesOnlyRealHolds(String commit) throws Exception {
         String release = EarlierRelease.build(commit).classPath();
         int old = 2;

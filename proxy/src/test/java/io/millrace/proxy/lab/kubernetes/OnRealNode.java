@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Runs the tests of a class on a confined node, which has the images of this build and of the last release. */
 final class OnRealNode extends OwnNetwork {
-    private static final String LAST_RELEASE = "7f7c900c";
+    private static final String LAST_RELEASE = "4351f76f";
 
     @Override
     protected List<String> wrapper() {
