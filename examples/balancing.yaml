@@ -25,7 +25,7 @@ pools:
   - name: users                              # each user maps to one endpoint, even if it is overloaded
     overload: on
     balance: rendezvous
-    hash: { on: { cookie: session }, bounded-load: off }
+    hash: { on: { cookie: session } }
     zones: [ { name: zone-a, endpoints: [ 10.0.0.6:8080, 10.0.0.7:8080 ] } ]
   - name: db                                 # use the second endpoint only when the first is unavailable
     balance: first-available

@@ -33,6 +33,6 @@ pools:
     zones: [ { name: zone-a, endpoints: [ 10.0.0.1:53, 10.0.0.2:53 ] } ]
   - name: collectors
     balance: maglev                          # hash the sender's address, so that its lines stay together
-    hash: { on: source, bounded-load: off }  # stable across pauses and on all nodes
+    hash: { on: source }                     # stable across pauses and on all nodes
     health-check: { type: tcp, port: 601 }   # syslog over UDP never responds, so check its TCP port
     zones: [ { name: zone-a, endpoints: [ 10.0.0.3:514, 10.0.0.4:514 ] } ]

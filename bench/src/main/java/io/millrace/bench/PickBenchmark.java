@@ -90,9 +90,9 @@ public class PickBenchmark {
         leastRequest = busy("least-request", size);
         leastConnections = busy("least-connections", size);
         peakEwma = busy("peak-ewma", size);
-        maglev = busy("maglev", size);
-        unboundedMaglev = busy("maglev, hash: { bounded-load: off }", size);
-        rendezvous = busy("rendezvous", Math.min(size, 16));
+        maglev = busy("maglev, hash: { bounded-load: 1.25 }", size);
+        unboundedMaglev = busy("maglev", size);
+        rendezvous = busy("rendezvous, hash: { bounded-load: 1.25 }", Math.min(size, 16));
         firstAvailable = busy("first-available", size);
         nowNanos = worker.nowNanos();
     }

@@ -108,7 +108,7 @@ class BalancingIT {
     private String hashed(String balance, String on, List<String> endpoints) {
         return Setup.http(
                 List.of(),
-                List.of("balance: " + balance, "hash: { on: " + on + ", bounded-load: off }"),
+                List.of("balance: " + balance, "hash: { on: " + on + " }"),
                 endpoints.toArray(String[]::new));
     }
 
@@ -163,6 +163,40 @@ class BalancingIT {
                 .hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"maglev", "rendezvous"})
+    void concurrentRequestsOfOneClientReachOneBackend(String balance) throws Exception {
+        assertThat(backendsOfSixConcurrentRequests(balance, "source")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"maglev", "rendezvous"})
+    void aLoadBoundSpreadsAHotKey(String balance) throws Exception {
+        assertThat(backendsOfSixConcurrentRequests(balance, "source, bounded-load: 1.25"))
+                .isGreaterThan(1);
+    }
+
+    private long backendsOfSixConcurrentRequests(String balance, String on) throws Exception {
+        CountDownLatch arrived = new CountDownLatch(6);
+        BackendScript holding = BackendScript.http(request -> {
+            arrived.countDown();
+            Await.passed(arrived);
+            return Answers.ok("ok");
+        });
+        try (TestNode node = TestNode.start(1, hashed(balance, on, List.of(backends(3, holding))))) {
+            List<Future<String>> responses = new ArrayList<>();
+            for (int i = 0; i < 6; i++) {
+                responses.add(background.start(() -> node.exchange(GET).text()));
+            }
+            for (Future<String> response : responses) {
+                assertThat(Background.result(response)).isEqualTo("ok");
+            }
+        }
+        return backends.stream()
+                .filter(backend -> !backend.connections().isEmpty())
+                .count();
+    }
+
     @Test
     @ExpectedLog("ENDPOINT_EJECTED")
     void anUnreachableBackendsClientsAreSharedByTheOthersAndComeBack() throws Exception {
@@ -177,7 +211,7 @@ class BalancingIT {
         String warm = "failover: { slow-start: 0s }";
         String text = Setup.http(
                 List.of(),
-                List.of("balance: rendezvous", "hash: { on: { header: X-User }, bounded-load: off }", warm),
+                List.of("balance: rendezvous", "hash: { on: { header: X-User } }", warm),
                 endpoints.toArray(String[]::new));
         try (TestNode node = TestNode.start(text)) {
             Map<String, String> before = served(node);

@@ -98,8 +98,8 @@ class TakeoverIT {
                 pools:
                   - { name: app, balance: round-robin, affinity: { table: { on: source } }, zones: [ { name: z, endpoints: [ %s ] } ] }
                   - { name: game, balance: round-robin, zones: [ { name: z, endpoints: [ %s ] } ] }
-                  - { name: hashed, balance: maglev, zones: [ { name: z, endpoints: [ %s ] } ] }
-                  - { name: fixed, balance: maglev, hash: { bounded-load: off }, zones: [ { name: z, endpoints: [ %s ] } ] }
+                  - { name: hashed, balance: maglev, hash: { bounded-load: 1.25 }, zones: [ { name: z, endpoints: [ %s ] } ] }
+                  - { name: fixed, balance: maglev, zones: [ { name: z, endpoints: [ %s ] } ] }
                   - { name: small, affinity: { table: { on: flow, size: 1000, idle: 2m } }, zones: [ { name: z, endpoints: [ %s ] } ] }
                 cluster: { bind: "127.0.0.1:%d", peers: [ "127.0.0.1:%d", "127.0.0.1:%d" ], detection: fast }
                 """.formatted(

@@ -616,13 +616,13 @@ public final class ConfigReaderTest {
 
     static Stream<Arguments> hashes() {
         return Stream.of(
-                Arguments.of("", new HashConfig(On.SOURCE, null, 1.25)),
-                Arguments.of(", hash: {}", new HashConfig(On.SOURCE, null, 1.25)),
+                Arguments.of("", new HashConfig(On.SOURCE, null, 0)),
+                Arguments.of(", hash: {}", new HashConfig(On.SOURCE, null, 0)),
                 Arguments.of(", hash: { on: source, bounded-load: off }", new HashConfig(On.SOURCE, null, 0)),
                 Arguments.of(", hash: { on: path, bounded-load: 2 }", new HashConfig(On.PATH, null, 2)),
-                Arguments.of(", hash: { on: { header: X-User } }", new HashConfig(On.HEADER, "X-User", 1.25)),
-                Arguments.of(", hash: { on: { cookie: sid } }", new HashConfig(On.COOKIE, "sid", 1.25)),
-                Arguments.of(", hash: { on: { query: u%20 } }", new HashConfig(On.QUERY, "u%20", 1.25)));
+                Arguments.of(", hash: { on: { header: X-User } }", new HashConfig(On.HEADER, "X-User", 0)),
+                Arguments.of(", hash: { on: { cookie: sid } }", new HashConfig(On.COOKIE, "sid", 0)),
+                Arguments.of(", hash: { on: { query: u%20 } }", new HashConfig(On.QUERY, "u%20", 0)));
     }
 
     @ParameterizedTest

@@ -65,7 +65,7 @@ final class ForeignHabits {
             pools : sendproxy(v2)? : write proxy-protocol: v1 or v2 on the pool
             pools : spill(over)? : write overload: { spill: true }
             pools : ssl : write tls: {} on the pool
-            pools.balance : source|src|iphash : write balance: maglev with hash: { on: source, bounded-load: off }
+            pools.balance : source|src|iphash : write balance: maglev with hash: { on: source }
             pools.balance : uri : write balance: maglev with hash: { on: path }
             pools.balance : hdr : write balance: maglev with hash: { on: { header: NAME } }
             pools.balance : urlparam : write balance: maglev with hash: { on: { query: NAME } }

@@ -29,9 +29,9 @@ final class HashSpec {
     private static final Key<Double> BOUNDED_LOAD = Key.withDefault(
             "bounded-load",
             Portions.offOrFactor("1", "10"),
-            "1.25",
-            "Maximum load of an endpoint, as a multiple of its fair share, before keys overflow to another; off"
-                    + " for no limit");
+            "off",
+            "Maximum load of an endpoint, as a multiple of its fair share, before keys overflow to another, such as"
+                    + " 1.25 for a cache with hot keys; with off, a key stays on its endpoint");
     static final Key<Values> HASH = Key.section(
             "hash", new Section(List.of(ON, BOUNDED_LOAD)), "Consistent hashing settings (maglev, rendezvous)");
 

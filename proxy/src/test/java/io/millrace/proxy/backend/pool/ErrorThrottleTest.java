@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Shares of endpoints that fail at once, with simulated clients that send one request after the other. */
 class ErrorThrottleTest {
     private static final long MILLI = 1_000_000;
+    private static final String BOUNDED = ", hash: { bounded-load: 1.25 }";
     private static final Workers WORKERS = new Workers(2, Transport.NIO, 1, 16);
 
     private static final Backend HEALTHY = new Backend(100, 0, 0);
@@ -47,7 +48,13 @@ class ErrorThrottleTest {
     }
 
     static Stream<Arguments> algorithmsAndClients() {
-        return Stream.of("least-request", "least-connections", "peak-ewma", "maglev", "rendezvous", "round-robin")
+        return Stream.of(
+                        "least-request",
+                        "least-connections",
+                        "peak-ewma",
+                        "maglev" + BOUNDED,
+                        "rendezvous" + BOUNDED,
+                        "round-robin")
                 .flatMap(balance -> Stream.of(1, 2, 8, 200).map(clients -> Arguments.of(balance, clients)));
     }
 

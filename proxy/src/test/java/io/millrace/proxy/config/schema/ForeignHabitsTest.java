@@ -33,8 +33,8 @@ final class ForeignHabitsTest {
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            POOL     | balance: source                            | balance: maglev with hash: { on: source, bounded-load: off }
-            POOL     | balance: ip_hash                           | balance: maglev with hash: { on: source, bounded-load: off }
+            POOL     | balance: source                            | balance: maglev with hash: { on: source }
+            POOL     | balance: ip_hash                           | balance: maglev with hash: { on: source }
             POOL     | balance: hdr(Host)                         | hash: { on: { header: NAME } }
             POOL     | endpoints: [ { address: a:1, backup: true } ] | in a zone with role: backup
             POOL     | endpoints: [ { address: a:1, max_conns: 9 } ] | limits: { per-endpoint: N } on the pool
