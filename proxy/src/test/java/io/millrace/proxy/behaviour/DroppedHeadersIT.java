@@ -12,6 +12,7 @@ import io.millrace.proxy.testing.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,19 @@ final class DroppedHeadersIT {
             x-forwarded-ssl         | ''                                            | trusted-proxies
             X-Forwarded-Script-Name | ''                                            | trusted-proxies
             X-Forwarded-For         | ''                                            | trusted-proxies
+            X-Real-IP               | ''                                            | trusted-proxies
+            True-Client-IP          | ''                                            | trusted-proxies
+            cf-connecting-ip        | ''                                            | trusted-proxies
+            X-Scheme                | ''                                            | trusted-proxies
+            X-Original-URL          | cache: on                                     | trusted-proxies
+            X-Rewrite-URL           | ''                                            | trusted-proxies
+            X-Forwarded-Client-Cert | ''                                            | trusted-proxies
+            Proxy                   | ''                                            | trusted-proxies
+            X-Real-IP               | forwarded: { trusted-proxies: [ 127.0.0.1 ] } |
+            X-Original-URL          | forwarded: { trusted-proxies: [ 127.0.0.1 ] } |
+            X_Real_IP               | underscore-names: allow                       | alias
+            X.Original.URL          | ''                                            | alias
+            X-Original-Filename     | ''                                            |
             X-Forwarded-Portal      | ''                                            |
             X-Hop                   | ''                                            | connection
             """)
@@ -58,5 +72,20 @@ final class DroppedHeadersIT {
         }
         assertThat(received.all(name).contains("sent")).isEqualTo(reason == null);
         assertThat(Files.readString(log).strip()).isEqualToIgnoringCase(reason == null ? "-" : name + ":" + reason);
+    }
+
+    @Test
+    void theFileCanSetSuchAHeaderOrPassTheClientsOn() throws Exception {
+        List<String> keys =
+                List.of("request-headers: { set: { X-Real-IP: '%{client}', X-Scheme: '%{header.X-Scheme}' } }");
+        try (RecordingBackend backend = RecordingBackend.start(BackendScript.http(request -> {
+                    received = request.fields();
+                    return Answers.ok("");
+                }));
+                TestNode node = TestNode.start(1, Setup.http(keys, List.of(), backend.address()))) {
+            node.exchange("GET / HTTP/1.1\r\nHost: a\r\nX-Real-IP: 192.0.2.1\r\nX-Scheme: sent\r\n\r\n");
+        }
+        assertThat(received.all("X-Real-IP")).containsExactly("127.0.0.1");
+        assertThat(received.all("X-Scheme")).containsExactly("sent");
     }
 }

@@ -82,7 +82,7 @@ final class HttpSpec {
             "trusted-proxies",
             NetworkList.ofBlocks(0, MAX_TRUSTED_PROXIES),
             "none",
-            "Clients whose X-Forwarded headers are kept and appended to. For other clients, those about the address and URL are replaced or removed");
+            "Clients whose X-Forwarded headers are kept and appended to. For other clients, headers about the address and URL, such as X-Real-IP, are replaced or removed");
     private static final Key<Boolean> FOR =
             Key.withDefault("for", Scalars.bool(), "true", "Send X-Forwarded-For, the client's address");
     private static final Key<Boolean> PROTO =

@@ -49,7 +49,7 @@ final class DroppedHeaders {
             return ofName == null && kind.isFromClient() && kind != FieldName.HOST ? DropReason.CONNECTION : ofName;
         }
         boolean needsTrust = ForwardedPolicy.needsTrust(kind)
-                || HeaderFamilies.describesUrl(head.bytes(), head.nameStart(field), head.nameEnd(field));
+                || HeaderFamilies.isProxyReport(head.bytes(), head.nameStart(field), head.nameEnd(field));
         return needsTrust && !trusted ? DropReason.TRUSTED_PROXIES : null;
     }
 

@@ -184,7 +184,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         recorder.arrived(head, downstream, begunNanos);
         tap.capture(false);
         if (!trusted) {
-            ForwardedPolicy.dropUrlHeaders(head);
+            ForwardedPolicy.dropProxyReports(head);
         }
         // On every route, because a client may read through one that compresses and write through another.
         EntityTags.restore(head);

@@ -61,10 +61,11 @@ public record ForwardedPolicy(ForwardedConfig config, Networks trusted) {
         return trusted ? name == FieldName.X_FORWARDED_FOR && config.forwardedFor() : needsTrust(name);
     }
 
-    /** Drops what an untrusted client says about its URL and the proxy does not replace, such as X-Forwarded-Prefix. */
-    static void dropUrlHeaders(RequestHead head) {
+    /** Drops what an untrusted client says about itself or its URL and the proxy does not replace, such as X-Real-IP. */
+    static void dropProxyReports(RequestHead head) {
         for (int field = 0; field < head.fieldCount(); field++) {
-            if (HeaderFamilies.describesUrl(head.bytes(), head.nameStart(field), head.nameEnd(field))) {
+            if (head.kind(field) == FieldName.OTHER
+                    && HeaderFamilies.isProxyReport(head.bytes(), head.nameStart(field), head.nameEnd(field))) {
                 head.drop(field);
             }
         }

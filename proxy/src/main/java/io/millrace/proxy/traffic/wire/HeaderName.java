@@ -43,16 +43,20 @@ public final class HeaderName {
 
     /** Like {@link #matches}, but also for aliases such as {@code X_Real_IP}, which CGI reads as {@code X-Real-IP}. */
     public boolean matchesAlias(Head head, int field) {
-        return head.nameEnd(field) - head.nameStart(field) == lowerCase.length && isPrefixOf(head, field);
+        return matchesAlias(head.bytes(), head.nameStart(field), head.nameEnd(field));
+    }
+
+    boolean matchesAlias(byte[] name, int from, int to) {
+        return to - from == lowerCase.length && standsAt(name, from);
     }
 
     /** Whether the name of header number {@code field}, or an alias of it, starts with this text. */
     public boolean isPrefixOf(Head head, int field) {
         int start = head.nameStart(field);
-        if (head.nameEnd(field) - start < lowerCase.length) {
-            return false;
-        }
-        byte[] bytes = head.bytes();
+        return head.nameEnd(field) - start >= lowerCase.length && standsAt(head.bytes(), start);
+    }
+
+    private boolean standsAt(byte[] bytes, int start) {
         for (int i = 0; i < lowerCase.length; i++) {
             byte octet = bytes[start + i];
             if (Octets.lower(octet) != lowerCase[i] && !(lowerCase[i] == '-' && Octets.odd(octet))) {

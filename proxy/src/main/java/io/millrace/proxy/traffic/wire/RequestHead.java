@@ -595,7 +595,7 @@ public final class RequestHead extends Head {
         if (!odd) {
             return null;
         }
-        if (FieldName.alias(bytes(), from, to) || HeaderFamilies.describesUrl(bytes(), from, to)) {
+        if (FieldName.alias(bytes(), from, to) || HeaderFamilies.resemblesProxyReport(bytes(), from, to)) {
             return DropReason.ALIAS;
         }
         boolean allowed = switch (rules().underscoreNames()) {

@@ -12,7 +12,7 @@ public enum TrailerRule {
         boolean passes(byte[] name, int from, int to) {
             FieldName known = FieldName.of(name, from, to);
             return known == FieldName.OTHER
-                    ? !FieldName.alias(name, from, to) && !HeaderFamilies.describesUrl(name, from, to)
+                    ? !FieldName.alias(name, from, to) && !HeaderFamilies.resemblesProxyReport(name, from, to)
                     : !known.hopByHop() && !known.pinned();
         }
     },

@@ -128,7 +128,7 @@ final class CacheIT {
             /lang  | X-Who: de~X-Lang: fr | Cache-Control: max-age=60~Vary: X-Lang  | X-Who: de         | true
             ''     | X-Forwarded-Other: x  | Cache-Control: max-age=60              |                   | false
             ''     | X-Forwarded-Scheme: x | Cache-Control: max-age=60              |                   | true
-            ''     | X-Original-URL: /x | Cache-Control: max-age=60                 |                   | false
+            ''     | X-Original-URL: /x | Cache-Control: max-age=60                 |                   | true
             """)
     void reusesAResponseOnlyWhereItMay(String route, String first, String response, String second, boolean reused)
             throws IOException {

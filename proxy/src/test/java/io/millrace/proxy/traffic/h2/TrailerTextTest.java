@@ -57,6 +57,8 @@ class TrailerTextTest {
                 "expect",
                 "x-forwarded-for",
                 "x_forwarded_for",
+                "x-real-ip",
+                "x_original_url",
                 "client-cert"
             })
     void whatFramesRoutesOrIsSetByTheProxyIsLeftOut(String name) {

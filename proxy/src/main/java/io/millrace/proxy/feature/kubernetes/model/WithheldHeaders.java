@@ -34,7 +34,7 @@ public final class WithheldHeaders {
         String canonical = header.replaceAll("[^A-Za-z0-9]", "-");
         FieldName kind = HeaderName.of(canonical).kind();
         boolean needsTrust = ForwardedPolicy.needsTrust(kind)
-                || HeaderFamilies.describesUrl(header.getBytes(StandardCharsets.US_ASCII), 0, header.length());
+                || HeaderFamilies.isProxyReport(canonical.getBytes(StandardCharsets.US_ASCII), 0, header.length());
         return kind == FieldName.PROXY_AUTHORIZATION
                 || (needsTrust && listener.forwarded().trustedProxies().isEmpty())
                 || listener.policies().all().stream()
