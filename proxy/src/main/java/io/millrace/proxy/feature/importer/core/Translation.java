@@ -22,6 +22,7 @@ public final class Translation {
     private final List<Mapping> pools = new ArrayList<>();
     private final UniqueNames listenerNames = new UniqueNames();
     private final UniqueNames poolNames = new UniqueNames();
+    private final SplitSessions sessions = new SplitSessions();
 
     public Translation(SourceFiles files, Map<String, String> environment) {
         this.files = files;
@@ -34,6 +35,10 @@ public final class Translation {
 
     public Map<String, String> environment() {
         return environment;
+    }
+
+    public SplitSessions sessions() {
+        return sessions;
     }
 
     /** The top level of the file, for all keys but {@code listeners} and {@code pools}. */
@@ -107,6 +112,7 @@ public final class Translation {
 
     /** Ends the import. Directives without an outcome are refused. */
     public ImportResult finish(List<Directive> directives) {
+        sessions.report(listeners, this);
         ImportReport report = outcomes.report(directives, !listeners.isEmpty());
         Mapping file = new Mapping();
         report.generalComments().forEach(file::comment);

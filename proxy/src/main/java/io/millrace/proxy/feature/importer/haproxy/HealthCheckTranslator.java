@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,7 +18,7 @@ final class HealthCheckTranslator {
 
     private static final String KINDS =
             "option (httpchk|smtpchk|ssl-hello-chk|(tcp|mysql|pgsql|redis|ldap|external)-check)";
-    private static final List<String> SHARED_OPTIONS = List.of("check", "inter", "rise", "fall", "addr", "check-ssl");
+    private static final List<String> SHARED_OPTIONS = List.of("check", "inter", "rise", "fall");
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
 
     private final HaproxyModel model;
@@ -26,14 +27,22 @@ final class HealthCheckTranslator {
     private final List<ServerLine> servers;
     private final Mapping pool;
     private final Mapping check = Mapping.of("type", "tcp");
+    private final int listenerPort;
+    private @Nullable CheckTransport transport;
 
     HealthCheckTranslator(
-            HaproxyModel model, PoolTranslator pools, ProxySection backend, List<ServerLine> servers, Mapping pool) {
+            HaproxyModel model,
+            PoolTranslator pools,
+            ProxySection backend,
+            List<ServerLine> servers,
+            Mapping pool,
+            int listenerPort) {
         this.model = model;
         this.pools = pools;
         this.backend = backend;
         this.servers = servers;
         this.pool = pool;
+        this.listenerPort = listenerPort;
     }
 
     void write() {
@@ -46,7 +55,7 @@ final class HealthCheckTranslator {
                 .findFirst()
                 .orElse(null);
         if (first != null) {
-            translate(first, backend, false);
+            translate(first, backend);
             for (ServerLine other : servers) {
                 if (!other.has("check")) {
                     model.out()
@@ -65,6 +74,12 @@ final class HealthCheckTranslator {
         }
     }
 
+    /** The endpoint's {@code check-port}, once the check is written; null if it needs none. */
+    @Nullable
+    Integer checkPort(ServerLine server) {
+        return transport == null ? null : transport.checkPort(server);
+    }
+
     private void track(ServerLine tracking) {
         String[] names = tracking.option("track").split("/", 2);
         ProxySection other = model.backends().getOrDefault(names[0], backend);
@@ -75,84 +90,48 @@ final class HealthCheckTranslator {
         if (tracked == null) {
             model.out().refused(tracking.line(), "the tracked server has no check; write a health-check for this pool");
         } else {
-            translate(tracked, other, true);
+            translate(tracked, other);
             model.out()
                     .differs(
                             tracking.line(), pool, "each endpoint gets a check like the tracked server's, on its port");
         }
     }
 
-    private void translate(ServerLine server, ProxySection owner, boolean tracked) {
+    private void translate(ServerLine server, ProxySection owner) {
         Directive kind = owner.matching(KINDS).stream()
                 .filter(line -> owner.has(line.name()))
                 .reduce((one, last) -> last)
                 .orElse(null);
         try {
-            // With port or addr, HAProxy's check does not take over the server's TLS and PROXY protocol.
-            boolean inherits = !server.has("port") && !server.has("addr");
-            boolean tls = server.has("check-ssl") || (server.has("ssl") && inherits && !server.has("no-check-ssl"));
-            boolean onePort = tracked
-                    || servers.stream().allMatch(other -> other.option("port").equals(server.option("port")));
-            int port = server.has("port")
-                    ? Words.number(server.option("port"))
-                    : server.address().portNumber();
-            if (onePort
-                    && port > 0
-                    && (tracked || server.has("port"))
-                    && servers.stream().anyMatch(other -> other.address().portNumber() != port)) {
-                check.put("port", port);
-            }
-            if (server.has("addr")
-                    && !server.option("addr").equals(server.address().host())) {
-                if (servers.size() > 1
-                        && servers.stream()
-                                .anyMatch(other -> !other.option("addr").equals(server.option("addr")))) {
-                    throw new Untranslatable("a pool's check has one address or the endpoints' own; remove addr");
-                }
-                check.put("address", server.option("addr").replaceFirst("^localhost$", "127.0.0.1"));
-            }
-            String family = kind == null ? "" : kind.name().equals("option httpchk") ? "http-check .*" : "tcp-check .*";
+            String family = switch (kind == null ? "" : kind.name()) {
+                case "option httpchk" -> "http-check .*";
+                case "option tcp-check" -> "tcp-check .*";
+                default -> "";
+            };
             List<Directive> rules = firstConnection(owner.matching(family).stream()
                     .filter(ProxySection::isCheckRule)
                     .toList());
-            for (Directive connect : rules) {
-                if (connect.name().endsWith("connect")) {
-                    String own = Words.after(connect.args(), "port");
-                    check.put("port", own == null ? check.get("port") : Integer.valueOf(Words.number(own)));
-                    tls = connect.args().contains("ssl")
-                            || (tls && connect.args().contains("default"));
-                }
-            }
-            probe(kind, rules, owner, tls);
-            if (!String.valueOf(check.get("type")).matches("tcp|http|command")) {
-                boolean hello = kind != null && kind.name().equals("option ssl-hello-chk");
-                boolean inherited = inherits && server.has("ssl") && !check.has("port");
-                check.putAll(
-                                inherited
-                                        ? new Mapping()
-                                        : hello
-                                                ? Mapping.of("verify", false)
-                                                : PoolSettings.trust(server, "ca-file", "check-sni", model))
-                        .put(
-                                "server-name",
-                                server.options()
-                                        .getOrDefault(
-                                                "check-sni",
-                                                inherited
-                                                        ? null
-                                                        : server.options().get("verifyhost")));
-            }
-            if (!inherits
-                    && !check.has("command")
-                    && pool.has("proxy-protocol")
-                    && (server.has("check-send-proxy") == check.has("port"))) {
-                check.put("proxy-protocol", server.has("check-send-proxy") ? pool.get("proxy-protocol") : "off");
-            }
+            Directive connect = rules.stream()
+                    .filter(rule -> rule.name().endsWith("connect"))
+                    .findFirst()
+                    .orElse(null);
+            CheckTransport connection = new CheckTransport(model, pool, check, server, connect, ownPorts());
+            connection.writeDestination();
+            probe(kind, rules, owner, connection.usesTls());
+            connection.writeProtocols(kind != null && kind.name().equals("option ssl-hello-chk"));
             timing(server, owner);
             pool.put("health-check", check);
+            transport = connection;
         } catch (Untranslatable e) {
             model.out().refused(kind == null ? server.line() : kind, e.whatToDo());
         }
+    }
+
+    private Map<ServerLine, Integer> ownPorts() {
+        Map<ServerLine, Integer> ports = new LinkedHashMap<>();
+        servers.forEach(
+                server -> ports.put(server, server.addressFor(listenerPort).portNumber()));
+        return ports;
     }
 
     private List<Directive> firstConnection(List<Directive> rules) {

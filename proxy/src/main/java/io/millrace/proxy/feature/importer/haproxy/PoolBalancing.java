@@ -38,7 +38,11 @@ final class PoolBalancing {
             model.setting(
                     backend,
                     "appsession",
-                    line -> table(line, Mapping.of("cookie", line.arg(0)), Words.after(line.args(), "timeout")));
+                    line -> table(
+                            line,
+                            backend.name(),
+                            Mapping.of("cookie", line.arg(0)),
+                            Words.after(line.args(), "timeout")));
         }
         for (Directive line : backend.matching("stick .*")) {
             try {
@@ -78,6 +82,7 @@ final class PoolBalancing {
                     .put("on", on)
                     .put("bounded-load", bounded ? factor.charAt(0) + "." + factor.substring(1) : "off");
             out.differs(line, pool, "the hash function differs, so keys move to other endpoints once");
+            out.sessions().hashed(line, pool);
         }
     }
 
@@ -97,6 +102,7 @@ final class PoolBalancing {
         if (servers.stream().anyMatch(server -> server.cookie() == null && !server.has("backup"))) {
             out.needsAction(
                     line, pool, "servers without a plain cookie value get signed ones; give all nodes one secret-file");
+            out.sessions().stored(line, List.of(backend, line), pool);
         }
         if (servers.stream().anyMatch(server -> server.has("backup") && server.has("cookie"))) {
             out.needsAction(
@@ -162,19 +168,24 @@ final class PoolBalancing {
                     "every client sticks by " + (on instanceof String ? "its address" : "this key")
                             + ", in a table of this pool");
         }
-        Directive table = model.table(backend, Objects.requireNonNullElse(Words.after(line.args(), "table"), ""))
-                .last("stick-table");
+        String name = Objects.requireNonNullElse(Words.after(line.args(), "table"), "");
+        Directive table = model.table(backend, name).last("stick-table");
         if (http || on instanceof String) {
-            table(line, on, table == null ? null : Words.after(table.args(), "expire"));
+            table(
+                    line,
+                    name.isEmpty() ? backend.name() : name,
+                    on,
+                    table == null ? null : Words.after(table.args(), "expire"));
         }
     }
 
-    private void table(Directive line, Object on, @Nullable String expiry) {
+    private void table(Directive line, String name, Object on, @Nullable String expiry) {
         Duration longest = Duration.ofDays(30);
         Duration idle = expiry == null ? longest : Words.between(Duration.ofSeconds(1), Words.time(expiry), longest);
         Mapping affinity = Mapping.of("table", Mapping.of("on", on).put("idle", idle));
         if (!pool.has("affinity")) {
             pool.put("affinity", affinity);
+            out.sessions().stored(line, name, pool);
         } else if (!affinity.equals(pool.get("affinity"))) {
             out.differs(line, pool, "left out, because a pool has one kind of sticky session");
         }

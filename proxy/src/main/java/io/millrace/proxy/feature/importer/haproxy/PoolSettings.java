@@ -64,9 +64,10 @@ final class PoolSettings {
         if (http) {
             ConnectionReuse.write(backend, servers, clients, pool, out);
         }
-        new HealthCheckTranslator(model, pools, backend, servers, pool).write();
+        HealthCheckTranslator check = new HealthCheckTranslator(model, pools, backend, servers, pool, port);
+        check.write();
         model.guard(first.line(), this::failover);
-        endpoints(port, single);
+        endpoints(port, single, check);
         model.setting(backend, "http-send-name-header", line -> {
             if (line.arg(0).equalsIgnoreCase("Host")) {
                 throw new Untranslatable("backends would get the client's Host; set it with rewrite.host");
@@ -114,8 +115,7 @@ final class PoolSettings {
         if (http && (h2 || (server.has("ssl") && !server.option("alpn").contains("h2")))) {
             keys.put("upstream-protocol", h2 ? "h2" : "h1");
         }
-        boolean v2 = server.options().keySet().stream().anyMatch(option -> option.startsWith("send-proxy-v2"));
-        keys.put("proxy-protocol", v2 ? "v2" : server.has("send-proxy") ? "v1" : null);
+        keys.put("proxy-protocol", server.proxyProtocol());
         Directive source = backend.last("source");
         String spoofed = server.has("source") || source == null
                 ? server.options().get("usesrc")
@@ -153,7 +153,7 @@ final class PoolSettings {
 
     private Mapping tls(ServerLine server, boolean http) {
         TlsOptions.check(server.options(), "server", server.line(), model);
-        Mapping tls = trust(server, "ca", "sni", model);
+        Mapping tls = trust(server, "ca", server.has("sni"), model);
         String sni = server.option("sni");
         String name = sni.matches("str\\([\\w.-]+\\)") ? sni.substring(4, sni.length() - 1) : null;
         tls.put("server-name", server.options().getOrDefault("verifyhost", name));
@@ -189,7 +189,7 @@ final class PoolSettings {
     }
 
     /** How a pool or its check verifies a server. HAProxy verifies only a name that it is given. */
-    static Mapping trust(ServerLine server, String caKey, String sniOption, HaproxyModel model) {
+    static Mapping trust(ServerLine server, String caKey, boolean hasSni, HaproxyModel model) {
         if (server.options()
                 .getOrDefault("verify", model.global().value("ssl-server-verify"))
                 .equals("none")) {
@@ -201,7 +201,7 @@ final class PoolSettings {
                         ca.equals("@system-ca")
                                 ? null
                                 : LineOptions.file(ca, model.global().value("ca-base")))
-                .put("verify-name", (server.has("verifyhost") || server.has(sniOption)) ? null : false);
+                .put("verify-name", (server.has("verifyhost") || hasSni) ? null : false);
     }
 
     /** A pool has one fixed limit. The lowest keeps every server within its own. */
@@ -270,7 +270,7 @@ final class PoolSettings {
     }
 
     /** Only the first live backup serves, so each gets a tier of its own, unless allbackups is set. */
-    private void endpoints(int port, boolean single) {
+    private void endpoints(int port, boolean single, HealthCheckTranslator check) {
         if (servers.get(0).isSrv()) {
             pool.child("discovery").put("srv", servers.get(0).address().host());
             return;
@@ -284,14 +284,14 @@ final class PoolSettings {
                 if (!seen.add(Words.lower(address).replaceFirst("^localhost:", "127.0.0.1:"))) {
                     out.differs(server.line(), pool, "left out, because an earlier server has the same address");
                 } else if (!server.has("backup") || single) {
-                    primary.add(endpoint(server, address, single));
+                    primary.add(endpoint(server, address, single, check));
                 } else {
                     boolean oneZone =
                             backend.has("option allbackups") || model.spares().containsKey(backend);
                     if (backups.isEmpty() || (!oneZone && backups.size() < MAX_TIER)) {
                         backups.add(new ArrayList<>());
                     }
-                    backups.get(backups.size() - 1).add(endpoint(server, address, false));
+                    backups.get(backups.size() - 1).add(endpoint(server, address, false, check));
                 }
             });
         }
@@ -312,21 +312,14 @@ final class PoolSettings {
         }
     }
 
-    private Object endpoint(ServerLine server, String address, boolean single) {
+    private Object endpoint(ServerLine server, String address, boolean single, HealthCheckTranslator check) {
         int weight = server.has("weight") && !single
                 ? Math.min(256, Words.number(server.option("weight").replaceFirst("%$", "")))
                 : 1;
-        boolean ownPort = pool.get("health-check") instanceof Mapping check
-                && !check.has("port")
-                && !check.has("command")
-                && server.has("port");
-        int checkPort = ownPort ? Words.number(server.option("port")) : 0;
         Mapping endpoint = Mapping.of("address", address)
                 .put("weight", weight == 1 ? null : weight)
                 .put("state", server.has("disabled") ? "maintenance" : null)
-                .put(
-                        "check-port",
-                        checkPort == 0 || checkPort == server.address().portNumber() ? null : checkPort);
+                .put("check-port", check.checkPort(server));
         if (pool.get("affinity") instanceof Mapping affinity && affinity.has("cookie") && server.cookie() != null) {
             endpoint.put("cookie", server.cookie())
                     .put("resolve", server.address().isHostName() ? "first" : null);

@@ -68,6 +68,13 @@ record ServerLine(Directive line, String name, HaproxyAddress address, Map<Strin
         return options.getOrDefault(option, "");
     }
 
+    /** The version of the PROXY header on its traffic; null for none. */
+    @Nullable
+    String proxyProtocol() {
+        boolean v2 = options.keySet().stream().anyMatch(option -> option.startsWith("send-proxy-v2"));
+        return v2 ? "v2" : has("send-proxy") ? "v1" : null;
+    }
+
     boolean isSrv() {
         return address.host().startsWith("_");
     }

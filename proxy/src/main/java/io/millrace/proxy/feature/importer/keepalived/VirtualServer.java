@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class VirtualServer {
 
+    private static final String FTP_PORT = "21";
+
     private final Directive server;
     private final Translation out;
     private final KeepalivedBlock block;
@@ -131,6 +133,14 @@ final class VirtualServer {
                                     + " through the node"
                                     + (obstacle == null ? "" : "; forwarding: direct " + obstacle));
         }
+        if (protocol.equals("tcp")
+                && addresses.stream().anyMatch(each -> each.arg(1).equals(FTP_PORT))) {
+            out.needsAction(
+                    server,
+                    listener,
+                    "LVS also sends FTP's data ports (20, and those from 1024) to this service; add listeners for"
+                            + " the passive ports, and keep a client on one server with balance: first-available");
+        }
         persistence(pool);
         RealServerChecks.translate(server, block, isNat ? null : port, pool, out);
         Mapping failover = pool.put("ejection", "off").child("failover").put("slow-start", Duration.ZERO);
@@ -170,6 +180,10 @@ final class VirtualServer {
                     Objects.requireNonNullElse(block.last("lb_algo", "lvs_sched"), server),
                     pool,
                     "a weighted hash of the client's address and port replaces the scheduler");
+        }
+        // mh hashes the real servers' ports too, as Millrace does.
+        if (scheduler.equals("sh") && server.children("sh-port").isEmpty()) {
+            out.sessions().hashed(server, pool);
         }
         block.differ("[sm]h-port|[sm]h-fallback|flag-[123]", pool, "the hash is on the address, with fallback");
     }

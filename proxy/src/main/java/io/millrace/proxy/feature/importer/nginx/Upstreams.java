@@ -110,6 +110,9 @@ final class Upstreams {
             Mapping timeouts = Mapping.of("connect", connect).put("connect-budget", connect);
             pool.put("timeouts", settings.get("timeouts") instanceof Mapping more ? timeouts.putAll(more) : timeouts);
             pools.put(key, pool);
+            if (upstream != null) {
+                noteSessions(upstream, pool);
+            }
         } else if (!connect.equals(pool.child("timeouts").get("connect"))) {
             out.differs(
                     Objects.requireNonNullElse(connectTimeout, pass),
@@ -117,6 +120,17 @@ final class Upstreams {
                     "the pool has one connect timeout, that of its first route");
         }
         return pool;
+    }
+
+    /** A consistent hash includes the servers' ports, as Millrace's does. */
+    private void noteSessions(Directive upstream, Mapping pool) {
+        for (Directive method : upstream.children()) {
+            if (method.name().matches("(?:ip_)?hash") && !method.args().contains("consistent")) {
+                out.sessions().hashed(method, pool);
+            } else if (method.name().equals("sticky") && pool.has("affinity")) {
+                out.sessions().stored(method, upstream, pool);
+            }
+        }
     }
 
     /** Keeps clients from sharing a connection if the upstream allows it only one request. */
