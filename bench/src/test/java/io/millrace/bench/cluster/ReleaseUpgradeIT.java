@@ -50,11 +50,15 @@ final class ReleaseUpgradeIT {
 
     private static final Map<String, String> CACHE_CONTROL = Map.of(
             "/cached/page",
+            "public, max-age=600",
+            "/cached/me",
+            "max-age=600",
+            "/former/me",
             "max-age=600",
             "/cached/later",
             "max-age=600",
             "/former/page",
-            "max-age=600",
+            "s-maxage=600",
             "/cached/download",
             "public, max-age=0",
             "/cached/account",
@@ -137,6 +141,11 @@ final class ReleaseUpgradeIT {
         String token = "Authorization: Bearer " + issuer.token("id", "api");
         assertThat(List.of(get("/limited"), get("/former/page"), get("/api/", token)))
                 .allMatch(response -> response.startsWith("HTTP/1.1 200"));
+        List<String> personal = List.of("/cached/me", "/former/me");
+        for (String path : personal) {
+            get(path, "Cookie: session=alice");
+            assertThat(get(path)).as("the release gives it to anybody").contains("millrace; hit");
+        }
         Path file = directory.resolve("lb.yaml");
         Files.writeString(file, Files.readString(file).replaceAll(".*former.*\n", ""));
         post("/reload", "{}");
@@ -152,6 +161,7 @@ final class ReleaseUpgradeIT {
                 .as("with the keys and endpoints that only the release has read")
                 .endsWith("content of /api/");
         assertThat(get("/former/page")).contains("millrace; hit").endsWith("content of /former/page");
+        assertThat(personal).allSatisfy(path -> assertThat(get(path)).contains("millrace; fwd=uri-miss"));
     }
 
     @Test

@@ -182,7 +182,7 @@ class UndoReloadIT {
     @Tag("config")
     void failuresBehindTheCacheAndNewRefusalsAreReverted(String cause) throws Exception {
         one.script(BackendScript.http(
-                request -> "HTTP/1.1 200 OK\r\nCache-Control: max-age=1\r\nContent-Length: 3\r\n\r\none"));
+                request -> "HTTP/1.1 200 OK\r\nCache-Control: public, max-age=1\r\nContent-Length: 3\r\n\r\none"));
         String action = "pool: files, cache: on }";
         String cached = text.replace("pool: files }", action);
         node = AdminNode.start(directory, cached);

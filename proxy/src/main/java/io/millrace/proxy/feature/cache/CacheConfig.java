@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param defaultTtl null if responses without a lifetime are not cached
  * @param statusTtls the first that has a status takes the place of {@code defaultTtl}
  * @param maxTtl also limits a stated lifetime, counted from the response's arrival; null for no limit
+ * @param staleIfError null if it is not set
  * @param bypass a request that meets any of these is neither looked up nor stored
  */
 @NullMarked
@@ -28,12 +29,14 @@ record CacheConfig(
         List<StatusTtl> statusTtls,
         @Nullable Duration maxTtl,
         Duration staleWhileRevalidate,
-        Duration staleIfError,
+        @Nullable Duration staleIfError,
         List<MatchConfig> bypass)
         implements PolicyConfig {
 
     static final CacheConfig OFF =
             new CacheConfig(true, null, List.of(), null, Duration.ZERO, Duration.ZERO, List.of());
+
+    private static final Duration WHILE_UNREACHABLE = Duration.ofHours(1);
 
     record StatusTtl(StatusRange statuses, Duration ttl) {}
 
@@ -62,7 +65,12 @@ record CacheConfig(
     }
 
     long ifErrorNanos(Freshness response) {
-        return nanos(response.ifError(), staleIfError);
+        return nanos(response.ifError(), Objects.requireNonNullElse(staleIfError, Duration.ZERO));
+    }
+
+    /** A cache that is disconnected needs no permission to serve a stale response (RFC 9111 section 4.2.4). */
+    long ifUnreachableNanos(Freshness response) {
+        return nanos(response.ifError(), Objects.requireNonNullElse(staleIfError, WHILE_UNREACHABLE));
     }
 
     private static long nanos(long statedSeconds, Duration otherwise) {
@@ -80,7 +88,7 @@ record CacheConfig(
             return "cache: off";
         }
         return "cache: default-ttl " + (defaultTtl == null ? "none" : text(defaultTtl)) + ", stale-while-revalidate "
-                + text(staleWhileRevalidate) + ", stale-if-error " + text(staleIfError)
+                + text(staleWhileRevalidate) + (staleIfError == null ? "" : ", stale-if-error " + text(staleIfError))
                 + statusTtls.stream()
                         .map(each -> ", " + text(each.ttl()) + " for " + each.statuses())
                         .collect(Collectors.joining())

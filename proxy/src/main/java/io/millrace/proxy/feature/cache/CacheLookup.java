@@ -264,7 +264,7 @@ final class CacheLookup implements Interception.Handler {
 
     /** Offers a response that is not stored. Returns whether it is relayed; if not, {@link #onOwnResult} follows. */
     boolean tryRelay(Fetch fetch, ResponseHead head, BodyFraming framing) {
-        if (fill == null || (Fill.isError(head.status()) && fallback() != null)) {
+        if (fill == null || (Fill.isError(head.status()) && fallback(false) != null)) {
             return false;
         }
         leaveFill();
@@ -326,7 +326,8 @@ final class CacheLookup implements Interception.Handler {
         int status = result instanceof FillEvent.Unshared unshared ? unshared.backendStatus() : 0;
         boolean failed = result == FillEvent.Delayed.OVERDUE
                 || (result instanceof FillEvent.Failed each && each.failure().side() != Side.DOWNSTREAM);
-        StoredResponse stale = failed || Fill.isError(status) ? fallback() : null;
+        boolean unreachable = result instanceof FillEvent.Failed each && each.failure() == Failure.UNAVAILABLE;
+        StoredResponse stale = failed || Fill.isError(status) ? fallback(unreachable) : null;
         return stale != null && tryServeFallback(stale, failed ? forwarded : forwarded(status));
     }
 
@@ -340,10 +341,14 @@ final class CacheLookup implements Interception.Handler {
     }
 
     /** It is looked up again, so that a purge since the first lookup counts. */
-    private @Nullable StoredResponse fallback() {
+    private @Nullable StoredResponse fallback(boolean unreachable) {
         long nowNanos = client.worker().nowNanos();
         StoredResponse stored = select(store.variants(request.url(), nowNanos));
-        return stored != null && stored.coversError(config, nowNanos) ? stored : null;
+        boolean covers = stored != null
+                && (unreachable
+                        ? stored.coversUnreachable(config, request, nowNanos)
+                        : stored.coversError(config, nowNanos));
+        return covers ? stored : null;
     }
 
     // ---- the response

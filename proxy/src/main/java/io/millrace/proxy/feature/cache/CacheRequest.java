@@ -11,6 +11,7 @@ import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.HeaderFamilies;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -23,10 +24,12 @@ import org.jspecify.annotations.Nullable;
  * What the cache needs to know of a request, as the backend would get it.
  *
  * @param url its host and target as they were received, without the scheme
+ * @param identifying a bit for each cookie and unknown header, by its number; the last bit stands for all later ones
  * @param cookiePrefix what affinity took off the session cookie: two endpoints may give their users the same value
  */
 @NullMarked
-record CacheRequest(String url, Variant.Scope scope, Identity identity, Directives control, String cookiePrefix) {
+record CacheRequest(
+        String url, Variant.Scope scope, Identity identity, long identifying, Directives control, String cookiePrefix) {
 
     /** What the backend may know about the user. */
     enum Identity {
@@ -47,6 +50,8 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
     }
 
     static final HeaderName CACHE_CONTROL = HeaderName.of("Cache-Control");
+
+    private static final int LAST_BIT = Long.SIZE - 1;
 
     private static final HeaderName COOKIE = HeaderName.of("Cookie");
     private static final HeaderName X_FORWARDED = HeaderName.of("X-Forwarded-");
@@ -79,7 +84,7 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
         TlsFacts tls = request.client().tlsOrNull();
         boolean authenticated = request.authenticated() || (tls != null && tls.verified());
         boolean cookie = false;
-        boolean unknown = false;
+        long identifying = 0;
         String forwarding = rewrites(head);
         for (int field = 0; field < head.fieldCount(); field++) {
             if (head.dropped(field)) {
@@ -90,9 +95,10 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
                 continue;
             }
             // What an edit adds is no client's credential, unless it is made of a client's header.
-            unknown = unknown
-                    || (CredentialHeaders.mayIdentify(head, field)
-                            && (field < request.head().fieldCount() || isAny(route.derivedHeaders, head, field)));
+            if (CredentialHeaders.mayIdentify(head, field)
+                    && (field < request.head().fieldCount() || isAny(route.derivedHeaders, head, field))) {
+                identifying |= bit(field);
+            }
             switch (head.kind(field)) {
                 case AUTHORIZATION -> authenticated = true;
                 case CLIENT_CERT, X_SSL_CLIENT_DN, X_SSL_CLIENT_SERIAL, X_SSL_CLIENT_SHA256 ->
@@ -105,7 +111,10 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
                             ? FORWARDED_ADDRESS.matcher(line(head, field)).replaceAll("")
                             : "";
                 case OTHER -> {
-                    cookie |= COOKIE.matches(head, field);
+                    if (COOKIE.matches(head, field)) {
+                        cookie = true;
+                        identifying |= bit(field);
+                    }
                     authenticated |= isAny(CREDENTIALS, head, field);
                     if (X_FORWARDED.isPrefixOf(head, field) || isAny(FORWARDING, head, field)) {
                         forwarding += line(head, field);
@@ -117,9 +126,14 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
         return new CacheRequest(
                 url(head),
                 new Variant.Scope(route.id, pool.name(), request.client().secure(), forwarding),
-                identity(authenticated, cookie, unknown, head),
+                identity(authenticated, cookie, identifying != 0, head),
+                identifying,
                 Directives.parse(head.list(CACHE_CONTROL)),
                 cookiePrefix);
+    }
+
+    private static long bit(int field) {
+        return 1L << Math.min(field, LAST_BIT);
     }
 
     private static Identity identity(boolean authenticated, boolean cookie, boolean unknownHeader, RequestHead head) {
@@ -208,9 +222,9 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
     }
 
     /**
-     * Whether a response may be stored from this request, or served to it. Unless it is anonymous the page may be a
-     * personal one, so that takes a lifetime from the backend; with credentials also "public". "public" alone says too
-     * little: frameworks send it with max-age=0 for any file, and rely on seeing each request.
+     * Whether a stored response may be served to this request. Unless it is anonymous the page may be a personal one,
+     * so that takes a lifetime from the backend; with credentials also "public". "public" alone says too little:
+     * frameworks send it with max-age=0 for any file, and rely on seeing each request.
      */
     boolean shares(Freshness response) {
         return switch (identity) {
@@ -218,6 +232,24 @@ record CacheRequest(String url, Variant.Scope scope, Identity identity, Directiv
             case URL_PARAMETER, UNKNOWN_HEADER, COOKIE -> response.lifetime() > 0;
             case AUTHENTICATED -> response.lifetime() > 0 && response.isPublic();
         };
+    }
+
+    /**
+     * Whether a response to this request may be for its user alone, although it {@link #shares} it. Backends state a
+     * lifetime for the user's browser too. A credential in the URL is part of the key, and so keeps users apart.
+     */
+    boolean isPersonal(RequestHead sent, HeaderLines response, List<HeaderName> vary) {
+        return identifying != 0 && !Freshness.addressesSharedCaches(response) && !isCoveredBy(vary, sent);
+    }
+
+    private boolean isCoveredBy(List<HeaderName> vary, RequestHead sent) {
+        long varied = 0;
+        for (int field = 0; field < Math.min(sent.fieldCount(), LAST_BIT); field++) {
+            for (HeaderName name : vary) {
+                varied |= name.matchesAlias(sent, field) ? bit(field) : 0;
+            }
+        }
+        return (identifying & ~varied) == 0;
     }
 
     /** Whether its own directives accept a response of this age, and with this much of its lifetime left. */

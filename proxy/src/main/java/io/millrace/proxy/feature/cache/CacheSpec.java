@@ -59,11 +59,11 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
             "0s",
             "How long an expired response is served while it is refreshed, unless it says otherwise");
 
-    private static final Key<Duration> IF_ERROR = Key.withDefault(
+    private static final Key<Duration> IF_ERROR = Key.optional(
             "stale-if-error",
             Scalars.duration("0s", "365d"),
-            "1h",
-            "How long an expired response is served while the backend fails, unless it says otherwise");
+            "1h, and only while no endpoint can be reached",
+            "How long an expired response is served while the backend fails or hangs, unless it says otherwise");
 
     private static final Key<List<Located<Values>>> BYPASS = PolicyConditions.key(
             "bypass", "Requests that are neither served from the cache nor stored. A route adds to its listener's");

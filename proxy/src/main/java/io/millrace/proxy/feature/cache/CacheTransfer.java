@@ -31,8 +31,11 @@ final class CacheTransfer {
     /** It comes early if the time is over. */
     static final byte END = 'E';
 
-    /** A head of version 1, from 0.3.0, ends before this number. Version 2, from 0.4.0, has the layout of 3. */
-    private static final byte HEAD_VERSION = 3;
+    /**
+     * It also names the rules by which the response was stored. A head of version 1, from 0.3.0, ends before this number.
+     * Versions 2 and 3, from 0.4.0 and 0.5.0, have the layout of 4, and those releases read a higher version as their own.
+     */
+    private static final byte HEAD_VERSION = 4;
 
     /** A response without its body. Its block may gain fields at the end. */
     record EntryHead(
@@ -88,11 +91,15 @@ final class CacheTransfer {
     }
 
     /**
-     * Older versions took requests with some credentials for anonymous, so a response without a lifetime from the backend
-     * may be one user's. Version 1 also overlooks some headers that restrict a response.
+     * Older versions stored any user's response that had a lifetime, and its Vary need not name that user's credential.
+     * Without a lifetime, only version 3 is known to have stored for anonymous requests alone. Version 1 also overlooks
+     * some headers that restrict a response.
      */
     private static boolean isSafeFromOlderVersion(int version, HeaderLines headers, Freshness sent) {
-        return sent.lifetime() > 0 && (version >= 2 || agreesWithHeaders(headers, sent));
+        if (sent.lifetime() <= 0) {
+            return version == 3;
+        }
+        return Freshness.addressesSharedCaches(headers) && (version >= 2 || agreesWithHeaders(headers, sent));
     }
 
     private static boolean agreesWithHeaders(HeaderLines headers, Freshness sent) {

@@ -118,7 +118,10 @@ final class FillStorage {
                 && bounded(head)
                 && updated.headers.length <= MAX_HEADER_BYTES
                 && headers.lines().size() <= MAX_HEADERS;
-        if (!stored) {
+        if (variant == null && varyIfStorable(confirmed.status, headers, freshness) != null) {
+            // The new headers may be one user's, but the old response is still the current one.
+            store.fills.markUnshared(request, clock.getAsLong());
+        } else if (!stored) {
             onUnshared(304);
         }
         return new Arrived(updated, 304, headers.value("Age"), stored);
@@ -238,10 +241,8 @@ final class FillStorage {
 
     /** The requests that the response is stored for; null if it must not be stored. */
     private @Nullable Variant storedVariant(RequestHead sent, int status, HeaderLines headers, Freshness freshness) {
-        List<HeaderName> vary = Variant.parseVary(headers.list("Vary"));
-        if (vary == null
-                || !request.shares(freshness)
-                || !StoredResponse.storable(status, headers, freshness, config)) {
+        List<HeaderName> vary = varyIfStorable(status, headers, freshness);
+        if (vary == null || request.isPersonal(sent, headers, vary)) {
             return null;
         }
         if (config.lifetimeNanos(status, freshness) == 0) {
@@ -249,6 +250,13 @@ final class FillStorage {
             store.fills.markUnshared(request, clock.getAsLong());
         }
         return Variant.of(request, vary, sent);
+    }
+
+    /** The names in Vary; null if the headers allow no stored response that this request could get. */
+    private @Nullable List<HeaderName> varyIfStorable(int status, HeaderLines headers, Freshness freshness) {
+        return request.shares(freshness) && StoredResponse.storable(status, headers, freshness, config)
+                ? Variant.parseVary(headers.list("Vary"))
+                : null;
     }
 
     void close() {

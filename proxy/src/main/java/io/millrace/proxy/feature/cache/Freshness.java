@@ -48,6 +48,12 @@ record Freshness(
                 limit(headers, now));
     }
 
+    /** Whether the backend has meant the lifetime for shared caches too, and not just for the user's browser. */
+    static boolean addressesSharedCaches(HeaderLines headers) {
+        Directives control = Directives.parse(headers.list("Cache-Control"));
+        return control.has("public") || control.seconds("s-maxage") > 0;
+    }
+
     /** Applications written for nginx state a lifetime in seconds, or its end after "@". It only shortens ours. */
     static long limit(HeaderLines headers, Instant now) {
         long limit = Directives.MAX_SECONDS;

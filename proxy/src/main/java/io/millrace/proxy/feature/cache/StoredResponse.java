@@ -74,7 +74,7 @@ final class StoredResponse {
                 || (byDefault && freshness.isPublic());
         long usableNanos = config.lifetimeNanos(status, freshness)
                 + config.whileRevalidateNanos(freshness)
-                + config.ifErrorNanos(freshness);
+                + config.ifUnreachableNanos(freshness);
         return permitted && (usableNanos > 0 || headers.has("ETag") || headers.has("Last-Modified"));
     }
 
@@ -91,9 +91,19 @@ final class StoredResponse {
         return failing && nowNanos - failingUntilNanos < 0;
     }
 
-    /** Whether it may take the place of an error. */
+    /** Whether stale-if-error lets it take the place of an error. */
     boolean coversError(CacheConfig config, long nowNanos) {
-        return status < 500 && leftNanos(config, nowNanos) + config.ifErrorNanos(freshness) > 0;
+        long ifErrorNanos = config.ifErrorNanos(freshness);
+        return status < 500 && ifErrorNanos > 0 && leftNanos(config, nowNanos) + ifErrorNanos > 0;
+    }
+
+    /** Whether it may be served while no endpoint can be reached. Only stale-if-error overrules the client's directives. */
+    boolean coversUnreachable(CacheConfig config, CacheRequest request, long nowNanos) {
+        long leftNanos = leftNanos(config, nowNanos);
+        return coversError(config, nowNanos)
+                || (status < 500
+                        && leftNanos + config.ifUnreachableNanos(freshness) > 0
+                        && request.accepts(ageNanos(nowNanos), leftNanos));
     }
 
     /** What it takes of the cache's size besides its body. Heap counts twice, because the collector needs room too. */

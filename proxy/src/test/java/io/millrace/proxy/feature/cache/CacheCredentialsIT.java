@@ -49,6 +49,8 @@ final class CacheCredentialsIT {
                 }
             }
             site.respond("file", CachedSite.FRESH);
+            assertThat(hitsWhenRepeated(site, "/signed?sig=1")).isTrue();
+            site.respond("file", CachedSite.PUBLIC);
             assertThat(hitsWhenRepeated(site, "/declared?sig=1", "Sesame: 1")).isTrue();
         }
     }

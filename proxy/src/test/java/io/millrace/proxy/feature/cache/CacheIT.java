@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.cache;
 
 import static io.millrace.proxy.feature.cache.CachedSite.EXPIRED;
 import static io.millrace.proxy.feature.cache.CachedSite.FRESH;
+import static io.millrace.proxy.feature.cache.CachedSite.PUBLIC;
 import static io.millrace.proxy.feature.cache.CachedSite.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -79,7 +80,7 @@ final class CacheIT {
     @ParameterizedTest
     @EnumSource(EachVersion.class)
     void servesAHitWithTheEditsOfItsOwnRequest(EachVersion version) throws IOException {
-        site.respond("one", FRESH);
+        site.respond("one", PUBLIC);
         assertThat(version.get(site.node, path, "x-who", "first").headers().get("cache-status"))
                 .matches("millrace; fwd=uri-miss; fwd-status=200; ttl=\\d+; stored");
         EachVersion.Reply hit = version.get(site.node, path, "x-who", "second");
@@ -100,7 +101,7 @@ final class CacheIT {
             /ttl   | Cookie: user=1    | X-None: 1                                  |                   | false
             /ttl   |                   | X-None: 1                                  | Cookie: user=1    | false
             /plain | Cookie: user=1    | X-None: 1                                  | Cookie: user=2    | true
-            ''     | Cookie: user=1    | Cache-Control: max-age=60                  |                   | true
+            ''     | Cookie: user=1    | Cache-Control: max-age=60                  |                   | false
             /ttl   |                   | Cache-Control: private; max-age=0          |                   | false
             /ttl   |                   | Cache-Control: no-store;                   |                   | false
             /ttl   |                   | X-Accel-Expires: 0                         |                   | false
@@ -124,9 +125,9 @@ final class CacheIT {
             ''     | A-B: 1~A.B: 2     | Cache-Control: max-age=60~Vary: A-B        | A-B: 1            | false
             ''     |                   | Cache-Control: max-age=60~Vary: *          |                   | false
             ''     |                   | Cache-Control: max-age=60~Vary: X-Forwarded-For |              | false
-            /lang  | X-Who: de~X-Lang: fr | Cache-Control: max-age=60~Vary: X-Lang  | X-Who: fr~X-Lang: fr | false
-            /lang  | X-Who: de~X-Lang: fr | Cache-Control: max-age=60~Vary: X-Lang  | X-Who: de         | true
-            ''     | X-Forwarded-Other: x  | Cache-Control: max-age=60              |                   | false
+            /lang  | X-Who: de~X-Lang: fr | Cache-Control: s-maxage=60~Vary: X-Lang  | X-Who: fr~X-Lang: fr | false
+            /lang  | X-Who: de~X-Lang: fr | Cache-Control: s-maxage=60~Vary: X-Lang  | X-Who: de         | true
+            ''     | X-Forwarded-Other: x  | Cache-Control: s-maxage=60             |                   | false
             ''     | X-Forwarded-Scheme: x | Cache-Control: max-age=60              |                   | true
             ''     | X-Original-URL: /x | Cache-Control: max-age=60                 |                   | true
             """)

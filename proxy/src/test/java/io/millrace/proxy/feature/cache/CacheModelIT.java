@@ -71,7 +71,7 @@ final class CacheModelIT {
     private static String config(List<ModelRun> runs, String backend) {
         List<String> routes = runs.stream()
                 .map(run -> "{ match: { path: /%d }, pool: p%d, cache: %s }"
-                        .formatted(run.seed, run.seed, run.page.defaultTtl() ? "{ default-ttl: 10m }" : "on"))
+                        .formatted(run.seed, run.seed, run.page.cache()))
                 .toList();
         List<String> pools = runs.stream()
                 .map(run -> "{ name: p%d, endpoints: [ \"%s\" ] }".formatted(run.seed, backend))

@@ -71,7 +71,7 @@ class CacheOperationsIT {
         return """
                 node: { name: %s, workers: 1, transport: %s, state-dir: state }
                 %s
-                listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: app, cache: on, access-log: off } ]
+                listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: app, cache: { stale-if-error: 1h }, access-log: off } ]
                 pools: [ { name: app, zones: [ { name: a, endpoints: [ "%s" ] } ] } ]
                 """.formatted(name, TestTransport.name(), sections, backend.address());
     }
@@ -141,7 +141,7 @@ class CacheOperationsIT {
                 .contains("millrace_cache_pool_served_total{pool=\"app\"} 2")
                 .contains("millrace_cache_pool_stale_on_error_total{pool=\"app\"} 1");
 
-        node.edit(config("n0", "admin: { bind: 127.0.0.1:0 }").replace("cache: on", "cache: off"));
+        node.edit(config("n0", "admin: { bind: 127.0.0.1:0 }").replace("cache: { stale-if-error: 1h }", "cache: off"));
         node.change("/reload", "{}");
         assertThat(node.json("/status").has("cache")).isFalse();
         assertThat(metrics(node)).doesNotContain("millrace_cache_");

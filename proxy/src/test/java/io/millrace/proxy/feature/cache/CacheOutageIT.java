@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Stale responses while a backend is slow, fails or is gone, and fresh ones after its return. */
 final class CacheOutageIT {
 
+    private static final String COVERED = "pool: app, cache: { stale-if-error: 1h }";
     private static final String ERROR = "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n";
 
     private static String text(CachedSite site, String target) {
@@ -69,7 +70,7 @@ final class CacheOutageIT {
     @Test
     @Tag("cache")
     void oneBrokenPageDoesNotMakeTheOthersStale() throws Exception {
-        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+        try (CachedSite site = CachedSite.start(COVERED)) {
             site.respond("old", EXPIRED);
             site.get("/good");
             site.get("/broken");
@@ -81,10 +82,12 @@ final class CacheOutageIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            on                      | public                              | 200
-            on                      | must-revalidate, stale-if-error=600 | 503
-            on                      | s-maxage=600                        | 503
-            on                      | stale-if-error=60                   | 503
+            on                      | public                              | 503
+            on                      | stale-if-error=600                  | 200
+            { stale-if-error: 1h }  | public                              | 200
+            { stale-if-error: 1h }  | must-revalidate, stale-if-error=600 | 503
+            { stale-if-error: 1h }  | s-maxage=600                        | 503
+            { stale-if-error: 1h }  | stale-if-error=60                   | 503
             { stale-if-error: 1m }  | public                              | 503
             { stale-if-error: 0s }  | stale-if-error=600                  | 200
             """)
@@ -101,7 +104,7 @@ final class CacheOutageIT {
     @Test
     @Tag("cache")
     void aFailingPoolGetsOneRequestAtATimeAndNoClientWaitsForIt() throws Exception {
-        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+        try (CachedSite site = CachedSite.start(COVERED)) {
             site.respond("old", EXPIRED);
             for (int i = 0; i < 100; i++) {
                 site.get("/" + i);
@@ -146,7 +149,7 @@ final class CacheOutageIT {
     @Test
     @Tag("cache")
     void aHangingBackendIsNotAwaitedAndItsLateResponseIsStored() throws Exception {
-        try (CachedSite site = CachedSite.start("pool: app, cache: on, timeouts: { request: 10m }")) {
+        try (CachedSite site = CachedSite.start(COVERED + ", timeouts: { request: 10m }")) {
             site.respond("old", EXPIRED);
             site.get("/");
             site.hold();
@@ -163,8 +166,8 @@ final class CacheOutageIT {
 
     @Test
     void aStaleResponseDoesNotWaitForARestart() throws Exception {
-        String config = CachedSite.config("", "pool: app, cache: on")
-                .replace("name: app,", "name: app, connect-retry: { window: 1m },");
+        String config =
+                CachedSite.config("", COVERED).replace("name: app,", "name: app, connect-retry: { window: 1m },");
         try (CachedSite site = new CachedSite(1, config)) {
             site.respond("old", EXPIRED + "Connection: close\r\n");
             site.get("/");
@@ -176,7 +179,7 @@ final class CacheOutageIT {
 
     @Test
     void aPageThatIsGoneIsNotServedInALaterOutage() throws Exception {
-        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+        try (CachedSite site = CachedSite.start(COVERED)) {
             site.respond("old", EXPIRED);
             site.get("/");
             site.respond(request -> "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
@@ -189,7 +192,8 @@ final class CacheOutageIT {
     @ParameterizedTest
     @CsvSource({"Authorization: Bearer ", "Cookie: sid=", "X-Api-Key: "})
     void aUsersResponseWithoutALifetimeCoversNoError(String login) throws Exception {
-        try (CachedSite site = CachedSite.start("pool: app, cache: { stale-while-revalidate: 1h }")) {
+        try (CachedSite site =
+                CachedSite.start("pool: app, cache: { stale-while-revalidate: 1h, stale-if-error: 1h }")) {
             site.respond("alice's file", "Cache-Control: public, max-age=0\r\nETag: \"1\"\r\n");
             site.get("/", login + "alice");
             site.respond(request -> ERROR);
@@ -201,7 +205,7 @@ final class CacheOutageIT {
     @Test
     @Tag("cache")
     void aPageThatTakesItsUsualTimeIsAwaited() throws Exception {
-        try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
+        try (CachedSite site = CachedSite.start(COVERED)) {
             for (String version : List.of("1", "2")) {
                 site.hold();
                 try (RawClient client = site.begin("/")) {

@@ -93,7 +93,7 @@ final class CachePoliciesIT {
             assertThat(site.backend.connection(0).received())
                     .contains(" SID=1\r\n")
                     .doesNotContain("SID=1 ");
-            site.respond("common", FRESH);
+            site.respond("common", CachedSite.PUBLIC);
             site.get("/logo", "Cookie: SID=one~1");
             assertThat(status(site.get("/logo", "Cookie: SID=two~2"))).isEqualTo("hit");
         }

@@ -221,17 +221,17 @@ class CacheTransferTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Cache-Control   | public, max-age=60            | 60 | true
-            Cache-Control   | max-age=0                     | 0  | false
-            ETag            | a                             | -1 | false
-            Cache-Control   | public, max-age=0             | 0  | false
-            Cache-Control   | public                        | -1 | false
-            Cache-Control   | no-store;                     | -1 | false
-            Cache-Control   | public; max-age=0             | -1 | false
-            Cache-Control   | max-age=60, must-revalidate;  | 60 | false
-            X-Accel-Expires | 0                             | -1 | false
+            Cache-Control   | public, max-age=60                   | 60 | 1
+            Cache-Control   | s-maxage=60                          | 60 | 1
+            Cache-Control   | public, max-age=60, must-revalidate; | 60 | 2
+            Cache-Control   | max-age=0                            | 0  | 3
+            ETag            | a                                    | -1 | 3
+            Cache-Control   | public, max-age=0                    | 0  | 3
+            Cache-Control   | public                               | -1 | 3
+            Cache-Control   | max-age=60                           | 60 | 4
+            Expires         | Thu, 01 Jan 2150 00:00:00 GMT        | 60 | 4
             """)
-    void anOlderHeadIsTakenOnlyIfItCannotBePersonal(String name, String value, long lifetime, boolean taken)
+    void anOlderHeadIsTakenOnlyIfItCannotBePersonal(String name, String value, long lifetime, int firstVersion)
             throws IOException {
         byte[] head = CacheTransfer.writeHead(
                         "a/",
@@ -243,8 +243,8 @@ class CacheTransferTest {
                                         value.matches("public(,.*)?"),
                                         lifetime,
                                         0,
-                                        -1,
-                                        -1,
+                                        value.startsWith("s-maxage") ? 0 : -1,
+                                        value.startsWith("s-maxage") ? 0 : -1,
                                         Directives.MAX_SECONDS),
                                 new Variant(new Variant.Scope("route", "app", true, ""), List.of(), List.of()),
                                 StoredBody.begin(old.memory, 0),
@@ -252,13 +252,14 @@ class CacheTransferTest {
                 .array();
         int version1Bytes = head.length - 1 - 2 * Long.BYTES;
 
-        assertThat(CacheTransfer.readHead(new DataInputStream(new ByteArrayInputStream(head, 0, version1Bytes)))
-                        != null)
-                .isEqualTo(taken);
-        assertThat(CacheTransfer.readHead(new DataInputStream(new ByteArrayInputStream(head))))
-                .isNotNull();
-        head[version1Bytes] = 2;
-        assertThat(CacheTransfer.readHead(new DataInputStream(new ByteArrayInputStream(head))) != null)
-                .isEqualTo(lifetime > 0);
+        assertThat(head[version1Bytes]).isEqualTo((byte) 4);
+        for (byte version = 1; version <= 4; version++) {
+            head[version1Bytes] = version;
+            DataInputStream in =
+                    new DataInputStream(new ByteArrayInputStream(head, 0, version == 1 ? version1Bytes : head.length));
+            assertThat(CacheTransfer.readHead(in) != null)
+                    .as("version %d", version)
+                    .isEqualTo(version >= firstVersion);
+        }
     }
 }

@@ -26,6 +26,9 @@ final class CachedSite implements AutoCloseable {
 
     static final String FRESH = "Cache-Control: max-age=600\r\n";
 
+    /** Also stored from a request with a cookie or an unknown header. */
+    static final String PUBLIC = "Cache-Control: public, max-age=600\r\n";
+
     /** Expired on arrival, so no test has to wait for that. */
     static final String EXPIRED = "Cache-Control: max-age=600\r\nAge: 700\r\n";
 

@@ -43,7 +43,7 @@ final class FillWorld {
     private static final CacheConfig CONFIG =
             new CacheConfig(false, null, List.of(), null, Duration.ZERO, Duration.ofDays(1), List.of());
     private static final CacheRequest REQUEST =
-            new CacheRequest(URL, SCOPE, CacheRequest.Identity.ANONYMOUS, Directives.parse(""), "");
+            new CacheRequest(URL, SCOPE, CacheRequest.Identity.ANONYMOUS, 0, Directives.parse(""), "");
 
     private final CacheStore store = new CacheStore(SIZE, maintenance -> {});
     private final List<Client> clients = new ArrayList<>();

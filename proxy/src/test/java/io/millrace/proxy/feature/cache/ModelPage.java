@@ -9,6 +9,7 @@ import java.util.Random;
 record ModelPage(
         Headers headers,
         boolean defaultTtl,
+        boolean staleIfError,
         boolean etag,
         boolean varies,
         boolean chunked,
@@ -65,6 +66,7 @@ record ModelPage(
             control("public, max-age=600~Set-Cookie: a=b", Audience.NONE, Reuse.NEVER),
             control("max-age=0", Audience.ANONYMOUS, Reuse.IN_OUTAGE),
             control("max-age=600", Audience.COOKIE, Reuse.ALWAYS),
+            control("s-maxage=600", Audience.COOKIE, Reuse.ALWAYS),
             control("max-age=600~Age: 700, 0", Audience.COOKIE, Reuse.IN_OUTAGE),
             control("max-age=600, must-revalidate~Age: 700", Audience.COOKIE, Reuse.NEVER),
             control("private, max-age=600", Audience.NONE, Reuse.NEVER),
@@ -82,6 +84,7 @@ record ModelPage(
         return new ModelPage(
                 HEADERS.get(random.nextInt(HEADERS.size())),
                 random.nextBoolean(),
+                random.nextInt(3) > 0,
                 random.nextBoolean(),
                 random.nextInt(6) == 0,
                 large || random.nextBoolean(),
@@ -101,12 +104,21 @@ record ModelPage(
     }
 
     boolean mayShare(User from, User to) {
+        boolean forAll = headers.lines().contains("public") || headers.lines().contains("s-maxage");
         return from.audience().compareTo(headers.audience()) <= 0
+                && (forAll || varies || from.audience() == Audience.ANONYMOUS)
                 && to.audience().compareTo(headers.audience()) <= 0
                 && (!varies || from.equals(to));
     }
 
-    boolean mayBeOld(boolean reload, boolean outage) {
+    /** The keys of its route's cache. */
+    String cache() {
+        return "{ " + (defaultTtl ? "default-ttl: 10m, " : "") + (staleIfError ? "stale-if-error: 1h " : "") + "}";
+    }
+
+    /** The model's backend can always be reached, so only stale-if-error covers its failures. */
+    boolean mayBeOld(boolean reload, boolean failing) {
+        boolean outage = failing && staleIfError;
         return switch (headers.reuse()) {
             case NEVER -> false;
             case IN_OUTAGE -> outage;

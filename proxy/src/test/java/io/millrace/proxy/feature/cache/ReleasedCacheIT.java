@@ -11,6 +11,7 @@ import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.ByteArrayInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -82,18 +83,15 @@ class ReleasedCacheIT {
             new Page("/zip/text", FRESH + "Content-Type: text/plain\r\n", "some text ".repeat(200));
     private static final Page EXPIRED =
             new Page("/expired", "Cache-Control: max-age=300, stale-if-error=86400\r\n", "old");
+    private static final Page PUBLIC = new Page(
+            "/public", "Authorization: Bearer alice", 200, "Cache-Control: public, s-maxage=86400\r\n", "for all");
     private static final Page WITHOUT_LIFETIME = new Page("/ttl/undeclared", "", "stored for default-ttl");
 
     private static final List<Page> WITH_LIFETIME = List.of(
             new Page("/page?q=%C3%BC", FRESH + "ETag: \"1\"\r\nX-Own: value\r\n", "page"),
             new Page("/binary", FRESH, CachedSite.noise(1, 20_000)),
             new Page("/moved", "Accept: */*", 301, FRESH + "Location: /page\r\n", ""),
-            new Page(
-                    "/public",
-                    "Authorization: Bearer alice",
-                    200,
-                    "Cache-Control: public, s-maxage=86400\r\n",
-                    "for all"),
+            PUBLIC,
             new Page("/varied", "Accept-Language: en", 200, FRESH + "Vary: Accept-Language\r\n", "hello"),
             new Page("/varied", "Accept-Language: de", 200, FRESH + "Vary: Accept-Language\r\n", "hallo"),
             new Page(
@@ -113,6 +111,9 @@ class ReleasedCacheIT {
 
     private static RecordingBackend failing;
     private static TestNode node;
+
+    /** Its copy claims a later version of each head, so it keeps the responses that may be personal too. */
+    private static TestNode trusting;
 
     /** JUnit passes a class's argument to its lifecycle methods only if a field or the constructor takes it. */
     @Parameter
@@ -143,50 +144,80 @@ class ReleasedCacheIT {
     }
 
     @BeforeParameterizedClassInvocation
-    static void startOnACopy(Path released) throws Exception {
-        Path state = Files.createTempDirectory(scratch, "state");
-        byte[] file = Files.readAllBytes(released.resolve(StoredCache.NAME));
-        Files.write(
-                state.resolve(StoredCache.NAME), writtenAt(System.currentTimeMillis() - DOWNTIME_SECONDS * 1000, file));
+    static void startOnCopies(Path released) throws Exception {
         failing = RecordingBackend.start(
                 BackendScript.http(request -> "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n"));
-        node = TestNode.startWithState(state, CONFIGURATION.formatted(failing.address()));
+        node = startOnACopy(released, false);
+        trusting = startOnACopy(released, true);
     }
 
     @AfterParameterizedClassInvocation
-    static void stop() throws IOException {
-        if (node != null) {
-            node.close();
-        }
-        if (failing != null) {
-            failing.close();
+    static void stop() throws Exception {
+        for (AutoCloseable each : new AutoCloseable[] {node, trusting, failing}) {
+            if (each != null) {
+                each.close();
+            }
         }
     }
 
-    /** Replaces the time in the file's first block, so that the ages do not depend on today's date. */
-    private static byte[] writtenAt(long wallMillis, byte[] file) throws IOException {
-        ByteBuffer in = ByteBuffer.wrap(file);
-        int version = in.getInt();
-        byte type = in.get();
-        byte[] old = new byte[in.getInt()];
-        in.get(old).position(in.position() + Integer.BYTES);
-        byte[] header = JSON.writeValueAsBytes(((ObjectNode) JSON.readTree(old)).put("wallMillis", wallMillis));
-        CRC32C checksum = new CRC32C();
-        checksum.update(type);
-        checksum.update(header);
-        return ByteBuffer.allocate(file.length - old.length + header.length)
-                .putInt(version)
-                .put(type)
-                .putInt(header.length)
-                .put(header)
-                .putInt((int) checksum.getValue())
-                .put(in)
-                .array();
+    /** The copy has another time in its first block, so that the ages do not depend on today's date. */
+    private static TestNode startOnACopy(Path released, boolean trusted) throws Exception {
+        ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(released.resolve(StoredCache.NAME)));
+        Path state = Files.createTempDirectory(scratch, "state");
+        try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(state.resolve(StoredCache.NAME)))) {
+            out.writeInt(in.getInt());
+            while (in.hasRemaining()) {
+                byte type = in.get();
+                byte[] block = new byte[in.getInt()];
+                in.get(block).position(in.position() + Integer.BYTES);
+                if (type == 'H') {
+                    long stoppedMillis = System.currentTimeMillis() - DOWNTIME_SECONDS * 1000;
+                    block = JSON.writeValueAsBytes(
+                            ((ObjectNode) JSON.readTree(block)).put("wallMillis", stoppedMillis));
+                } else if (type == 'E' && trusted) {
+                    raiseVersions(ByteBuffer.wrap(block));
+                }
+                CRC32C checksum = new CRC32C();
+                checksum.update(type);
+                checksum.update(block);
+                out.writeByte(type);
+                out.writeInt(block.length);
+                out.write(block);
+                out.writeInt((int) checksum.getValue());
+            }
+        }
+        return TestNode.startWithState(state, CONFIGURATION.formatted(failing.address()));
+    }
+
+    /** A head ends with its version and two latencies. */
+    private static void raiseVersions(ByteBuffer items) {
+        while (items.hasRemaining()) {
+            byte type = items.get();
+            int length = items.getInt();
+            items.position(items.position() + length);
+            if (type == CacheTransfer.HEAD) {
+                items.put(items.position() - 1 - 2 * Long.BYTES, Byte.MAX_VALUE);
+            }
+        }
     }
 
     @Test
-    void responsesWithADeclaredLifetimeAreHits() {
-        assertThat(WITH_LIFETIME).allSatisfy(ReleasedCacheIT::assertHit);
+    void aResponseThatTheBackendHasDeclaredPublicIsAHit() throws IOException {
+        assertHit(node, PUBLIC);
+    }
+
+    @Test
+    void aResponseWithOnlyALifetimeIsDroppedIfItMayBePersonal() {
+        boolean storedForAnyUser = Stream.of("7f7c900c", "4351f76f").anyMatch(released.getParent()::endsWith);
+        assertThat(WITH_LIFETIME)
+                .filteredOn(page -> !page.equals(PUBLIC))
+                .allSatisfy(page ->
+                        assertThat(page.getFrom(node).status()).isEqualTo(storedForAnyUser ? 503 : page.status()));
+    }
+
+    @Test
+    void everyResponseIsReadAsItWasWritten() {
+        assertThat(WITH_LIFETIME).allSatisfy(page -> assertHit(trusting, page));
     }
 
     @Test
@@ -198,28 +229,28 @@ class ReleasedCacheIT {
 
     @Test
     void aVariantThatWasNotStoredGoesToTheBackend() throws IOException {
-        assertThat(node.exchange(CachedSite.request("/varied", "Accept-Language: fr"))
+        assertThat(trusting.exchange(CachedSite.request("/varied", "Accept-Language: fr"))
                         .status())
                 .isEqualTo(503);
     }
 
     @Test
     void aResponseThatExpiredDuringTheStopCoversAFailure() throws IOException {
-        WireResponse response = EXPIRED.getFrom(node);
+        WireResponse response = EXPIRED.getFrom(trusting);
         assertThat(response.text()).isEqualTo(EXPIRED.body());
         assertThat(CachedSite.status(response)).contains("stale");
     }
 
     @Test
     void aHitIsCompressedForItsClient() throws IOException {
-        WireResponse response = node.exchange(CachedSite.request(TEXT.target(), "Accept-Encoding: gzip"));
+        WireResponse response = trusting.exchange(CachedSite.request(TEXT.target(), "Accept-Encoding: gzip"));
         try (InputStream body = new GZIPInputStream(new ByteArrayInputStream(response.body()))) {
             assertThat(body).hasContent(TEXT.body());
         }
     }
 
-    private static void assertHit(Page page) throws IOException {
-        WireResponse response = page.getFrom(node);
+    private static void assertHit(TestNode from, Page page) throws IOException {
+        WireResponse response = page.getFrom(from);
         assertThat(CachedSite.status(response)).isEqualTo("hit");
         assertThat(response.status()).isEqualTo(page.status());
         assertThat(response.text()).isEqualTo(page.body());

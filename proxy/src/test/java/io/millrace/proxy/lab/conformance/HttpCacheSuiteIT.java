@@ -27,7 +27,7 @@ final class HttpCacheSuiteIT {
     /** The required tests that may fail, each with its reason. */
     private static final Map<String, String> KNOWN_FAILURES = Stream.of(
                     known(
-                            "the suite takes the 502 for a cached response",
+                            "a backend that closes the connection has been reached, so its client gets 502",
                             "stale-close-must-revalidate",
                             "stale-close-proxy-revalidate",
                             "stale-close-no-cache",
@@ -111,11 +111,17 @@ final class HttpCacheSuiteIT {
                 .isEmpty();
     }
 
-    /** Installs the suite without running any of its scripts, and returns its directory. */
+    /**
+     * Installs the suite without running any of its scripts, and returns its directory. Its own request headers would
+     * count as credentials, so the route removes them, and the origin gets the request's number under an ordinary name.
+     */
     private static Path install() throws Exception {
         Path prefix = Files.createDirectories(Path.of("target", "suites", "npm").toAbsolutePath());
         NpmPackages.install(prefix, PACKAGE);
-        return prefix.resolve("node_modules/http-cache-tests");
+        Path suite = prefix.resolve("node_modules/http-cache-tests");
+        Path origin = suite.resolve("server/handle-test.mjs");
+        Files.writeString(origin, Files.readString(origin).replace("'req-num'", "'x-correlation-id'"));
+        return suite;
     }
 
     /** Prints the failed tests of one kind and the score, and returns those tests. */
@@ -140,7 +146,12 @@ final class HttpCacheSuiteIT {
                   - name: web
                     bind: 127.0.0.1:0
                     protocol: http
-                    routes: [ { pool: origin, cache: on } ]
+                    routes:
+                      - pool: origin
+                        cache: on
+                        request-headers:
+                          set: { X-Correlation-Id: "%{header.req-num}" }
+                          remove: [ Req-Num, Test-ID, Test-Name ]
                 pools:
                   - { name: origin, endpoints: [ 127.0.0.1:8000 ] }
                 """;
