@@ -17,7 +17,7 @@ final class CacheBypassIT {
     void aRequestThatBypassesIsNeitherStoredNorServedFromTheCache() throws Exception {
         try (CachedSite site =
                 CachedSite.start(LOGGED_IN + ", routes: [ { pool: app, cache: { default-ttl: 1m } } ]")) {
-            site.respond("ann", FRESH);
+            site.respond("ann", CachedSite.PUBLIC);
             assertThat(status(site.get("/", "Cookie: sid=ann"))).isEqualTo("fwd=bypass");
             site.respond("guest", FRESH);
             assertThat(site.get("/").text()).isEqualTo("guest");
@@ -53,7 +53,7 @@ final class CacheBypassIT {
     @Test
     void aNewConditionDropsWhatWasStoredWithoutIt() throws Exception {
         try (CachedSite site = CachedSite.start("pool: app, cache: on")) {
-            site.respond("ann", FRESH);
+            site.respond("ann", CachedSite.PUBLIC);
             site.get("/", "Cookie: sid=ann");
             site.reload(CachedSite.config("", "pool: app, " + LOGGED_IN));
             site.respond("guest", FRESH);
