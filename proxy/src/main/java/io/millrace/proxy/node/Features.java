@@ -34,6 +34,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.acme.AcmeFeature(),
             new io.millrace.proxy.feature.tap.TapFeature(),
             new io.millrace.proxy.feature.importer.ImportFeature(),
+            new io.millrace.proxy.feature.policy.files.PrivateFilesFeature(),
 
             // Route policies. Within a phase they run in this order.
             new io.millrace.proxy.feature.policy.split.SplitSpec(),

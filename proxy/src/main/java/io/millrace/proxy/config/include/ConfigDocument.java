@@ -8,6 +8,7 @@ import io.millrace.proxy.config.schema.YamlTree;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.spec.IncludeSpec;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +32,7 @@ public record ConfigDocument(@Nullable Node root, List<Located<String>> patterns
      * @param kept the included files of an earlier reading; null to read them from disk
      */
     public static ConfigDocument parse(byte[] main, @Nullable List<IncludedFile> kept, Reading reading) {
+        reading.notePrivate(Path.of(reading.currentFile()));
         Node root = parseFile(main, ConfigSpec.ROOT, reading);
         TreeEditor editor = new TreeEditor(reading);
         Node include = root == null ? null : editor.get(root, IncludeSpec.KEY.name());
@@ -43,8 +45,10 @@ public record ConfigDocument(@Nullable Node root, List<Located<String>> patterns
         if (!reading.clean()) {
             return new ConfigDocument(null, patterns, files);
         }
+        patterns.forEach(pattern -> reading.noteIncludePattern(pattern.value()));
         List<Node> roots = new ArrayList<>();
         for (IncludedFile file : files) {
+            reading.notePrivate(reading.beside(file.name()));
             reading.inFile(
                             IncludePatterns.label(file.name(), reading),
                             () -> Optional.ofNullable(parseFile(file.bytes(), null, reading)))

@@ -89,6 +89,10 @@ public final class IncludePatterns {
         return List.copyOf(files);
     }
 
+    public static boolean hasWildcard(String pattern) {
+        return WILDCARD.matcher(pattern).find();
+    }
+
     /** What messages call an included file. */
     static String label(String name, Reading reading) {
         String main = reading.currentFile();
@@ -96,7 +100,7 @@ public final class IncludePatterns {
     }
 
     private void add(Located<String> pattern) throws IOException, Refused {
-        boolean wildcard = WILDCARD.matcher(pattern.value()).find();
+        boolean wildcard = hasWildcard(pattern.value());
         List<Path> matches = expand(Path.of(pattern.value())).stream()
                 .filter(name -> !wildcard || !Files.isDirectory(base.resolve(name)))
                 .sorted()
@@ -134,7 +138,7 @@ public final class IncludePatterns {
         List<Path> found = List.of(Path.of(pattern.isAbsolute() ? "/" : ""));
         boolean afterWildcard = false;
         for (Path segment : pattern) {
-            boolean wildcard = WILDCARD.matcher(segment.toString()).find();
+            boolean wildcard = hasWildcard(segment.toString());
             List<Path> next = new ArrayList<>();
             for (Path directory : found) {
                 Path name = directory.resolve(segment);

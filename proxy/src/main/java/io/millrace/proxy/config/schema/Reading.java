@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +46,8 @@ public final class Reading {
     private final Map<Spot, String> schemes = new HashMap<>();
     private final Map<Path, byte[]> pages = new HashMap<>();
     private final Map<Class<?>, Object> states = new HashMap<>();
+    private final Set<Path> privatePaths = new HashSet<>();
+    private final List<String> includePatterns = new ArrayList<>();
     private final Variables variables;
     private final SectionCache.Pass cacheOrNull;
     private final Runnable pacer;
@@ -173,6 +176,22 @@ public final class Reading {
         }
         Path folder = Path.of(file).getParent();
         return folder == null ? Path.of(name) : folder.resolve(name);
+    }
+
+    /** Notes a file or directory that no client may get. */
+    public void notePrivate(Path path) {
+        effects++;
+        privatePaths.add(path.toAbsolutePath());
+    }
+
+    /** Notes a pattern of {@code include}, whose files no client may get. */
+    public void noteIncludePattern(String pattern) {
+        includePatterns.add(pattern);
+    }
+
+    /** What has been noted so far. */
+    public PrivatePaths privatePaths() {
+        return new PrivatePaths(Set.copyOf(privatePaths), beside("").toAbsolutePath(), List.copyOf(includePatterns));
     }
 
     /** What a value type remembers while this file is read. It is created on first use. */

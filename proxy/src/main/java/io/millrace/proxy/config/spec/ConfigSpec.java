@@ -196,6 +196,9 @@ public final class ConfigSpec {
         ClusterConfig cluster = ClusterSpec.buildOrNull(root.of(CLUSTER));
         Map<String, Duration> sharedFlows = cluster == null ? Map.of() : flows(listeners);
         NodeConfig node = NodeSpec.node(root.of(NODE));
+        if (node.stateDir() != null) {
+            reading.notePrivate(node.stateDir());
+        }
         return new Config(
                 node,
                 AdminSpec.buildOrNull(root.of(ADMIN)),

@@ -103,7 +103,7 @@ public final class MatchSpec {
             "Conditions on the whole query, or on the target (path and query), as the client sent them");
     private static final Key<FileRef> FILE_EXISTS = Key.optional(
             "file-exists",
-            new FileType(),
+            FileType.servable(),
             "none",
             "File or directory that must exist on this node. A change applies within a second");
 

@@ -14,7 +14,10 @@ import java.util.Map;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
-/** The name of a file, absolute or from the folder of the configuration file. */
+/**
+ * The name of a file, absolute or from the folder of the configuration file. It is taken for a secret, which no static
+ * route serves, unless its key has the type {@link #servable}.
+ */
 public final class FileType implements ValueType<FileRef> {
     private static final int MAX_PATH = 4096;
     private static final ScalarType<String> NAME = Scalars.text(
@@ -24,6 +27,21 @@ public final class FileType implements ValueType<FileRef> {
                     text -> text)
             .expanding(Variables.Scope.START);
 
+    private final boolean servable;
+
+    public FileType() {
+        this(false);
+    }
+
+    private FileType(boolean servable) {
+        this.servable = servable;
+    }
+
+    /** For a file or directory that has no secrets, such as an error page or a document root. */
+    public static FileType servable() {
+        return new FileType(true);
+    }
+
     @Override
     public FileRef read(Node node, String path, Reading reading) {
         String name = NAME.read(node, path, reading);
@@ -32,7 +50,11 @@ public final class FileType implements ValueType<FileRef> {
             reading.warn(spot, "${...} stays as written: in a file path, a variable is expanded only at the start");
         }
         try {
-            return name == null ? null : new FileRef(resolve(name, spot, reading), reading.origin(spot));
+            FileRef file = name == null ? null : new FileRef(resolve(name, spot, reading), reading.origin(spot));
+            if (file != null && !servable) {
+                reading.notePrivate(file.path());
+            }
+            return file;
         } catch (InvalidPathException unmappable) {
             reading.refuse(
                     spot,
@@ -41,7 +63,7 @@ public final class FileType implements ValueType<FileRef> {
         }
     }
 
-    /** The author of an included file may expect a path to start at that file. Then {@code root: .} would publish keys. */
+    /** The author of an included file may expect a path to start at that file. Then {@code root: .} would publish other sites. */
     private static Path resolve(String name, Spot spot, Reading reading) {
         Path path = reading.beside(name);
         if (spot.file().equals(reading.currentFile())) {

@@ -18,6 +18,7 @@ public final class Programs {
         }
         boolean absolute = program.value().startsWith("/");
         Path file = Path.of(program.value());
+        reading.notePrivate(file);
         if (!absolute || !Files.isRegularFile(file) || !Files.isExecutable(file)) {
             reading.refuse(
                     program.spot(),

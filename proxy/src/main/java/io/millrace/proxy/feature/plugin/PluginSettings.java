@@ -7,6 +7,8 @@ import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.ValueType;
 import io.millrace.proxy.config.schema.Variables;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -90,12 +92,26 @@ record PluginSettings(Map<String, Object> values, Map<String, Origin> origins, P
                                 .map(item -> value(item, path, reading, depth + 1))
                                 .toList();
             } else if (NodeKind.text(node)) {
-                return Objects.requireNonNullElse(
+                String text = Objects.requireNonNullElse(
                         reading.expandOrNull((ScalarNode) node, Variables.Scope.PAYLOAD, path), "");
+                noteIfFile(text, reading);
+                return text;
             } else {
                 reading.refuse(Spot.of(node, path), NodeKind.wrong(node, "text, a list or a mapping"));
             }
             return "";
+        }
+
+        /** Only the plug-in knows which of its settings name files of secrets. */
+        private static void noteIfFile(String text, Reading reading) {
+            try {
+                Path file = reading.beside(text);
+                if (Files.isRegularFile(file)) {
+                    reading.notePrivate(file);
+                }
+            } catch (InvalidPathException noFileName) {
+                // Any text is a valid setting.
+            }
         }
 
         @Override

@@ -28,7 +28,7 @@ public final class BufferingFeature implements Feature {
     private static final long AUTO_QUOTA_BYTES = 10L << 30;
     private static final Key<FileRef> DIRECTORY = Key.optional(
             "directory",
-            new FileType(),
+            FileType.servable(),
             "node.state-dir, or else /var/tmp",
             "Where buffered bodies that do not fit in memory are stored");
     private static final Key<Long> QUOTA = Key.withDefault(

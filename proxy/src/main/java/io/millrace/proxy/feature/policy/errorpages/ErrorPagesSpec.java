@@ -39,7 +39,7 @@ final class ErrorPagesSpec implements ValueType<ErrorPagesConfig> {
     private static final ScalarType<Integer> STATUS = Scalars.whole(400, 599);
     private static final Key<FileRef> FILE = Key.optional(
             "file",
-            new FileType(),
+            FileType.servable(),
             "none",
             "The page, at most 256 KiB: a body, whose media type follows the extension, or a whole response");
     private static final Key<String> TEXT = Key.optional(

@@ -19,18 +19,21 @@ import org.jspecify.annotations.Nullable;
  * @param followLinks whether a symbolic link may lead out of the directory
  */
 @NullMarked
-record DocumentRoot(Path realRoot, boolean followLinks) {
+record DocumentRoot(Path realRoot, boolean followLinks, PrivateFiles hidden) {
 
     /** A regular file or a directory. {@code relative} is the requested path, which for a link is not the real one. */
     record Entry(DocumentRoot root, Path relative, String name, Path realPath, BasicFileAttributes attributes) {}
 
     /** Returns null if the directory does not exist now. */
-    static @Nullable DocumentRoot resolve(Path root, boolean followLinks) throws IOException {
+    static @Nullable DocumentRoot resolve(Path root, boolean followLinks, PrivateFiles hidden) throws IOException {
         Path real = realPath(root);
-        return real == null ? null : new DocumentRoot(real, followLinks);
+        return real == null ? null : new DocumentRoot(real, followLinks, hidden);
     }
 
-    /** Returns null for nothing, and for a named pipe or a device, whose opening could block a thread for good. */
+    /**
+     * Returns null for nothing, for one of the node's own files, and for a named pipe or a device, whose opening could
+     * block a thread for good.
+     */
     @Nullable
     Entry find(Path relative, String name) throws IOException {
         Path real = realPath(realRoot.resolve(relative));
@@ -40,7 +43,8 @@ record DocumentRoot(Path realRoot, boolean followLinks) {
         BasicFileAttributes attributes =
                 Files.readAttributes(real, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         boolean usable = attributes.isRegularFile() || attributes.isDirectory();
-        return usable ? new Entry(this, relative, name, real, attributes) : null;
+        Entry entry = new Entry(this, relative, name, real, attributes);
+        return usable && !hidden.hides(entry) ? entry : null;
     }
 
     private static @Nullable Path realPath(Path path) throws IOException {

@@ -38,14 +38,16 @@ final class FileLookup {
     private final List<OwnPath> fallbackPaths;
     private final @Nullable FilePath prefix;
     private final FileThreads threads;
+    private final PrivateFiles hidden;
 
-    FileLookup(StaticConfig config, List<OwnPath> fallbackPaths, FileThreads threads) {
+    FileLookup(StaticConfig config, List<OwnPath> fallbackPaths, FileThreads threads, PrivateFiles hidden) {
         this.config = config;
         this.index = config.index().stream().map(name -> checked("/" + name)).toList();
         this.fallback = config.fallback() == null ? null : checked(config.fallback());
         this.fallbackPaths = fallbackPaths;
         this.prefix = config.stripPrefix() == null ? null : checked(config.stripPrefix());
         this.threads = threads;
+        this.hidden = hidden;
     }
 
     private static FilePath checked(String configured) {
@@ -128,7 +130,7 @@ final class FileLookup {
     private List<DocumentRoot> resolve(List<Path> directories) throws IOException {
         List<DocumentRoot> roots = new ArrayList<>();
         for (Path configured : directories) {
-            DocumentRoot root = DocumentRoot.resolve(configured, config.followLinks());
+            DocumentRoot root = DocumentRoot.resolve(configured, config.followLinks(), hidden);
             if (root != null) {
                 roots.add(root);
             }

@@ -31,7 +31,7 @@ public final class InternalRedirectSpec extends PolicyType<List<Located<Values>>
     private static final Key<String> PREFIX =
             Key.required("prefix", UrlParts.prefix(), "Start of the paths that X-Accel-Redirect may name");
     private static final Key<FileRef> ROOT =
-            Key.required("root", new FileType(), "Directory that stands for the prefix");
+            Key.required("root", FileType.servable(), "Directory that stands for the prefix");
     private static final Key<Boolean> FOLLOW_LINKS = Key.withDefault(
             "follow-links", Scalars.bool(), "false", "Also follow symbolic links that lead out of the root");
 

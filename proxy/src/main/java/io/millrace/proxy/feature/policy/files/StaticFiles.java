@@ -68,7 +68,7 @@ final class StaticFiles implements LocalAction {
     StaticFiles(String policy, StaticConfig config, boolean mounted, FileThreads threads, PolicyContext context) {
         PolicyScope scope = context.scope();
         String pool = config.elsePool();
-        this.lookup = new FileLookup(config, fallbackPaths(config, context), threads);
+        this.lookup = new FileLookup(config, fallbackPaths(config, context), threads, context.part(PrivateFiles.class));
         this.mounted = mounted;
         this.decodesPaths = context.match().pathForm() == PathForm.DECODED;
         this.threads = threads;
