@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,12 @@ public final class Mapping {
 
     public @Nullable Object get(String key) {
         return entries.get(key);
+    }
+
+    /** This mapping, and those in its list under a key, such as a listener and its routes. */
+    public Stream<Mapping> withParts(String key) {
+        List<?> parts = entries.get(key) instanceof List<?> list ? list : List.of();
+        return Stream.concat(Stream.of(this), parts.stream().map(Mapping.class::cast));
     }
 
     public boolean has(String key) {

@@ -75,12 +75,12 @@ public final class SplitSessions {
                 .map(address -> address.replaceFirst(":[0-9]+$", ""))
                 .toList();
         return member.pool().get("hash") instanceof Mapping hash && !hosts.isEmpty()
-                ? List.of(hash.entries().getOrDefault("on", "source"), hosts)
+                ? List.of(String.valueOf(hash.get("on")), hosts)
                 : null;
     }
 
     private static List<String> endpoints(Mapping pool) {
-        return withParts(pool, "zones")
+        return pool.withParts("zones")
                 .flatMap(part -> items(part.get("endpoints")))
                 .map(endpoint -> String.valueOf(endpoint instanceof Mapping keys ? keys.get("address") : endpoint))
                 .toList();
@@ -89,8 +89,8 @@ public final class SplitSessions {
     /** Such as " for ports 21, 3000-3009"; "" if no listener with a known port uses the pools. */
     private static String ports(List<Mapping> listeners, Set<String> pools) {
         SortedSet<Integer> ports = listeners.stream()
-                .filter(listener -> withParts(listener, "routes")
-                        .anyMatch(part -> pools.contains(String.valueOf(part.get("pool")))))
+                .filter(listener ->
+                        listener.withParts("routes").anyMatch(part -> pools.contains(String.valueOf(part.get("pool")))))
                 .flatMap(listener -> items(listener.get("bind")))
                 .map(String::valueOf)
                 .filter(address -> address.matches("(?!unix:).*:[0-9]{1,5}"))
@@ -107,10 +107,6 @@ public final class SplitSessions {
             }
         }
         return ports.isEmpty() ? "" : (ports.size() == 1 ? " for port " : " for ports ") + String.join(", ", ranges);
-    }
-
-    private static Stream<Mapping> withParts(Mapping whole, String key) {
-        return Stream.concat(Stream.of(whole), items(whole.get(key)).map(Mapping.class::cast));
     }
 
     private static Stream<?> items(@Nullable Object value) {

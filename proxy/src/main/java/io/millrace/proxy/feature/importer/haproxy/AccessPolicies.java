@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.ProxyReports;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.core.UniqueNames;
 import io.millrace.proxy.feature.importer.haproxy.Criterion.Comparison;
@@ -145,7 +146,13 @@ final class AccessPolicies {
      *
      * @param failed the routes of these requests, which must all be refusals
      */
-    static void add(Criterion test, List<DraftRoute> failed, Mapping policies, Directive line, Translation out) {
+    static void add(
+            Criterion test,
+            List<DraftRoute> failed,
+            Mapping policies,
+            Directive line,
+            Translation out,
+            boolean trustsProxies) {
         boolean concurrent = test.subject() == Subject.OVER_CONCURRENCY;
         String key = test.subject() == Subject.AUTHENTICATED ? "auth" : concurrent ? "concurrency-limit" : "rate-limit";
         if (policies.has(key) || !failed.stream().allMatch(DraftRoute::refuses)) {
@@ -174,6 +181,9 @@ final class AccessPolicies {
                                     concurrent ? Integer.valueOf(values.get(0)) : values.get(0))
                             .put("group", new UniqueNames().take(test.name())));
             out.differs(line, "requests above the limit get 429 and are not counted");
+            if (!trustsProxies && values.get(1).equals("header")) {
+                ProxyReports.noteLimit(values.get(2).replaceFirst(",.*", ""), line, out);
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.ProxyReports;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,6 +130,7 @@ final class FrontendTranslator {
                 }
                 settings(keys);
                 keys.putAll(routes);
+                noteStricterTrust(keys);
                 if (Stream.of("pool", "routes", "respond", "redirect").anyMatch(keys::has)) {
                     listeners.computeIfAbsent(keys, key -> new ArrayList<>()).add(address);
                 } else {
@@ -170,6 +172,19 @@ final class FrontendTranslator {
             }
         }
         keys.put("access-log", accessLog());
+    }
+
+    private void noteStricterTrust(Mapping keys) {
+        if (!keys.has("forwarded")) {
+            if (http && keys.withParts("routes").anyMatch(route -> route.has("pool"))) {
+                ProxyReports.noteDropped(frontend.header(), out);
+            }
+        } else if (keys.get("access") instanceof Mapping access && access.has("deny")) {
+            RuleOrder.connection(frontend).stream()
+                    .filter(ProxyRule::denies)
+                    .forEach(rule -> out.differs(
+                            rule.line(), "these clients also get 403 when they come through a trusted proxy"));
+        }
     }
 
     private void trustedProxies(Directive line, Mapping keys) {

@@ -145,8 +145,7 @@ final class LocalResponses {
             state.responseEdits.add(new RuleState.ResponseEdits(List.of(), HeaderChanges.NONE.with(cut), false));
             return host.replaceFirst("$1]");
         });
-        int status = Words.number(options.getOrDefault("code", "302"));
-        Mapping redirect = Mapping.of("status", status == 302 ? null : status);
+        Mapping redirect = Mapping.of("status", Words.number(options.getOrDefault("code", "302")));
         String location = options.get("location");
         if (location == null) {
             if (state.rewrite != null) {

@@ -25,7 +25,10 @@ record NamedCache(String name, Duration maxAge) {
                 || !state.headers.of("Authorization").values().isEmpty()) {
             throw new Untranslatable("it depends on an earlier edit of Host or Authorization; write the cache by hand");
         }
-        out.differs(rule.line(), "responses are cached as their own headers allow; see cache.default-ttl");
+        out.differs(
+                rule.line(),
+                "responses are cached as their own headers allow (see cache.default-ttl), and a request with a cookie"
+                        + " or an unknown header stores only what says public or s-maxage");
         state.usedCaches.add(rule.arg(0));
     }
 

@@ -80,7 +80,7 @@ final class PoolBalancing {
             pool.put("balance", "maglev")
                     .child("hash")
                     .put("on", on)
-                    .put("bounded-load", bounded ? factor.charAt(0) + "." + factor.substring(1) : "off");
+                    .put("bounded-load", bounded ? factor.charAt(0) + "." + factor.substring(1) : null);
             out.differs(line, pool, "the hash function differs, so keys move to other endpoints once");
             out.sessions().hashed(line, pool);
         }

@@ -1,10 +1,13 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.feature.importer.core.ProxyReports;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -17,11 +20,15 @@ final class ProxySection {
     private static final Map<String, String> OLD_NAMES =
             Map.of("contimeout", "timeout connect", "clitimeout", "timeout client", "srvtimeout", "timeout server");
 
+    private static final Pattern READ_HEADER = Pattern.compile(
+            "(?:(?<![.\\w])(?:req\\.)?f?hdr\\w*\\(|^capture request header |^http-request replace-\\w+ )([\\w-]+)");
+
     private final Directive header;
     private final List<Directive> lines = new ArrayList<>();
     private final Map<String, List<Directive>> byName = new HashMap<>();
     private final Map<String, List<Directive>> byExpression = new HashMap<>();
     private final Map<String, List<Directive>> acls = new HashMap<>();
+    private final Set<String> proxyReports = new TreeSet<>();
 
     ProxySection(Directive header, List<Directive> inherited, List<Directive> own) {
         this.header = header;
@@ -38,6 +45,12 @@ final class ProxySection {
             } else {
                 byName.computeIfAbsent(name, key -> new ArrayList<>()).add(line);
             }
+            READ_HEADER
+                    .matcher(name + " " + String.join(" ", line.args()))
+                    .results()
+                    .map(found -> Words.lower(found.group(1)))
+                    .filter(ProxyReports::includes)
+                    .forEach(proxyReports::add);
             if (name.equals("acl")) {
                 acls.computeIfAbsent(line.arg(0), key -> new ArrayList<>()).add(line);
             }
@@ -98,6 +111,11 @@ final class ProxySection {
         return lines.stream()
                 .flatMap(line -> line.args().stream())
                 .anyMatch(Pattern.compile(word).asMatchPredicate());
+    }
+
+    /** The {@link ProxyReports} that its lines read, in lower case. */
+    Set<String> proxyReports() {
+        return proxyReports;
     }
 
     boolean hasDenials() {

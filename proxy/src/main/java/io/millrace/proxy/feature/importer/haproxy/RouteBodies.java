@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.ProxyReports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +38,7 @@ final class RouteBodies {
                     .put("rewrite", state.rewrite == null ? null : unlessEmpty(state.rewrite.write(match)))
                     .put(
                             "request-headers",
-                            oneOrList(
-                                    requestHeaders(state, backend, bind, model).write()))
+                            oneOrList(withProxyReports(requestHeaders(state, backend, bind, model), backend, bind)))
                     .put(
                             "compression",
                             compression(backend.matching("compression algo.*").isEmpty() ? bind.frontend() : backend));
@@ -127,6 +127,17 @@ final class RouteBodies {
             }
         }
         return headers.withoutDefault("Host", List.of(FormatText.HOST_HEADER));
+    }
+
+    /** The mappings of the changes, after one that restores the headers which the rules read and keep. */
+    private static List<Mapping> withProxyReports(HeaderChanges changes, ProxySection backend, BindContext bind) {
+        Mapping restored = new Mapping();
+        Stream.of(bind.frontend(), backend)
+                .flatMap(section -> section.proxyReports().stream())
+                .filter(name -> !changes.pending(name).removes())
+                .forEach(name -> restored.child("set").put(name, ProxyReports.asSent(name)));
+        return Stream.concat(Stream.ofNullable(unlessEmpty(restored)), changes.write().stream())
+                .toList();
     }
 
     /** Headers that only HAProxy writes. A backend that trusts them must not get a client's. */

@@ -187,7 +187,8 @@ final class RuleWalker {
         RuleState passing = state.copy();
         passing.assumed.put(test, passesIf);
         List<DraftRoute> failed = split(new RuleActions.Next(rules, failing), part);
-        AccessPolicies.add(test, failed, passing.policies, rules.get(0).line(), model.out());
+        AccessPolicies.add(
+                test, failed, passing.policies, rules.get(0).line(), model.out(), model.trustsProxies(bind.frontend()));
         return split(new RuleActions.Next(rules, passing), part);
     }
 

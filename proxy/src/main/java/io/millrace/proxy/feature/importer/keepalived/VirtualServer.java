@@ -168,7 +168,7 @@ final class VirtualServer {
         switch (scheduler) {
             case "rr", "wrr" -> pool.put("balance", "round-robin");
             case "lc", "wlc" -> pool.put("balance", "least-connections");
-            case "sh", "mh" -> pool.put("balance", "maglev").child("hash").put("bounded-load", "off");
+            case "sh", "mh" -> pool.put("balance", "maglev").child("hash").put("on", "source");
             default -> {
                 pool.put("balance", scheduler.matches("fo|ovf") ? "first-available" : "least-connections");
                 block.differ("lb_algo|lvs_sched", pool, "replaced by the nearest algorithm");

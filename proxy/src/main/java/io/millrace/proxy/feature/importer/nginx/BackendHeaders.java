@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.nginx;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.ProxyReports;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,6 +67,12 @@ final class BackendHeaders {
                 }
             }
         }
+        for (String name : draft.context().variables().proxyReports()) {
+            if (headers(draft.scope(), target.directive()).stream()
+                    .noneMatch(header -> header.arg(0).equalsIgnoreCase(name))) {
+                set.put(name, ProxyReports.asSent(name));
+            }
+        }
         if (host.matches(HOST_FORM) && !host.startsWith("%{")) {
             rewrite.put("host", host);
         } else if (!host.isEmpty()) {
@@ -100,7 +107,7 @@ final class BackendHeaders {
                 !trustsProxies && draft.flow().server.scheme().equals(text.constant());
             case "x-forwarded-host" -> !trustsProxies && text.variable().matches("host|http_host");
             case "x-request-id" -> text.variable().equals("request_id");
-            default -> text.variable().equals("http_" + name.replace('-', '_'));
+            default -> !ProxyReports.includes(name) && text.variable().equals("http_" + name.replace('-', '_'));
         };
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a route's {@code cache}. If no match covers the requests that nginx keeps apart, nothing is cached. */
 @NullMarked
@@ -73,19 +74,28 @@ final class CacheRules {
                 }
             }
         }
-        boolean staleOnError = scope.all("proxy_cache_use_stale").stream()
-                .flatMap(use -> use.args().stream())
-                .anyMatch(cause -> !cause.matches("off|updating"));
         draft.route()
                 .child("cache")
                 .put("status-ttl", ttls.isEmpty() ? null : ttls)
                 .put("max-ttl", ignoresLifetime ? longest : null)
-                .put("stale-if-error", staleOnError ? null : Duration.ZERO)
+                .put("stale-if-error", staleIfError())
                 .put("bypass", bypass.isEmpty() ? null : List.copyOf(bypass));
         draft.differsInGeneral(
                 cache,
-                "Millrace caches in memory, by the rules of HTTP. proxy_cache_valid applies only to anonymous requests."
-                        + " A request that meets cache.bypass is neither served from the cache nor stored");
+                "Millrace caches in memory, by the rules of HTTP. proxy_cache_valid applies only to anonymous requests,"
+                        + " and one with a cookie or an unknown header stores only what says public or s-maxage. A request that meets cache.bypass is neither served from the cache nor stored");
+    }
+
+    /** Null for Millrace's default, which covers only a pool that cannot be reached. */
+    private @Nullable Duration staleIfError() {
+        List<String> causes = scope.all("proxy_cache_use_stale").stream()
+                .flatMap(use -> use.args().stream())
+                .filter(cause -> !cause.matches("off|updating"))
+                .toList();
+        if (causes.isEmpty()) {
+            return Duration.ZERO;
+        }
+        return causes.stream().allMatch("error"::equals) ? null : Duration.ofHours(1);
     }
 
     private List<Mapping> ttls() {

@@ -52,8 +52,8 @@ final class ConnectionSettings {
                 .mapToInt(each -> values.number(each, each.arg(0), 1, Integer.MAX_VALUE))
                 .min()
                 .ifPresent(streams -> listener.child("http2").put("max-streams", Math.min(streams, MAX_STREAMS)));
+        listener.put("underscore-names", allowsUnderscores(first) ? "allow" : "drop");
         if (allowsUnderscores(first)) {
-            listener.put("underscore-names", "allow");
             servers.stream()
                     .filter(server -> !allowsUnderscores(server)
                             && server.reachable().anyMatch(each -> each.name().endsWith("_pass")))

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.nginx;
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.foreign.NginxParser;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.ProxyReports;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Place;
 import io.millrace.proxy.feature.importer.nginx.ServerNameOrder.Named;
@@ -65,6 +66,9 @@ final class HttpListeners {
             zones.place(key, listener, routes.routes().toList());
         }
         routes.writeTo(listener, deniedInPaths(socket));
+        if (!listener.has("forwarded") && routes.routes().anyMatch(RouteList::forwards)) {
+            ProxyReports.noteDropped(socket.listen(), out);
+        }
         if (routes.protectsPaths()) {
             out.alwaysDiffers(socket.listen());
         }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.importer.nginx;
 
 import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.feature.importer.core.ProxyReports;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Literal;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Rest;
 import io.millrace.proxy.feature.importer.nginx.NginxText.Variable;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,12 +55,14 @@ final class NginxVariables {
     /** The variables that some {@code set} defines. They are empty until then. */
     private final Set<String> assigned = new HashSet<>();
 
+    private final Set<String> proxyReports = new TreeSet<>();
+
     private final WorkLimit limit;
     private int nesting;
 
     NginxVariables(NginxScope http, WorkLimit limit) {
         this.limit = limit;
-        collectAssigned(http.block());
+        collect(http.block());
         for (Directive table : http.all("map", "geo")) {
             tables.put(
                     table.arg(Math.max(0, table.args().size() - 1))
@@ -68,11 +72,23 @@ final class NginxVariables {
         }
     }
 
-    private void collectAssigned(Directive directive) {
+    private void collect(Directive directive) {
         if (directive.name().equals("set") && !directive.arg(0).matches("\\$(?:limit_rate|args|http_.*)")) {
             assigned.add(directive.arg(0).replaceAll("\\W", "").toLowerCase(Locale.ROOT));
         }
-        directive.children().forEach(this::collectAssigned);
+        directive.args().stream()
+                .flatMap(argument -> references(argument).stream())
+                .map(reference -> reference.replaceAll("\\W", "").toLowerCase(Locale.ROOT))
+                .filter(name -> name.startsWith("http_"))
+                .map(name -> headerName(name.substring("http_".length())))
+                .filter(ProxyReports::includes)
+                .forEach(proxyReports::add);
+        directive.children().forEach(this::collect);
+    }
+
+    /** The {@link ProxyReports} that any directive reads. */
+    Set<String> proxyReports() {
+        return proxyReports;
     }
 
     /** The variables in an argument, as they are written. */

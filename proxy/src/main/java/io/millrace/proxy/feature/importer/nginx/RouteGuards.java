@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.nginx;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.ProxyReports;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.nginx.FlowEnding.Kind;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Admission;
@@ -152,7 +153,9 @@ final class RouteGuards {
             boolean isSame = header.arg(1).isEmpty()
                     ? header.arg(0).equalsIgnoreCase("Content-Type")
                             || copied.stream().anyMatch(header.arg(0)::equalsIgnoreCase)
-                    : header.arg(1).equalsIgnoreCase("$http_" + header.arg(0).replace('-', '_'));
+                    : !ProxyReports.includes(header.arg(0))
+                            && header.arg(1)
+                                    .equalsIgnoreCase("$http_" + header.arg(0).replace('-', '_'));
             if (header.arg(0).equalsIgnoreCase("Host") && !header.arg(1).equals("$proxy_host")) {
                 forward.put("host", context.variables().constant(end.flow(), header.arg(1)));
             } else if (!isSame && (!header.arg(0).matches(SENT_TO_AUTH) || isFixedTarget(header))) {

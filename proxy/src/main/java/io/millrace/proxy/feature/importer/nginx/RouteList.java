@@ -168,7 +168,7 @@ final class RouteList {
         return edits instanceof List<?> list ? list : edits == null ? List.of() : List.of(edits);
     }
 
-    private static boolean forwards(Mapping route) {
+    static boolean forwards(Mapping route) {
         return route.has("pool") || (route.get("static") instanceof Mapping files && files.has("else"));
     }
 

@@ -261,10 +261,7 @@ final class Upstreams {
                 case "ip_hash", "hash" -> {
                     boolean bySource = method.arg(0).matches("|\\$(?:binary_)?remote_addr");
                     Object key = method.arg(0).matches("\\$(?:request_)?uri") ? "path" : requestValue(method.arg(0));
-                    pool.put("balance", "maglev")
-                            .child("hash")
-                            .put("on", key == null || isStream ? "source" : key)
-                            .put("bounded-load", "off");
+                    pool.put("balance", "maglev").child("hash").put("on", key == null || isStream ? "source" : key);
                     out.differs(
                             method,
                             pool,

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.nginx;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.ProxyReports;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Admission;
 import java.util.List;
 import java.util.Objects;
@@ -110,6 +111,9 @@ record ZoneLimit(Directive zone, String partition, Mapping policy, long allowanc
         Mapping value = Upstreams.requestValue("$" + key.variable());
         if (value != null) {
             draft.differsInGeneral(zone, "a request without this value, or with several, is counted by client address");
+            if (draft.scope().find("set_real_ip_from") == null && value.get("header") instanceof String header) {
+                ProxyReports.noteLimit(header, zone, draft.context().out());
+            }
             // Millrace compares the names of cookies and parameters in the case in which they are written.
             return Objects.requireNonNullElse(
                     zone.arg(0).equalsIgnoreCase("$" + key.variable()) ? Upstreams.requestValue(zone.arg(0)) : null,

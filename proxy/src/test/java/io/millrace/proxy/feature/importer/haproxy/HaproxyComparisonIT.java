@@ -149,6 +149,7 @@ class HaproxyComparisonIT {
                 FRONTEND + """
                 http-request redirect scheme https code 301 if { path_beg /secure }
                 http-request redirect prefix http://www.%[hdr(host)] drop-query if { path_beg /www }
+                http-request redirect scheme https if { path /upload }
                 redirect location /100%{x} code 303 set-cookie seen=1 if { path /literal }
                 http-request return status 200 content-type text/plain lf-string "%[src] 5%% %%{x}" hdr X-A b if { path /me }
                 http-response set-header X-Proxied yes
@@ -160,6 +161,7 @@ class HaproxyComparisonIT {
                 List.of(
                         get("/secure/a%20b?q=1"),
                         get("/secure").withHost("site.test:8080"),
+                        get("/upload").withBody(1),
                         get("/www?q=1"),
                         get("/literal"),
                         get("/me"),
@@ -194,7 +196,55 @@ class HaproxyComparisonIT {
                         get("/").withHeader("X-Mode: BETA"),
                         get("/").withHeader("X-Internal-A: 1"),
                         get("/").withHeader("Connection: keep-alive, Upgrade"),
-                        get("/").withHeader("X-Real-IP: 192.0.2.1")));
+                        get("/").withHeader("X-Real-IP: 192.0.2.1")),
+                new Reported(
+                        "get a client's X-Real-IP",
+                        difference -> difference.aspect().equals("request x-real-ip")
+                                && difference.millrace().equals("127.0.0.1")));
+    }
+
+    @Test
+    @Tag("import")
+    void aProxysHeadersThatTheRulesReadReachTheBackend(@TempDir Path directory) throws Exception {
+        List<SampleRequest> requests = new ArrayList<>(List.of(get("/")));
+        for (String name : List.of("X-Real-IP", "CF-Connecting-IP", "X-Original-URL", "X-Host", "X-Scheme", "Proxy")) {
+            requests.add(get("/").withHeader(name + ": old"));
+        }
+        compare(
+                directory,
+                FRONTEND + """
+                capture request header CF-Connecting-IP len 40
+                http-request set-header X-Real-IP %[src] unless { req.hdr(X-Real-IP) -m found }
+                http-request replace-header X-Original-URL old new
+                http-request deny if { hdr(X-Scheme) -m found }
+                http-request set-header X-Copy %[req.hdr(X-Host)] if { req.hdr(X-Host) -m found }
+                http-request del-header X-Host
+                default_backend a
+                """ + BACKENDS,
+                requests,
+                new Reported(
+                        "get a client's X-Real-IP",
+                        difference -> difference.aspect().equals("request proxy")));
+    }
+
+    @Test
+    @Tag("import")
+    void aConnectionRuleAlsoStopsClientsBehindATrustedProxy(@TempDir Path directory) throws Exception {
+        compare(
+                directory,
+                FRONTEND + """
+                tcp-request connection reject if { src 127.0.0.9 }
+                http-request set-src hdr(x-forwarded-for) if { src 127.0.0.1 }
+                default_backend a
+                """ + BACKENDS,
+                List.of(
+                        get("/").from("127.0.0.9"),
+                        get("/").withHeader("X-Forwarded-For: 127.0.0.8"),
+                        get("/").withHeader("X-Forwarded-For: 127.0.0.9")),
+                new Reported(
+                        "also get 403",
+                        difference -> difference.request().headers().contains("X-Forwarded-For: 127.0.0.9")
+                                && difference.millrace().equals("403")));
     }
 
     @Test

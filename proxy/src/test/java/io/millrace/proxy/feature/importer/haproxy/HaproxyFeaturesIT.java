@@ -145,8 +145,8 @@ final class HaproxyFeaturesIT {
                         .containsEntry("backend", "B")
                         .containsEntry("request cookie", "x=1")
                         .doesNotContainKeys("response set-cookie", "response cache-control");
-                Map<String, String> first =
-                        site.observe(wanting("/", "Cache-Control: max-age=9").withHeader("Cookie: SRV=gone"));
+                Map<String, String> first = site.observe(
+                        wanting("/", "Cache-Control: public, max-age=9").withHeader("Cookie: SRV=gone"));
                 assertThat(first.get("response set-cookie"))
                         .startsWith(first.get("backend").equals("A") ? "SRV=one;" : "SRV=two;");
                 assertThat(first).containsEntry("response cache-control", "max-age=9, private");
@@ -177,7 +177,7 @@ final class HaproxyFeaturesIT {
     /** HAProxy itself would store it. */
     @Test
     void aResponseWithAPrefixedCookieIsNotCached(@TempDir Path directory) throws Exception {
-        SampleRequest login = wanting("/", "Cache-Control: max-age=600")
+        SampleRequest login = wanting("/", "Cache-Control: public, max-age=600")
                 .withHeader("Want-Header: Set-Cookie: SID=9")
                 .withHeader("Cookie: SID=two~1~2");
         String source = LISTEN + ("cookie SID prefix" + STICKY + CACHE).replace('|', '\n');
@@ -191,7 +191,7 @@ final class HaproxyFeaturesIT {
 
     @Test
     void theCacheKeepsAResponseForMaxAgeAtMost(@TempDir Path directory) throws Exception {
-        SampleRequest page = wanting("/", "Cache-Control: max-age=600");
+        SampleRequest page = wanting("/", "Cache-Control: public, max-age=600");
         onBoth(directory, "server a @A@" + CACHE + "|max-age 2", site -> {
             Await.until("a hit", () -> !reachesBackend(site, page));
             assertThat(reachesBackend(site, page.withHeader("Authorization: Basic eDp5")))

@@ -179,6 +179,14 @@ final class HaproxyGuardsTest {
     }
 
     @Test
+    void aLimitByAProxysHeaderNeedsTrustedProxies() throws Exception {
+        String limit = "@TABLE|@TRACK hdr_ip(CF-Connecting-IP,-1)|@LIMIT";
+        assertThat(Imports.report(imported(limit))).containsPattern("To do.*\\n.*would share one limit");
+        assertThat(Imports.report(imported("http-request set-src hdr(x-forwarded-for) if { src 10.0.0.9 }|" + limit)))
+                .doesNotContain("trusted-proxies");
+    }
+
+    @Test
     void aNameServerKeepsItsVariable() throws Exception {
         ImportResult result = imported("resolvers r|nameserver a ${DNS}:53");
         assertThat(result.report().refused()).isZero();

@@ -135,7 +135,9 @@ class HaproxyImportTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            balance source ; hash: {on: source, bounded-load: off}
+            balance source ; hash: {on: source} timeouts
+            balance source|hash-balance-factor 150 ; hash: {on: source, bounded-load: '1.50'}
+            redirect scheme https ; redirect: {scheme: https, status: 302}
             balance hdr(X-User) ; on: {header: X-User}
             cookie S insert httponly secure maxlife 1h ; {cookie: {name: S, max-age: 1h, secure: always}}
             cookie JSESSIONID prefix ; {name: JSESSIONID, mode: prefix}

@@ -241,6 +241,34 @@ class NginxComparisonIT {
 
     @Test
     @Tag("import")
+    void aProxysHeadersThatTheSourceReadsReachTheBackend(@TempDir Path directory) throws Exception {
+        List<SampleRequest> requests = new ArrayList<>();
+        for (String path : List.of("/", "/own")) {
+            requests.add(get(path));
+            for (String name : List.of("X-Real-IP", "CF-Connecting-IP", "X-Original-URL", "X-Amz-Meta-user_id")) {
+                requests.add(get(path).withHeader(name + ": 192.0.2.1"));
+            }
+        }
+        compare(
+                directory,
+                """
+                log_format edge $http_cf_connecting_ip;
+                server {
+                    listen 8080;
+                    location / { proxy_set_header X-Real-IP $http_x_real_ip; proxy_pass http://a; }
+                    location /own {
+                        proxy_set_header X-Real-IP $remote_addr;
+                        proxy_set_header CF-Connecting-IP "";
+                        proxy_pass http://a;
+                    }
+                }
+                """,
+                requests,
+                new Reported("get a client's X-Real-IP", it -> it.aspect().equals("request x-original-url")));
+    }
+
+    @Test
+    @Tag("import")
     void anAuthenticationServiceDecidesAndNamesTheUser(@TempDir Path directory) throws Exception {
         compareServer(
                 directory,
@@ -379,7 +407,7 @@ class NginxComparisonIT {
     void theCacheKeepsApartTheRequestsThatNginxKeepsApart(@TempDir Path directory) throws Exception {
         List<SampleRequest> requests = new ArrayList<>();
         for (String path : List.of("/cookie", "/joined", "/mapped", "/set", "/set/%63art", "/key")) {
-            SampleRequest anyone = get(path).withHeader("Want-Header: Cache-Control: max-age=600");
+            SampleRequest anyone = get(path).withHeader("Want-Header: Cache-Control: public, max-age=600");
             requests.addAll(List.of(
                     anyone.withHeader("Cookie: sid=ann"), anyone, anyone, anyone.withHeader("Cookie: a=1; SID=bob")));
         }

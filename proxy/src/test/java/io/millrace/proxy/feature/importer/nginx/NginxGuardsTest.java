@@ -162,6 +162,10 @@ class NginxGuardsTest {
             [AES-128-GCM, AES-256-GCM]             | HTTPS ssl_ciphers HIGH:!CHACHA20;
             curves: [P-384]                        | HTTPS ssl_ecdh_curve secp384r1;
             status: 301 | if ($arg_page) { return 301 /new; } location / { APP } location /a { deny all; }
+            stale-if-error: 1h | location / { proxy_cache c; proxy_cache_use_stale error timeout; APP }
+            stale-if-error: 1h | location / { proxy_cache c; proxy_cache_use_stale http_500; APP }
+            cache: {} | location / { proxy_cache c; proxy_cache_use_stale error updating; APP }
+            would share one limit | limit_req_zone $http_cf_connecting_ip zone=z:1m rate=1r/s; location / { limit_req zone=z; APP }
             stale-if-error: 0s | location / { proxy_cache c; proxy_cache_use_stale updating; APP }
             bypass: [{raw: {target: {regex: /cart  | location / { proxy_cache c; proxy_no_cache $s; if ($request_uri ~ /cart) { set $s 1; } APP }
             file-exists: /security/down            | if (-f /security/down) { rewrite ^ /down redirect; }

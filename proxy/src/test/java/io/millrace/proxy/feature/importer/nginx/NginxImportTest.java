@@ -60,6 +60,7 @@ class NginxImportTest {
                     bind: [':80', '[::]:80']
                     protocol: http
                     timeouts: {request-head: 1m, client-idle: 75s}
+                    underscore-names: drop
                     limits: {head: 32KiB, target: 8KiB}
                     route-order: file
                     max-body: 1MiB
