@@ -41,7 +41,7 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
 
         @Override
         public boolean withholds(String header) {
-            return editedHeaders.stream().anyMatch(header::equalsIgnoreCase);
+            return mayEditAnyHeader || editedHeaders.stream().anyMatch(header::equalsIgnoreCase);
         }
 
         @Override

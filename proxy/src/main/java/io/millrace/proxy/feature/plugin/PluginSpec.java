@@ -47,7 +47,7 @@ public final class PluginSpec {
                     Scalars.text("a header name without *, such as X-Tenant", 64, "[A-Za-z0-9_.-]+", text -> text),
                     0,
                     200),
-            "unknown",
+            "any",
             "Request headers that a listener's filter sets or removes. Kubernetes objects cannot match on them");
     private static final Key<Duration> SOURCE_TIMEOUT = Key.withDefault(
             "timeout", Scalars.duration("10ms", "5m"), "10s", "Time for one call. The source is then interrupted");

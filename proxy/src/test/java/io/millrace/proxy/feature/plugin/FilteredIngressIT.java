@@ -79,15 +79,10 @@ class FilteredIngressIT extends PluginFixture {
                               backendRefs: [ { name: app, port: 80 } ] }"""));
             start("", context -> request -> FilterResult.proceed());
 
-            assertThat(matchedWith("test")).hasSize(4);
+            assertThat(matchedWith("test")).containsExactly("X-Forwarded-Proto");
             Await.until("a warning", () -> api.events().toString().contains("add edits-headers"));
             assertThat(matchedWith("{ name: test, edits-headers: x-a }")).containsExactly("X-B", "X-Forwarded-Proto");
-            assertThat(matchedWith("{ name: test, edits-headers: x-a }, test"))
-                    .containsExactly("X-B", "X-Forwarded-Proto");
-            Await.until("both warnings", () -> {
-                String status = admin("GET /status");
-                return status.contains("never matches") && status.contains("add edits-headers");
-            });
+            assertThat(matchedWith("{ name: test, edits-headers: x-a }, test")).containsExactly("X-Forwarded-Proto");
             assertThat(matchedWith("{ name: test, edits-headers: [] }")).hasSize(4);
             millrace.close();
         }

@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.foreign.Pcre;
-import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.feature.kubernetes.model.WithheldHeaders;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;
@@ -106,9 +105,7 @@ record Condition(String key, Object value, boolean negated) {
         }
         String header = ((Map<?, ?>) value).keySet().iterator().next().toString();
         if (ForwardedPolicy.needsTrust(HeaderName.of(header).kind())
-                || listeners.stream()
-                        .anyMatch(each -> WithheldHeaders.isWithheld(each, header)
-                                || each.policies().all().stream().anyMatch(PolicyConfig::mayEditAnyHeader))) {
+                || listeners.stream().anyMatch(each -> WithheldHeaders.isWithheld(each, header))) {
             throw new InvalidException("a snippet tests the header " + header
                     + ", which the listener or its filters may remove or replace");
         }

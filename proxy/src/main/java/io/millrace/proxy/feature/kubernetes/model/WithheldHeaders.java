@@ -29,7 +29,7 @@ public final class WithheldHeaders {
         all.forEach(listener -> listeners.put(listener.name(), listener));
     }
 
-    /** Whether the listener's settings remove or replace the client's value. They also cover aliases, such as X_A for X-A. */
+    /** Whether the listener's settings may remove or replace the client's value. They also cover aliases, such as X_A for X-A. */
     public static boolean isWithheld(ListenerConfig listener, String header) {
         String canonical = header.replaceAll("[^A-Za-z0-9]", "-");
         FieldName kind = HeaderName.of(canonical).kind();
@@ -43,10 +43,6 @@ public final class WithheldHeaders {
 
     /** Leaves out the routes that need such a header. Canaries and Gateway routes cannot match on a header's absence. */
     public Contribution hideFrom(Contribution contribution) {
-        return warnOfFilters(dropRoutes(contribution));
-    }
-
-    private Contribution dropRoutes(Contribution contribution) {
         for (Contribution.RankedRoute route : contribution.routes()) {
             String header = neededBy(route);
             if (header != null) {
@@ -54,24 +50,18 @@ public final class WithheldHeaders {
                         .withRoutes(contribution.routes().stream()
                                 .filter(each -> neededBy(each) == null)
                                 .toList())
-                        .withWarnings(List.of("a rule on the header " + header + " never matches, because the listener "
-                                + route.listener() + " removes or replaces that header"));
+                        .withWarnings(List.of("a rule on the header " + header + " never matches, because "
+                                + why(Objects.requireNonNull(listeners.get(route.listener())))));
             }
         }
         return contribution;
     }
 
-    /** Such a rule stays: without it, requests that it blocks or redirects would reach the next rule. */
-    private Contribution warnOfFilters(Contribution contribution) {
-        for (Contribution.RankedRoute route : contribution.routes()) {
-            if (!route.route().match().headers().isEmpty()
-                    && Objects.requireNonNull(listeners.get(route.listener())).policies().all().stream()
-                            .anyMatch(PolicyConfig::mayEditAnyHeader)) {
-                return contribution.withWarnings(List.of("a rule tests a header before the filters of the listener "
-                        + route.listener() + " can remove it; add edits-headers to each filter"));
-            }
-        }
-        return contribution;
+    private static String why(ListenerConfig listener) {
+        return listener.policies().all().stream().anyMatch(PolicyConfig::mayEditAnyHeader)
+                ? "a filter of the listener " + listener.name()
+                        + " may remove any header; add edits-headers to each filter"
+                : "the listener " + listener.name() + " removes or replaces that header";
     }
 
     private @Nullable String neededBy(Contribution.RankedRoute route) {
