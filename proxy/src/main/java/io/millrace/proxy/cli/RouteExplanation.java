@@ -22,6 +22,7 @@ import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;
 import io.millrace.proxy.traffic.http.ForwardedProto;
+import io.millrace.proxy.traffic.http.LoginHeaders;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.RealClient;
 import io.millrace.proxy.traffic.route.OtherReadings;
@@ -99,6 +100,7 @@ final class RouteExplanation {
         } else if (listener.pool() != null) {
             line("action", "pool: " + listener.pool());
         } else {
+            new LoginHeaders(listener.loginHeaders()).eraseBeforeRouting(head);
             explainRoute(peer == null ? null : realClient(peer), scheme(peer));
         }
     }

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param passthrough https only: routes by SNI name and source, whose connections are relayed without ending TLS. Each has the
  *     name of one of {@code routes}, and shares its statistics
  * @param silentRefusals tls-passthrough only: whether a refused client is disconnected without an alert
+ * @param loginHeaders what no client may send; routes that are added later do not change it by themselves
  */
 public record ListenerConfig(
         String name,
@@ -61,7 +62,8 @@ public record ListenerConfig(
         boolean strictHost,
         ConnectionLimitConfig connectionLimit,
         List<RouteConfig> passthrough,
-        boolean silentRefusals) {
+        boolean silentRefusals,
+        LoginHeadersConfig loginHeaders) {
     public ListenerConfig {
         binds = List.copyOf(binds);
         routes = List.copyOf(routes);
@@ -73,6 +75,14 @@ public record ListenerConfig(
     }
 
     public ListenerConfig with(List<RouteConfig> routes, @Nullable TlsConfig tls, List<RouteConfig> passthrough) {
+        return with(routes, tls, passthrough, loginHeaders);
+    }
+
+    public ListenerConfig with(
+            List<RouteConfig> routes,
+            @Nullable TlsConfig tls,
+            List<RouteConfig> passthrough,
+            LoginHeadersConfig loginHeaders) {
         return new ListenerConfig(
                 name,
                 binds,
@@ -100,7 +110,8 @@ public record ListenerConfig(
                 strictHost,
                 connectionLimit,
                 passthrough,
-                silentRefusals);
+                silentRefusals,
+                loginHeaders);
     }
 
     /** The names of all pools that it, its routes and their policies use. */
@@ -161,6 +172,7 @@ public record ListenerConfig(
                 false,
                 null,
                 List.of(),
-                false);
+                false,
+                LoginHeadersConfig.NONE);
     }
 }

@@ -8,6 +8,6 @@ public enum UnderscoreNames {
     REFUSE,
     /** The field is passed on like any other. */
     ALLOW,
-    /** As ALLOW for the metadata of an object store, and otherwise as DROP. */
+    /** As ALLOW for the metadata of an object store or a gRPC call, and otherwise as DROP. */
     AUTO
 }

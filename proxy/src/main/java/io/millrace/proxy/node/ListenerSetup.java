@@ -20,6 +20,7 @@ import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.http.ForwardedPolicy;
 import io.millrace.proxy.traffic.http.Http2Settings;
 import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.http.LoginHeaders;
 import io.millrace.proxy.traffic.http.Tracing;
 import io.millrace.proxy.traffic.l4.TcpSettings;
 import io.millrace.proxy.traffic.l4.udp.FlowLimits;
@@ -132,7 +133,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
                 plans.update(config, listener, pools, told.tallies(), reload),
                 plans.unrouted(told.tallies()),
                 RouteTables.headRules(listener),
-                new ForwardedPolicy(listener.forwarded()),
+                new ForwardedPolicy(listener.forwarded(), new LoginHeaders(listener.loginHeaders())),
                 timeouts.requestHead().toNanos(),
                 timeouts.requestBody().toNanos(),
                 timeouts.clientIdle().toNanos(),

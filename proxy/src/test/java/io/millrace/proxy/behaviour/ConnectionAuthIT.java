@@ -129,6 +129,36 @@ class ConnectionAuthIT {
     }
 
     @Test
+    void usersBehindATrustedProxyEachHaveTheirOwnLogin() throws Exception {
+        List<String> keys = List.of("forwarded: { trusted-proxies: [ 127.0.0.1 ] }", "http2: { enabled: on }");
+        node = TestNode.start(1, Setup.http(keys, List.of(), a.address()));
+        String ann = "X-Forwarded-For: 192.0.2.1";
+        String ben = "X-Forwarded-For: 192.0.2.2";
+        try (RawClient proxy = node.connect()) {
+            logIn(proxy, "/", ann + "\r\nAuthorization: Negotiate", "ann");
+            for (String other : List.of(ben, "X-Forwarded-For: 192.0.2.1, 192.0.2.3", "X-Other: 1")) {
+                assertThat(proxy.exchange(get("/secret", other)).status()).isEqualTo(401);
+            }
+            logIn(proxy, "/", ben + "\r\nAuthorization: Negotiate", "ben");
+
+            assertThat(proxy.exchange(get("/secret", ann)).text()).isEqualTo("ann");
+            assertThat(proxy.exchange(get("/secret", ben)).text()).isEqualTo("ben");
+        }
+        try (Http2Client proxy = Http2Client.connect(node.web())) {
+            int stream = 1;
+            for (String step : List.of("NTLM hello", "NTLM ann")) {
+                String[] login = Http2Client.request("GET", "/", "x-forwarded-for", "192.0.2.1", "authorization", step);
+                proxy.headers(stream, true, login).answer(stream);
+                stream += 2;
+            }
+            proxy.headers(5, true, Http2Client.request("GET", "/secret", "x-forwarded-for", "192.0.2.2"));
+            assertThat(proxy.answer(5).status()).isEqualTo("401");
+            proxy.headers(7, true, Http2Client.request("GET", "/secret", "x-forwarded-for", "192.0.2.1"));
+            assertThat(proxy.answer(7).body()).isEqualTo("ann");
+        }
+    }
+
+    @Test
     void credentialsFromAHeaderEditAlsoKeepTheConnectionPrivate() throws Exception {
         a.script(BackendScript.ok("logged in"));
         String edit = "request-headers: { set: { Authorization: Negotiate YWJj } }";

@@ -52,6 +52,7 @@ public final class IdleUpstreams {
         }
         connection.among = this;
         connection.allowance = worker.idleUpstreams();
+        connection.idleSinceNanos = worker.coarseNanos();
         connection.older = newest;
         if (newest != null) {
             newest.newer = connection;

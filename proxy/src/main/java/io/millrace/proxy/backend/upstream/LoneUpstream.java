@@ -12,6 +12,7 @@ public abstract class LoneUpstream {
     LoneUpstream older;
     IdleUpstreams among;
     Allowance allowance;
+    long idleSinceNanos;
 
     LoneUpstream busyNext;
     LoneUpstream busyPrevious;
@@ -19,6 +20,11 @@ public abstract class LoneUpstream {
 
     protected final boolean idle() {
         return among != null;
+    }
+
+    /** When it last became idle, by its worker's coarse clock. */
+    public final long idleSinceNanos() {
+        return idleSinceNanos;
     }
 
     protected final void leaveIdle() {

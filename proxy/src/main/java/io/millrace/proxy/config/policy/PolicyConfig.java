@@ -2,6 +2,7 @@ package io.millrace.proxy.config.policy;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,11 @@ public interface PolicyConfig {
 
     /** The names of the forwarded headers whose values it makes from headers of the client. */
     default List<String> derivedRequestHeaders() {
+        return List.of();
+    }
+
+    /** The request headers that it fills from a login, or from a header whose lower-case name passes {@code filled}. */
+    default List<String> loginHeaders(Predicate<String> filled) {
         return List.of();
     }
 

@@ -1,9 +1,12 @@
 package io.millrace.proxy.config.spec;
 
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.LoginHeadersConfig;
 import io.millrace.proxy.config.Protocol;
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.UnderscoreNames;
 import io.millrace.proxy.config.WhenFull;
+import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.schema.ConfigSchema;
 import io.millrace.proxy.config.schema.FeatureSpec;
 import io.millrace.proxy.config.schema.Key;
@@ -68,7 +71,8 @@ public final class ListenerSpec {
             Scalars.oneOf(UnderscoreNames.class),
             "auto",
             "Request headers with _ in their name: remove them (drop), respond 400 (refuse), forward them (allow),"
-                    + " or forward only object metadata such as X-Amz-Meta-* (auto) (http only)");
+                    + " or forward only object metadata such as X-Amz-Meta-*, and gRPC metadata to an HTTP/2 backend"
+                    + " (auto) (http only)");
     static final Key<Boolean> STRICT_HOST = Key.withDefault(
             "strict-host",
             Scalars.bool(),
@@ -190,12 +194,14 @@ public final class ListenerSpec {
         Protocol protocol = listener.of(PROTOCOL);
         boolean onePool = protocol.hasOnePool();
         String pool = listener.of(POOL);
+        List<RouteConfig> routes = onePool ? List.of() : RouteSpec.buildAll(listener);
+        Policies policies = PolicySpec.listenerPolicies(listener);
         return new ListenerConfig(
                 listener.of(NAME),
                 listener.items(BIND).stream().map(Located::value).toList(),
                 protocol,
                 onePool ? pool : null,
-                onePool ? List.of() : RouteSpec.buildAll(listener),
+                routes,
                 listener.of(RouteSpec.ORDER),
                 listener.of(MAX_CONNECTIONS),
                 listener.of(WHEN_FULL),
@@ -210,13 +216,14 @@ public final class ListenerSpec {
                 UdpSpec.build(listener.of(UDP)),
                 AccessLogSpec.buildOrNull(listener.of(ACCESS_LOG), protocol),
                 TcpKeepaliveSpec.build(listener.of(TcpKeepaliveSpec.OF_LISTENER)),
-                PolicySpec.listenerPolicies(listener),
+                policies,
                 UnixSocketSpec.build(listener),
                 BandwidthGroupSpec.build(root, listener),
                 Http3Spec.enabled(listener),
                 listener.of(STRICT_HOST),
                 ConnectionLimitSpec.build(listener),
                 List.of(),
-                silentRefusals);
+                silentRefusals,
+                LoginHeadersConfig.of(policies, routes));
     }
 }

@@ -159,19 +159,18 @@ final class ConfigAssembly {
     /** The file's routes go first, except for a final one without a match, which serves the rest. */
     private ListenerConfig complete(ListenerConfig listener) {
         List<RouteConfig> all = new ArrayList<>(listener.routes());
-
-        all.addAll(
-                FileRoutes.beforeCluster(listener).size(),
-                routes.getOrDefault(listener.name(), List.of()).stream()
-                        .sorted(BY_RANK)
-                        .map(Contribution.RankedRoute::route)
-                        .toList());
+        List<RouteConfig> ofCluster = routes.getOrDefault(listener.name(), List.of()).stream()
+                .sorted(BY_RANK)
+                .map(Contribution.RankedRoute::route)
+                .toList();
+        all.addAll(FileRoutes.beforeCluster(listener).size(), ofCluster);
         List<HostCertificate> own = certificates.of(listener);
         return listener.with(
                 all,
                 own.isEmpty() || listener.tls() == null
                         ? listener.tls()
                         : listener.tls().withHostCertificates(own),
-                passthrough.on(listener));
+                passthrough.on(listener),
+                listener.loginHeaders().withTenants(ofCluster));
     }
 }

@@ -273,6 +273,10 @@ public final class AccessRecord {
         droppedHeadersOrNull = entries.isEmpty() ? null : String.join(",", entries);
     }
 
+    public List<String> droppedHeaders() {
+        return droppedHeadersOrNull == null ? List.of() : List.of(droppedHeadersOrNull.split(","));
+    }
+
     /** The pool that it goes to. */
     public void pool(String name) {
         poolOrNull = name;

@@ -226,7 +226,7 @@ public final class BackendCall {
         boolean transparent =
                 pool().config().upstream().transparent() && pool().idleQuota().reserved() > 0;
         return login || transparent
-                ? new PrivateUpstream(downstream.privateUpstreams(), connection, !transparent)
+                ? new PrivateUpstream(downstream.privateUpstreams(), connection, !transparent, request.realClient())
                 : null;
     }
 
@@ -238,6 +238,15 @@ public final class BackendCall {
     /** Whether the request is one of gRPC, which there is none of over HTTP/1.1. */
     boolean speaksGrpc() {
         return FieldLines.isGrpc(request.head());
+    }
+
+    /** The request goes out over HTTP/1.1, where a backend may read an underscore in a name as a hyphen. */
+    public void dropGrpcMetadata() {
+        RequestHead head = head();
+        exchange.tap.droppingGrpcMetadata(head);
+        recorder.droppingGrpcMetadata(head);
+        head.dropGrpcMetadata();
+        exchange.http.droppedHeaders.logUnderscore(head, downstream.listenerOrNull(), worker.nowNanos());
     }
 
     /** Who has the request now; null for nobody. */

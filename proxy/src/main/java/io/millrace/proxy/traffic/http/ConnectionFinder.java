@@ -14,6 +14,7 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Waiter, UpstreamConnection.Greeted {
 
     private static final String NO_ROOM = "no_connection";
+
+    /** Backends close idle connections without notice, some after only 2 s. A request that crosses the close is lost. */
+    private static final long SURELY_OPEN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final UpstreamConnection.Factory upstreams;
     private final Worker worker;
@@ -147,21 +151,37 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
         LoneUpstream idle = idleAllowed && !pool().config().upstream().identifiesClient()
                 ? endpoint.idle(worker).popOrNull()
                 : null;
-        if (idle != null) {
+        if (idle != null && mayReuse(idle.idleSinceNanos(), nowNanos)) {
             call.onFound(((UpstreamConnection) idle).newStream(), nowNanos);
-        } else {
-            connect(endpoint, nowNanos, anyVersion);
+            return;
         }
+        if (idle != null) {
+            // The new one takes its place, so that rare requests do not pile up connections.
+            idle.closeIdle();
+        }
+        connect(endpoint, nowNanos, anyVersion);
+    }
+
+    /** Only for HTTP/1.1. HTTP/2 announces a close with GOAWAY, after which any request can be retried. */
+    private boolean mayReuse(long idleSinceNanos, long nowNanos) {
+        return nowNanos - idleSinceNanos <= SURELY_OPEN_NANOS || call.repeats.survivesClose();
     }
 
     /** Takes an idle transparent connection that an earlier request of this client connection has left. */
     private boolean trySameClient(Endpoint endpoint, boolean anyVersion) {
         boolean http1 = !(negotiatesVersion() && call.speaksGrpc());
-        UpstreamConnection idle = exchange.downstream.privateUpstreams().takeFor(endpoint, http1, anyVersion);
-        if (idle != null) {
-            sendOver(idle, worker.nowNanos());
+        PrivateUpstream idle =
+                exchange.downstream.privateUpstreams().takeFor(endpoint, exchange.request, http1, anyVersion);
+        if (idle == null) {
+            return false;
         }
-        return idle != null;
+        long nowNanos = worker.nowNanos();
+        if (!idle.connection().multiplexed() && !mayReuse(idle.idleSinceNanos, nowNanos)) {
+            idle.closeIdle();
+            return false;
+        }
+        sendOver(idle.connection(), nowNanos);
+        return true;
     }
 
     // ---- shared connections

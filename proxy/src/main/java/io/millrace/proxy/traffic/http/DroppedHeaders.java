@@ -42,8 +42,22 @@ final class DroppedHeaders {
         return entries;
     }
 
+    /** The entries of {@link #of}, and the metadata that an HTTP/1.1 backend is about to miss. */
+    static List<String> withGrpcMetadata(List<String> earlier, RequestHead head) {
+        List<String> entries = new ArrayList<>(earlier);
+        for (int field = 0; field < head.fieldCount() && entries.size() < MAX_NAMES; field++) {
+            if (head.isGrpcOnly(field)) {
+                entries.add(name(head, field) + ":" + DropReason.UNDERSCORE_NAMES.word());
+            }
+        }
+        return entries;
+    }
+
     private static @Nullable DropReason reason(RequestHead head, int field, boolean trusted) {
         FieldName kind = head.kind(field);
+        if (head.erased(field)) {
+            return DropReason.LOGIN;
+        }
         if (head.dropped(field)) {
             DropReason ofName = head.nameFaultOrNull(field);
             return ofName == null && kind.isFromClient() && kind != FieldName.HOST ? DropReason.CONNECTION : ofName;
@@ -54,18 +68,18 @@ final class DroppedHeaders {
     }
 
     private static String name(RequestHead head, int field) {
-        int length = Math.min(head.nameEnd(field) - head.nameStart(field), MAX_NAME_BYTES);
+        int length = Math.min(head.receivedNameEnd(field) - head.nameStart(field), MAX_NAME_BYTES);
         return new String(head.bytes(), head.nameStart(field), length, StandardCharsets.US_ASCII)
                 .toLowerCase(Locale.ROOT);
     }
 
     /** An underscore is the one cause that surprises operators, so the node's log names it too. */
     void logUnderscore(RequestHead head, @Nullable String listener, long nowNanos) {
-        if (logged && nowNanos - loggedNanos < LOG_INTERVAL_NANOS) {
+        if (listener == null || (logged && nowNanos - loggedNanos < LOG_INTERVAL_NANOS)) {
             return;
         }
         for (int field = 0; field < head.fieldCount(); field++) {
-            if (head.nameFaultOrNull(field) == DropReason.UNDERSCORE_NAMES) {
+            if (head.received(field) && head.nameFaultOrNull(field) == DropReason.UNDERSCORE_NAMES) {
                 logged = true;
                 loggedNanos = nowNanos;
                 LOG.info(

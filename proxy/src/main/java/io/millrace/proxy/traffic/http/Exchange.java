@@ -173,6 +173,8 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
      * <p>Ownership: takes {@code requestHead}; its body follows through {@link RequestSender#requestData}.
      */
     public void begin(RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
+        LoginHeaders logins = current.forwarded().logins();
+        boolean erased = logins.eraseBeforeRouting(requestHead);
         RouteRequest routed = http.routeRequest()
                 .set(requestHead, client, trusted ? current.forwarded().trusted() : null);
         RoutePlan route = Preflight.route(current.routes(), routed, RoutePlan::preflightRule);
@@ -180,9 +182,15 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (readings != null && !readings.refused()) {
             route = route.withRateLimitsOf(readings.targets());
         }
+        if (route != null) {
+            logins.eraseAfterRouting(requestHead, route);
+        }
         open(route == null ? current.unrouted() : route, requestHead, current, trusted, client);
         recorder.arrived(head, downstream, begunNanos);
         tap.capture(false);
+        if (erased) {
+            LoginHeaders.revealPassedOn(head, request.plan());
+        }
         if (!trusted) {
             ForwardedPolicy.dropProxyReports(head);
         }

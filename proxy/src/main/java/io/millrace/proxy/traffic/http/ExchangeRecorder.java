@@ -178,6 +178,12 @@ final class ExchangeRecorder {
         }
     }
 
+    void droppingGrpcMetadata(RequestHead head) {
+        if (record != null) {
+            record.droppedHeaders(DroppedHeaders.withGrpcMetadata(record.droppedHeaders(), head));
+        }
+    }
+
     /** Sees a client's request before a policy edits it. */
     void arrived(RequestHead head, DownstreamStream downstream, long nowNanos) {
         http.sample().offer(counters, head, nowNanos);

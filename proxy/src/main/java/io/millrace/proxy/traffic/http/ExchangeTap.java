@@ -52,6 +52,13 @@ final class ExchangeTap {
         }
     }
 
+    void droppingGrpcMetadata(RequestHead head) {
+        if (timeline != null && !branch && !timeline.capture().closed()) {
+            Capture capture = timeline.capture();
+            capture.droppedHeaders(DroppedHeaders.withGrpcMetadata(capture.droppedHeaders(), head));
+        }
+    }
+
     /** Records the steps of this internal request in the capture of {@code client}. */
     void branchFrom(Exchange client, String sender) {
         Timeline parent = client.tap.timeline;

@@ -15,10 +15,14 @@ import java.util.List;
  * <p>A client outside the trusted networks is not believed: what it says in the X-Forwarded-* fields, Forwarded and
  * X-Request-Id is left out, and so is what it says of certificates (Client-Cert, X-SSL-Client-*). A trusted proxy's X-Forwarded-For is appended to, and its other fields are passed on.
  */
-public record ForwardedPolicy(ForwardedConfig config, Networks trusted) {
+public record ForwardedPolicy(ForwardedConfig config, Networks trusted, LoginHeaders logins) {
 
     public ForwardedPolicy(ForwardedConfig config) {
-        this(config, new Networks(config.trustedProxies(), List.of(), false));
+        this(config, LoginHeaders.NONE);
+    }
+
+    public ForwardedPolicy(ForwardedConfig config, LoginHeaders logins) {
+        this(config, new Networks(config.trustedProxies(), List.of(), false), logins);
     }
 
     public boolean trusts(InetAddress client) {

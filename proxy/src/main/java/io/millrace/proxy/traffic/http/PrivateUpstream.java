@@ -2,12 +2,14 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.backend.upstream.ReservedUpstreams;
+import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Ties a backend connection to the one client connection that may use it, and tracks how far its login has come. NTLM and
+ * Ties a backend connection to the one client connection that may use it, and to one client behind a proxy. It tracks how far its login has come. NTLM and
  * Negotiate authenticate the connection, so any other client would be served as this client's user.
  * A connection of a transparent pool carries its client's address.
  *
@@ -30,7 +32,13 @@ public final class PrivateUpstream implements ReservedUpstreams.Reserved {
     private boolean credentialsSent;
     private boolean pinned;
 
-    PrivateUpstream(PrivateUpstreams owner, UpstreamConnection connection, boolean pinned) {
+    /** The real client of its latest request. A login belongs to it, since a proxy sends many users over one connection. */
+    Client user;
+
+    long idleSinceNanos;
+
+    PrivateUpstream(PrivateUpstreams owner, UpstreamConnection connection, boolean pinned, Client user) {
+        this.user = user;
         this.pinned = pinned;
         this.owner = owner;
         this.connection = connection;
@@ -42,6 +50,10 @@ public final class PrivateUpstream implements ReservedUpstreams.Reserved {
 
     Endpoint endpoint() {
         return connection.endpoint();
+    }
+
+    boolean belongsTo(Client client) {
+        return Arrays.equals(user.addressText(), client.addressText());
     }
 
     Login login() {

@@ -5,6 +5,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.http.PrivateUpstream.Login;
+import io.millrace.proxy.traffic.policy.Request;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -41,7 +42,7 @@ public final class PrivateUpstreams {
      * @param multiplexed whether the client sends requests concurrently, so that one may come between the steps of a login
      */
     @Nullable
-    PrivateUpstream take(Pool pool, boolean credentials, boolean multiplexed) {
+    PrivateUpstream take(Pool pool, Request request, boolean credentials, boolean multiplexed) {
         if (idle == null) {
             return null;
         }
@@ -50,7 +51,11 @@ public final class PrivateUpstreams {
             PrivateUpstream each = idle.get(i);
             boolean disturbsHandshake = multiplexed && !credentials && each.login() == Login.HANDSHAKE;
             boolean better = best == null || rank(each, credentials) > rank(best, credentials);
-            if (each.pinned() && better && !disturbsHandshake && pool.keeps(each.endpoint())) {
+            if (each.pinned()
+                    && better
+                    && !disturbsHandshake
+                    && pool.keeps(each.endpoint())
+                    && each.belongsTo(request.realClient())) {
                 best = each;
             }
         }
@@ -62,7 +67,7 @@ public final class PrivateUpstreams {
 
     /** Takes the newest connection to {@code endpoint} that is not pinned and has an allowed version; null for none. */
     @Nullable
-    UpstreamConnection takeFor(Endpoint endpoint, boolean http1, boolean http2) {
+    PrivateUpstream takeFor(Endpoint endpoint, Request request, boolean http1, boolean http2) {
         if (idle == null) {
             return null;
         }
@@ -74,7 +79,8 @@ public final class PrivateUpstreams {
                     && !each.pinned()
                     && each.endpoint().equals(endpoint)) {
                 remove(each);
-                return each.connection();
+                each.user = request.realClient();
+                return each;
             }
         }
         return null;
@@ -106,6 +112,7 @@ public final class PrivateUpstreams {
             victim.closeIdle();
         }
         idle.add(connection);
+        connection.idleSinceNanos = worker.coarseNanos();
         connection.endpoint().reserved(worker).add(connection);
         return true;
     }

@@ -9,6 +9,7 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.Retries;
 import io.millrace.proxy.traffic.wire.BodyFraming;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -197,6 +198,15 @@ public final class Repeats implements Load.Waiter {
     /** A backend may close an idle connection just as a request arrives. The rest of the body follows on the next one. */
     private boolean mayHaveCrossedClose() {
         return call.upstream().reused() && idempotent() && call.sentBody.whole() && !call.receiver.sawInterim();
+    }
+
+    /** Whether the request is sure to be retried if it crosses the close of an idle connection. */
+    boolean survivesClose() {
+        if (!idempotent() || (policy() != null && replays >= policy().count())) {
+            return false;
+        }
+        RequestHead head = request.head();
+        return head.framing() != BodyFraming.CHUNKED && head.contentLength() <= SentBody.MOST_BYTES;
     }
 
     boolean keepsBody() {

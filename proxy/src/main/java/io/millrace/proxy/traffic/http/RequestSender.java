@@ -162,6 +162,16 @@ public final class RequestSender {
 
     /** The request is complete. */
     public void requestEnd(byte @Nullable [] trailers, int trailersLength) {
+        LoginHeaders logins = exchange.settings().forwarded().logins();
+        if (trailers == null || logins.isEmpty()) {
+            end(trailers, trailersLength);
+        } else {
+            byte[] kept = logins.filterTrailers(trailers, trailersLength, request.plan());
+            end(kept, kept == null ? 0 : kept.length);
+        }
+    }
+
+    private void end(byte @Nullable [] trailers, int trailersLength) {
         if (buffer != null) {
             buffer.onEnd(trailers, trailersLength);
         } else {

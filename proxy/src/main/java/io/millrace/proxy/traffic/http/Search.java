@@ -68,7 +68,8 @@ final class Search extends EndpointSearch {
     /** A connection that belongs to the client goes before balancing and session affinity: it holds the client's login. */
     private boolean tryPrivate(long nowNanos) {
         boolean multiplexed = owner.downstream.spoken().multiplexed();
-        PrivateUpstream own = owner.downstream.privateUpstreams().take(pool(), exchange.logsIn(), multiplexed);
+        PrivateUpstream own =
+                owner.downstream.privateUpstreams().take(pool(), owner.request, exchange.logsIn(), multiplexed);
         if (own == null) {
             return false;
         }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.millrace.proxy.traffic.wire.HeaderName;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** A change to a request that is about to be forwarded. It runs on the event loop and must not block. */
@@ -17,5 +19,10 @@ public interface RequestEdit {
     /** See {@link RequestFilter#needsRecord}. */
     default boolean needsRecord() {
         return false;
+    }
+
+    /** The headers that a route's own edits forward as the client sent them, even if a login fills them elsewhere. */
+    default List<HeaderName> passedOn() {
+        return List.of();
     }
 }

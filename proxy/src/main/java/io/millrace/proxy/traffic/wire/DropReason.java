@@ -11,7 +11,9 @@ public enum DropReason {
     /** A backend could read its name as that of a header that the proxy acts on. */
     ALIAS,
     /** The client has listed it in Connection. */
-    CONNECTION;
+    CONNECTION,
+    /** The listener fills it from a login. */
+    LOGIN;
 
     /** The name in the access log and the tap. */
     public String word() {

@@ -421,6 +421,24 @@ public abstract sealed class Head permits RequestHead, ResponseHead {
         offsets[OFFSETS_PER_FIELD * index + 1] = nameStart(index);
     }
 
+    public final boolean erased(int index) {
+        return nameEnd(index) == nameStart(index);
+    }
+
+    /** As {@link #nameEnd}, also for a header that is erased. */
+    public final int receivedNameEnd(int index) {
+        return Octets.indexOf(':', bytes, nameStart(index), valueStart(index));
+    }
+
+    /** Gives the erased headers of this name their name back. They stay dropped. */
+    public final void reveal(HeaderName name) {
+        for (int index = 0; index < fieldCount; index++) {
+            if (erased(index) && name.matchesAlias(bytes, nameStart(index), receivedNameEnd(index))) {
+                offsets[OFFSETS_PER_FIELD * index + 1] = receivedNameEnd(index);
+            }
+        }
+    }
+
     /** Like {@link #add(HeaderName, byte[], int, int)}, with one byte for each character. */
     public final void add(HeaderName name, String value) {
         byte[] octets = value.getBytes(StandardCharsets.ISO_8859_1);

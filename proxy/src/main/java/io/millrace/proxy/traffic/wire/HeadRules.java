@@ -40,7 +40,7 @@ public record HeadRules(
         REFUSE,
         /** The field is forwarded, unless it is an alias of a field the proxy acts on. */
         ALLOW,
-        /** As ALLOW for the metadata of an object store, and otherwise as DROP. */
+        /** As ALLOW for the metadata of an object store or a gRPC call, and otherwise as DROP. */
         AUTO
     }
 }

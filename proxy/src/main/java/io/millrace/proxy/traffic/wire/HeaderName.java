@@ -46,7 +46,7 @@ public final class HeaderName {
         return matchesAlias(head.bytes(), head.nameStart(field), head.nameEnd(field));
     }
 
-    boolean matchesAlias(byte[] name, int from, int to) {
+    public boolean matchesAlias(byte[] name, int from, int to) {
         return to - from == lowerCase.length && standsAt(name, from);
     }
 

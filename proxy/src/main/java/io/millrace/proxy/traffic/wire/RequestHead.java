@@ -18,7 +18,9 @@ import java.util.function.BooleanSupplier;
  */
 public final class RequestHead extends Head {
     private static final byte[] CONTINUE = Octets.ascii("100-continue");
+    private static final byte[] GRPC = Octets.ascii("application/grpc");
 
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("Content-Type");
     private static final HeaderName HOST = HeaderName.of("Host");
     private static final HeaderName CONTENT_LENGTH = HeaderName.of("Content-Length");
     private static final HeaderName EXPECT = HeaderName.of("Expect");
@@ -44,6 +46,7 @@ public final class RequestHead extends Head {
     private boolean expectContinueEmpty;
     private boolean upgradeRequested;
     private boolean pathNeverIndexed;
+    private boolean keepsGrpcMetadata;
     private long suppressed;
     private int rewrittenHost;
     private byte[] rewritten = NO_BYTES;
@@ -92,6 +95,7 @@ public final class RequestHead extends Head {
         expectContinueEmpty = other.expectContinueEmpty;
         upgradeRequested = other.upgradeRequested;
         pathNeverIndexed = other.pathNeverIndexed;
+        keepsGrpcMetadata = other.keepsGrpcMetadata;
         suppressed = other.suppressed;
         decided = other.decided;
         rewrittenHost = other.rewrittenHost;
@@ -341,6 +345,7 @@ public final class RequestHead extends Head {
         expectContinueEmpty = false;
         upgradeRequested = false;
         pathNeverIndexed = false;
+        keepsGrpcMetadata = false;
         suppressed = 0;
         rewrittenHost = NONE;
         rewrittenEnd = 0;
@@ -497,6 +502,7 @@ public final class RequestHead extends Head {
         int host = NONE;
         int expect = NONE;
         Refusal why = null;
+        keepsGrpcMetadata = oddNames() && rules().underscoreNames() == HeadRules.UnderscoreNames.AUTO && claimsGrpc();
         for (int i = 0; i < fieldCount() && why == null; i++) {
             if (kind(i) == FieldName.OTHER) {
                 why = oddNames() ? judgeName(i) : null;
@@ -580,6 +586,35 @@ public final class RequestHead extends Head {
         return null;
     }
 
+    private boolean claimsGrpc() {
+        int type = method == Method.POST ? find(CONTENT_TYPE) : NONE;
+        return type != NONE && Octets.startsAnyCase(GRPC, bytes(), valueStart(type), valueEnd(type));
+    }
+
+    /** Whether some header may be {@link #isGrpcOnly}. */
+    public boolean keepsGrpcMetadata() {
+        return keepsGrpcMetadata;
+    }
+
+    /** Whether a header is kept only because the request claims to be gRPC. Any can, so only an HTTP/2 backend may get it. */
+    public boolean isGrpcOnly(int field) {
+        return keepsGrpcMetadata
+                && received(field)
+                && !dropped(field)
+                && hasUnderscore(field)
+                && !HeaderFamilies.isObjectMetadata(bytes(), nameStart(field), nameEnd(field));
+    }
+
+    /** Treats the request as any other from now on. */
+    public void dropGrpcMetadata() {
+        for (int field = 0; field < fieldCount(); field++) {
+            if (isGrpcOnly(field)) {
+                drop(field);
+            }
+        }
+        keepsGrpcMetadata = false;
+    }
+
     private boolean hasUnderscore(int field) {
         return Octets.indexOf('_', bytes(), nameStart(field), nameEnd(field)) < nameEnd(field);
     }
@@ -600,7 +635,7 @@ public final class RequestHead extends Head {
         }
         boolean allowed = switch (rules().underscoreNames()) {
             case ALLOW -> true;
-            case AUTO -> HeaderFamilies.isObjectMetadata(bytes(), from, to);
+            case AUTO -> keepsGrpcMetadata || HeaderFamilies.isObjectMetadata(bytes(), from, to);
             case DROP, REFUSE -> false;
         };
         return allowed || !hasUnderscore(field) ? null : DropReason.UNDERSCORE_NAMES;

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.value.ValueTemplate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,11 @@ sealed interface AuthConfig extends PolicyConfig {
         public Object pageCheck(MatchConfig route) {
             // The same service has admitted the request to the page's usual address.
             return List.of(pool, path, host == null ? "" : host, headers, listenerEdits);
+        }
+
+        @Override
+        public List<String> loginHeaders(Predicate<String> filled) {
+            return copyHeaders;
         }
 
         @Override

@@ -93,6 +93,7 @@ final class AuthRequest {
             }
         }
         return !head.dropped(field)
+                && !head.isGrpcOnly(field)
                 && (head.kind(field) == FieldName.OTHER || head.kind(field) == FieldName.AUTHORIZATION)
                 && LEFT_OUT.stream().noneMatch(prefix -> prefix.isPrefixOf(head, field));
     }

@@ -98,7 +98,7 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
             "copy-headers",
             ListType.of("header names", FieldsType.name(), 0, MAX_HEADERS),
             "none",
-            "Headers to copy from a 2xx response of the service to the request. The client's own are removed");
+            "Headers to copy from a 2xx response of the service to the request. The client's own are removed on the whole listener");
     private static final Key<String> SIGN_IN = Key.optional(
             "sign-in",
             Scalars.text(

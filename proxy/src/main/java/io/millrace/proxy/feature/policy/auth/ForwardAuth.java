@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.LoginHeadersConfig;
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.tally.Tally;
@@ -24,9 +25,7 @@ import io.millrace.proxy.traffic.wire.HeaderName;
 import java.net.URLEncoder;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Asks an authentication service about each request. Only a complete 2xx response lets the request pass. */
@@ -45,9 +44,6 @@ final class ForwardAuth implements RequestFilter {
 
     /** Where Authelia, oauth2-proxy and others name the user. */
     private static final List<String> USER_HEADERS = List.of("Remote-User", "X-Auth-Request-User", "X-Forwarded-User");
-
-    /** What a service verifies. It might believe or echo any other copied header, so it never sees the client's. */
-    private static final Set<String> CREDENTIALS = Set.of("authorization", "cookie", "x-api-key", "x-auth-token");
 
     private final AuthConfig.Forward config;
     private final Map<Priority, RoutePlan> service = new EnumMap<>(Priority.class);
@@ -74,8 +70,9 @@ final class ForwardAuth implements RequestFilter {
                 .toList();
         needsRecord = config.headers().values().stream().anyMatch(Template::needsRecord);
         copied = config.copyHeaders().stream().map(HeaderName::of).toList();
+        // The service verifies credentials. It might believe or echo any other copied header.
         hiddenFromService = config.copyHeaders().stream()
-                .filter(name -> !CREDENTIALS.contains(name.toLowerCase(Locale.ROOT)))
+                .filter(name -> !LoginHeadersConfig.isCredential(name))
                 .map(HeaderName::of)
                 .toList();
         allowed = scope.counter("auth", "allowed");

@@ -65,12 +65,17 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
     private final PolicyCounter applied;
     private final boolean needsRecord;
     private final boolean ofListener;
+    private final List<HeaderName> passedOn;
 
     HeaderEdits(HeaderEditsConfig config, PolicyContext context) {
         this.ofListener = context.route() == null;
         this.edits = config.edits().stream()
                 .map(each -> edit(each, context.listener()))
                 .toArray(Edit[]::new);
+        this.passedOn = config.edits().stream()
+                .filter(each -> context.route() != null && each.passesOn())
+                .map(each -> HeaderName.of(each.name()))
+                .toList();
         this.applied = context.scope().counter(config.key(), "applied");
         this.needsRecord = config.edits().stream()
                 .flatMap(HeaderEditsConfig.Edit::templates)
@@ -140,6 +145,11 @@ final class HeaderEdits implements RequestEdit, ResponseFilter {
     public void apply(Request request) {
         editRequest(request);
         request.record(applied);
+    }
+
+    @Override
+    public List<HeaderName> passedOn() {
+        return passedOn;
     }
 
     @Override

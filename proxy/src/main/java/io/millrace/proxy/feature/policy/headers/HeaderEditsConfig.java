@@ -3,10 +3,12 @@ package io.millrace.proxy.feature.policy.headers;
 import com.google.re2j.Pattern;
 import io.millrace.healthcheck.probe.Probe.StatusRange;
 import io.millrace.proxy.config.policy.PolicyConfig;
+import io.millrace.proxy.config.value.LogField;
 import io.millrace.proxy.config.value.LogPart;
 import io.millrace.proxy.config.value.ValueTemplate;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -63,6 +65,28 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
                     || value.parts().stream().anyMatch(LogPart.RequestField.class::isInstance);
         }
 
+        boolean usesLogin(Predicate<String> filled) {
+            return templates().flatMap(text -> text.parts().stream()).anyMatch(part -> isOfLogin(part, filled));
+        }
+
+        private static boolean isOfLogin(LogPart part, Predicate<String> filled) {
+            if (part instanceof LogPart.Known known) {
+                return known.field() == LogField.USER || known.field() == LogField.CLIENT_NAME;
+            } else if (part instanceof LogPart.RequestField header) {
+                return filled.test(header.name().toLowerCase(Locale.ROOT));
+            } else if (part instanceof LogPart.BackendHeader header) {
+                return filled.test(header.name().toLowerCase(Locale.ROOT));
+            }
+            return part instanceof LogPart.Claim;
+        }
+
+        /** Whether its value is just the client's header of the same name. */
+        boolean passesOn() {
+            return value.parts().size() == 1
+                    && value.parts().get(0) instanceof LogPart.RequestField header
+                    && header.name().equalsIgnoreCase(name);
+        }
+
         boolean withholds(String header) {
             if (names != null) {
                 return names.matcher(header).find();
@@ -96,6 +120,14 @@ record HeaderEditsConfig(String key, List<Edit> edits) implements PolicyConfig {
     @Override
     public boolean withholds(String header) {
         return key.equals(REQUEST) && edits.stream().anyMatch(edit -> edit.withholds(header));
+    }
+
+    @Override
+    public List<String> loginHeaders(Predicate<String> filled) {
+        return edits.stream()
+                .filter(edit -> key.equals(REQUEST) && edit.usesLogin(filled))
+                .map(Edit::name)
+                .toList();
     }
 
     @Override

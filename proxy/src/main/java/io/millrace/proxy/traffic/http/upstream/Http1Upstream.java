@@ -159,6 +159,9 @@ final class Http1Upstream extends LoneUpstream
         if (ownership != null) {
             ownership.onRequest(requestHead);
         }
+        if (requestHead.keepsGrpcMetadata()) {
+            carried.dropGrpcMetadata();
+        }
         carried.writeHead(out.room(carried.maxHeadBytes(endpoint)), endpoint);
         request.begin(requestHead.framing());
     }

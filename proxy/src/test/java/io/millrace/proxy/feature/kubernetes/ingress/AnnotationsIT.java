@@ -228,6 +228,23 @@ class AnnotationsIT extends IngressFixture {
     }
 
     @Test
+    void theLoginOfAnIngressCoversItsOwnServiceAndNoOther() throws Exception {
+        service("login", BackendScript.http(request -> Answers.ok("", "X-User: ann\r\n")));
+        start(
+                ingress(
+                        "account",
+                        "a.test",
+                        "auth-url=http://login.shop.svc/; auth-response-headers=X-User",
+                        "Prefix /account a"),
+                ingress("open", "a.test", "", "Prefix / a", "Prefix /b b"),
+                ingress("other", "b.test", "", "Prefix / b"));
+
+        assertThat(List.of("a.test/account", "a.test/", "a.test/b", "b.test/"))
+                .map(url -> get(url, "X-User: root"))
+                .containsExactly("a /accountann", "a /", "b /broot", "b /root");
+    }
+
+    @Test
     void replacementsCannotMultiplyAResponseHead() throws Exception {
         service(
                 "many",
