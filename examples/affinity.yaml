@@ -1,4 +1,5 @@
-# Sticky sessions by cookie or by table; see docs/traffic/AFFINITY.md. With cookies, all nodes need the same secrets. Run
+# Sticky sessions by cookie or by table; see docs/traffic/AFFINITY.md. A cluster shares the secrets of cookies.
+# For several nodes without a cluster, run
 #   openssl rand -hex 32 > affinity.secrets; chmod 600 affinity.secrets
 # and add secret-file: affinity.secrets next to the cookie's name.
 listeners:

@@ -9,11 +9,13 @@ import java.util.List;
  * @param table what they are known by; null for a pool with a cookie
  * @param onDown what becomes of a request whose endpoint cannot be used
  * @param signedAs the pool names whose cookies it accepts, of which the first signs new ones; empty for its own name
+ * @param cookieOwner the name of all pools that accept each other's cookies; null for a pool by itself
  */
-public record AffinityConfig(CookieConfig cookie, TableConfig table, OnDown onDown, List<String> signedAs) {
+public record AffinityConfig(
+        CookieConfig cookie, TableConfig table, OnDown onDown, List<String> signedAs, String cookieOwner) {
 
     public AffinityConfig(CookieConfig cookie, TableConfig table, OnDown onDown) {
-        this(cookie, table, onDown, List.of());
+        this(cookie, table, onDown, List.of(), null);
     }
 
     /** What becomes of a request whose endpoint cannot be used. */

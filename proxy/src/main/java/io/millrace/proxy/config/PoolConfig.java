@@ -48,8 +48,14 @@ public record PoolConfig(
     }
 
     /** For a pool with a cookie: see {@link AffinityConfig#signedAs}. */
-    public PoolConfig signedAs(List<String> names) {
-        return copy(name, new AffinityConfig(affinity.cookie(), null, affinity.onDown(), names), tiers, zones);
+    public PoolConfig signedAs(List<String> names, String cookieOwner) {
+        return copy(
+                name, new AffinityConfig(affinity.cookie(), null, affinity.onDown(), names, cookieOwner), tiers, zones);
+    }
+
+    /** For a pool with a cookie: its name, unless it has an {@link AffinityConfig#cookieOwner}. */
+    public String cookieOwner() {
+        return affinity.cookieOwner() == null ? name : affinity.cookieOwner();
     }
 
     public PoolConfig withTiers(TierPolicy policy) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.pool.PoolCookies;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.session.Departures;
 import io.millrace.proxy.backend.session.Sessions;
@@ -38,9 +39,10 @@ final class ActiveConfig {
     private final NodeMeters metrics;
     private final RouteTallies tallies = new RouteTallies();
     private final RouteCompilers compilers = new RouteCompilers();
+    private final CookieSuffixes cookieSuffixes = new CookieSuffixes();
 
     /** Null until the state directory is open. */
-    private @Nullable GeneratedSecret cookieSecret;
+    private @Nullable GeneratedSecrets cookieSecrets;
 
     private volatile Contributions sources;
     private volatile Snapshot snapshot;
@@ -87,10 +89,12 @@ final class ActiveConfig {
     }
 
     /** Call it before the first {@link #apply}. */
-    void signCookiesWith(GeneratedSecret secret) {
-        cookieSecret = secret;
-        Pools none = Pools.none(node.workers().count(), Seeds.next(), secret.secret());
-        snapshot = new Snapshot(snapshot.config(), none, snapshot.tls(), snapshot.told(), Map.of());
+    void signCookiesWith(GeneratedSecrets secrets) {
+        cookieSecrets = secrets;
+    }
+
+    GeneratedSecrets cookieSecrets() {
+        return Objects.requireNonNull(cookieSecrets);
     }
 
     void change(Config file, boolean refresh) throws ConfigChangeException {
@@ -124,7 +128,8 @@ final class ActiveConfig {
         boolean reload = !change.isRefresh();
         Snapshot before = snapshot;
         List<PoolConfig> poolsBefore = resolvedPools;
-        Objects.requireNonNull(cookieSecret).storeIfUsed(next);
+        PoolCookies cookies =
+                new PoolCookies(material.cookieSecrets(), cookieSecrets().keysFor(next), cookieSuffixes.of(next));
         if (reload) {
             // The first lookup of a name can already raise an alarm.
             node.health().applyAlarms(next.alarms());
@@ -134,7 +139,7 @@ final class ActiveConfig {
             resolvedPools = node.hostNames().follow(next.names(), features.pools(next));
         }
         Pools pools = before.pools()
-                .next(resolvedPools, next.node().zone(), material.tls().pools(), material.cookieSecrets(), sessions);
+                .next(resolvedPools, next.node().zone(), material.tls().pools(), cookies, sessions);
         tallies.update(next);
         Told told = new Told(accessLogs, tallies, features.all(), before.told().files());
         switchTo(next, pools, material.tls(), told, reload);
@@ -151,15 +156,17 @@ final class ActiveConfig {
         finish(before);
     }
 
-    /** Applies the discovered endpoints and the addresses of host names. */
+    /** Applies the discovered endpoints, the addresses of host names and the cookie secrets of peers. */
     void refreshEndpoints() {
         Snapshot before = snapshot;
         Config config = before.config();
         List<PoolConfig> next = node.hostNames().follow(config.names(), features.pools(config));
-        if (!next.equals(resolvedPools)) {
+        PoolCookies cookies =
+                before.pools().cookies().withGenerated(cookieSecrets().keys());
+        if (!next.equals(resolvedPools) || !cookies.equals(before.pools().cookies())) {
             resolvedPools = next;
             Pools pools =
-                    before.pools().next(next, config.node().zone(), before.tls().pools());
+                    before.pools().next(next, config.node().zone(), before.tls().pools(), cookies);
             switchTo(config, pools, before.tls(), before.told(), false);
             listeners.refreshSettings();
             finish(before);

@@ -17,12 +17,11 @@ public final class CookieSecrets {
     private CookieSecrets() {}
 
     /**
-     * The secrets, by the name of the pool, of those that have a file. Warns of cookies that will not keep clients where they are.
+     * The secrets, by the name of the pool, of those that have a file.
      *
      * <p>Errors: problems in {@code loading}; then what cannot be used is left out.
      */
     public static Map<String, Secrets> load(Config config, Loading loading) {
-        CookieClashes.warn(config, loading);
         return load(config, new HashMap<>(), loading);
     }
 
@@ -37,16 +36,6 @@ public final class CookieSecrets {
             CookieConfig cookie =
                     pool.affinity() == null ? null : pool.affinity().cookie();
             FileRef file = cookie == null ? null : cookie.secretFile();
-            boolean signs = pool.discovered()
-                    || pool.zones().stream()
-                            .flatMap(zone -> zone.endpoints().stream())
-                            .anyMatch(each -> each.cookie() == null);
-            if (cookie != null && file == null && defaultFile == null && signs && config.cluster() != null) {
-                loading.warn(
-                        "pool " + pool.name() + ": each node of the cluster makes up its own secret for cookie "
-                                + cookie.name()
-                                + ", and gives clients of the others another endpoint (expected: a secret-file, the same on all nodes)");
-            }
             Secrets secrets = file == null ? byDefault : read.apply(file);
             if (cookie != null && secrets != null) {
                 byPool.put(pool.name(), secrets);

@@ -92,6 +92,9 @@ public final class Node {
 
     private volatile Recovery recovery;
 
+    /** Null without a cluster that has mTLS. */
+    private volatile CookieSecretSharing cookieSharing;
+
     private volatile Stage stage = Stage.STARTING;
 
     private boolean configured;
@@ -183,6 +186,7 @@ public final class Node {
                 node.listeners.checkAddresses(config);
             }
             node.joinCluster(config, material.tls(), waits);
+            node.awaitCookieSecrets(change.next());
             node.applyFirst(change, material, accessLogs);
         } catch (ConfigChangeException e) {
             node.closeParts();
@@ -421,7 +425,7 @@ public final class Node {
         List<UpgradePart> parts = new ArrayList<>(List.of(listeners, connections));
         parts.addAll(features.parts(UpgradePart.class));
         parts.add(new HealthUpgrade(health, hostNames));
-        parts.add(new SecretsUpgrade(this::snapshot));
+        parts.add(new SecretsUpgrade(this::snapshot, active.cookieSecrets()));
         parts.add(new SessionUpgrade(sessions));
         parts.add(new DecisionUpgrade(decisions.store()));
         if (cluster != null) {
@@ -477,9 +481,19 @@ public final class Node {
             new DecisionUpgrade(decisions.store())
                     .open(inheritance, () -> features.all().forEach(FeaturePart::open));
             active.signCookiesWith(
-                    new GeneratedSecret(decisions.directory(), SecretsUpgrade.cookieSecret(inheritance)));
+                    new GeneratedSecrets(decisions.directory(), SecretsUpgrade.cookieSecrets(inheritance)));
         } catch (IOException e) {
             throw new ConfigChangeException(e.getMessage());
+        }
+        if (decisions.clusterHasTls()) {
+            cookieSharing =
+                    CookieSecretSharing.start(decisions.store(), active.cookieSecrets(), this::refreshEndpoints);
+        }
+    }
+
+    private void awaitCookieSecrets(Config config) {
+        if (cookieSharing != null && !inheritance.waiting() && GeneratedSecrets.areUsedBy(config)) {
+            cookieSharing.awaitPeers();
         }
     }
 
@@ -580,6 +594,9 @@ public final class Node {
         }
         if (cluster != null) {
             cluster.stopWatchingLinks();
+        }
+        if (cookieSharing != null) {
+            cookieSharing.close();
         }
         features.close();
         listeners.close();

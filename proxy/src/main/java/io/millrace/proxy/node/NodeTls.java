@@ -46,7 +46,6 @@ public final class NodeTls implements NodePart<NodeTls.Material> {
     public Prepared<Material> prepare(Config next) throws ConfigChangeException {
         Loading loading = new Loading();
         TlsSetup tls = TlsSetup.load(next, material.tls(), loading);
-        CookieClashes.warn(next, loading);
         Map<Path, Secrets> files = new HashMap<>();
         Material read = new Material(tls, CookieSecrets.load(next, files, loading), files);
         if (loading.problems().isEmpty()) {

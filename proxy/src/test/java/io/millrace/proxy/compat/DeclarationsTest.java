@@ -36,6 +36,7 @@ class DeclarationsTest {
                 10 = DemandExchange.TOPIC
                 11 = DemandSampling.LEARNED_TOPIC
                 12 = FlowPeers.TOPIC
+                13 = CookieSecretSharing.TOPIC
                 """);
     }
 

@@ -26,7 +26,6 @@ final class CookieSecretsTest {
         assertThat(secrets.get("default").first())
                 .isEqualTo(secrets.get("same").first())
                 .isNotEqualTo(secrets.get("own").first());
-        assertThat(loading.warnings()).noneMatch(warning -> warning.contains("its own secret"));
     }
 
     @Test

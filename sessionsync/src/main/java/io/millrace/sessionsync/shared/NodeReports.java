@@ -114,6 +114,12 @@ public final class NodeReports {
         return current;
     }
 
+    /** Whether {@link #current} has a report of every other node that is not silent. */
+    public synchronized boolean isComplete(int topic) {
+        return others.values().stream()
+                .allMatch(reporter -> reporter.presence != Presence.REPORTING || reporter.reports[topic] != null);
+    }
+
     /** The other nodes that were seen lately, by name. */
     synchronized Map<String, Presence> presence() {
         Map<String, Presence> presence = new HashMap<>();

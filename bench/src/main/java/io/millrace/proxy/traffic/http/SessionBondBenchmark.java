@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolCookies;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.backend.session.PoolTables;
@@ -88,7 +89,8 @@ public class SessionBondBenchmark {
         PoolTables tables = new PoolTables(replica, 1, new HashSecret(1, 2), () -> nowNanos);
         replica.onMembers(List.of(), nowNanos);
         replica.tables(PoolTables.shapes(configs), nowNanos, NOON_MILLIS);
-        Pools pools = Pools.none(1, 1).next(configs, null, Map.of(), Map.of(), tables.seats(tables.of(configs)));
+        Pools pools =
+                Pools.none(1, 1).next(configs, null, Map.of(), PoolCookies.random(), tables.seats(tables.of(configs)));
         bySource = pools.named("source");
         byCookie = pools.named("cookie");
         for (int client = 0; client < CLIENTS; client++) {

@@ -1,6 +1,5 @@
 package io.millrace.proxy.backend.pool;
 
-import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.backend.session.Tokens;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.AffinityConfig;
@@ -26,7 +25,8 @@ public final class CookieAffinity implements Affinity {
     private static final byte[] SECURE = ascii("; Secure");
     private static final byte[] NOTHING = {};
 
-    private final byte[] name;
+    private final CookieName name;
+    private final boolean suffixed;
     private final Tokens tokens;
     private final Secure secure;
     private final byte[] attributes;
@@ -37,13 +37,14 @@ public final class CookieAffinity implements Affinity {
     /** The fixed values by place, with null for an endpoint that has a token; empty if all have one. */
     private final byte[][] values;
 
-    CookieAffinity(PoolConfig pool, Secrets secrets, List<Endpoint> endpoints) {
+    CookieAffinity(PoolConfig pool, PoolCookies cookies, List<Endpoint> endpoints) {
         AffinityConfig config = pool.affinity();
         this.cookie = config.cookie();
         this.values = fixedValues(pool);
-        this.name = ascii(cookie.name());
+        this.name = new CookieName(pool);
+        this.suffixed = cookies.suffixed().contains(pool.name());
         this.tokens = new Tokens(
-                secrets,
+                cookies.secretsOf(pool.name()),
                 config.signedAs().isEmpty() ? List.of(pool.name()) : config.signedAs(),
                 endpoints.stream()
                         .map(endpoint -> endpoint.identity().hostAndPort())
@@ -77,9 +78,13 @@ public final class CookieAffinity implements Affinity {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The name of the cookie. Ownership: shared, not to be changed. */
-    public byte[] name() {
+    public CookieName name() {
         return name;
+    }
+
+    /** Whether new clients get the name with the pool's suffix. */
+    public boolean suffixed() {
+        return suffixed;
     }
 
     public CookieConfig config() {
@@ -111,7 +116,8 @@ public final class CookieAffinity implements Affinity {
      *
      * @param overTls whether the client came over TLS
      */
-    public byte[] binding(int place, boolean overTls) {
+    public byte[] binding(int place, boolean overTls, boolean withSuffix) {
+        byte[] name = withSuffix ? this.name.suffixed() : this.name.plain();
         byte[] token = value(place);
         byte[] more = overTls && secure == Secure.AUTO ? SECURE : NOTHING;
         byte[] value = Arrays.copyOf(name, name.length + 1 + token.length + attributes.length + more.length);

@@ -3,7 +3,6 @@ package io.millrace.proxy.backend.pool;
 import io.millrace.healthcheck.pool.FirstCheck;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.PoolPlan;
-import io.millrace.proxy.backend.session.Secrets;
 import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.AffinityConfig;
@@ -40,11 +39,7 @@ public final class Pools {
     private final Members members;
     private final List<Pool> created;
     private final Set<Pool> retired;
-    private final Map<String, Secrets> secrets;
-
-    /** Of those pools whose configuration names none. */
-    private final Secrets ownSecrets;
-
+    private final PoolCookies cookies;
     private final Sessions sessions;
 
     /**
@@ -76,16 +71,14 @@ public final class Pools {
             Members members,
             List<Pool> created,
             Set<Pool> retired,
-            Map<String, Secrets> secrets,
-            Secrets ownSecrets,
+            PoolCookies cookies,
             Sessions sessions) {
         this.workers = workers;
         this.seeds = seeds;
         this.members = members;
         this.created = created;
         this.retired = retired;
-        this.secrets = secrets;
-        this.ownSecrets = ownSecrets;
+        this.cookies = cookies;
         this.sessions = sessions;
     }
 
@@ -96,24 +89,18 @@ public final class Pools {
      * @param seed of the place where each worker begins its rounds
      */
     public static Pools none(int workers, long seed) {
-        return none(workers, seed, Secrets.random());
-    }
-
-    /** The same with a given secret for the cookies of pools that name none. */
-    public static Pools none(int workers, long seed, Secrets ownSecrets) {
         return new Pools(
                 workers,
                 new SplittableRandom(seed),
                 Members.NONE,
                 List.of(),
                 Set.of(),
-                Map.of(),
-                ownSecrets,
+                PoolCookies.random(),
                 Sessions.NONE);
     }
 
-    public Secrets ownSecrets() {
-        return ownSecrets;
+    public PoolCookies cookies() {
+        return cookies;
     }
 
     /**
@@ -124,24 +111,28 @@ public final class Pools {
      * @param tls of those that are spoken to over TLS, by their names
      */
     public Pools next(List<PoolConfig> configs, String localZone, Map<String, ClientTls> tls) {
-        return next(configs, localZone, tls, secrets, sessions);
+        return next(configs, localZone, tls, cookies);
+    }
+
+    /** As {@link #next(List, String, Map)}, with other secrets or names of cookies. */
+    public Pools next(List<PoolConfig> configs, String localZone, Map<String, ClientTls> tls, PoolCookies nextCookies) {
+        return next(configs, localZone, tls, nextCookies, sessions);
     }
 
     /**
-     * As {@link #next(List, String, Map)}, with other secrets and tables.
+     * As {@link #next(List, String, Map)}, with other cookies and tables.
      *
-     * @param nextSecrets of the cookies of pools, by their names; the others have one that is made up once and kept
      * @param nextSessions the tables of those pools whose clients are known by one
      */
     public Pools next(
             List<PoolConfig> configs,
             String localZone,
             Map<String, ClientTls> tls,
-            Map<String, Secrets> nextSecrets,
+            PoolCookies nextCookies,
             Sessions nextSessions) {
         boolean sameSurroundings = Objects.equals(localZone, members.zone())
                 && tls.equals(members.tls())
-                && nextSecrets.equals(secrets)
+                && nextCookies.equals(cookies)
                 && nextSessions == sessions;
         ListChange<PoolConfig> change = sameSurroundings
                 ? ListChange.of(members.configs(), configs)
@@ -152,7 +143,7 @@ public final class Pools {
             Pool before = namedOrNull(config.name());
             ClientTls tlsOfPool = tls.get(config.name());
             if (before != null
-                    && hasSameClients(config, nextSecrets, nextSessions)
+                    && hasSameClients(config, nextCookies, nextSessions)
                     && before.isMadeOf(config, localZone, tlsOfPool)) {
                 gone.remove(before);
                 return before;
@@ -161,7 +152,7 @@ public final class Pools {
                     config,
                     localZone,
                     tlsOfPool,
-                    endpoints -> affinityOrNull(config, endpoints, nextSecrets, nextSessions));
+                    endpoints -> affinityOrNull(config, endpoints, nextCookies, nextSessions));
             made.add(pool);
             return pool;
         });
@@ -169,13 +160,13 @@ public final class Pools {
         gone.forEach(pool -> recent.put(pool.name(), null));
         made.forEach(pool -> recent.put(pool.name(), pool));
         Members next = new Members(List.copyOf(configs), localZone, tls, List.copyOf(pools), members.indexed(), recent);
-        return new Pools(workers, seeds, next, made, gone, nextSecrets, ownSecrets, nextSessions);
+        return new Pools(workers, seeds, next, made, gone, nextCookies, nextSessions);
     }
 
-    private boolean hasSameClients(PoolConfig pool, Map<String, Secrets> nextSecrets, Sessions nextSessions) {
+    private boolean hasSameClients(PoolConfig pool, PoolCookies nextCookies, Sessions nextSessions) {
         return pool.affinity() == null
                 || (pool.affinity().table() == null
-                        ? nextSecrets.get(pool.name()) == secrets.get(pool.name())
+                        ? nextCookies.sameFor(pool.name(), cookies)
                         : nextSessions == sessions);
     }
 
@@ -190,7 +181,7 @@ public final class Pools {
     }
 
     private Affinity affinityOrNull(
-            PoolConfig config, List<Endpoint> endpoints, Map<String, Secrets> nextSecrets, Sessions nextSessions) {
+            PoolConfig config, List<Endpoint> endpoints, PoolCookies nextCookies, Sessions nextSessions) {
         AffinityConfig affinity = config.affinity();
         if (affinity == null) {
             return null;
@@ -198,8 +189,7 @@ public final class Pools {
         if (affinity.table() != null) {
             return TableAffinity.ofOrNull(affinity, nextSessions, config.name(), endpoints, workers);
         }
-        Secrets ofPool = nextSecrets.getOrDefault(config.name(), ownSecrets);
-        return new CookieAffinity(config, ofPool, endpoints);
+        return new CookieAffinity(config, nextCookies, endpoints);
     }
 
     private Pool next(PoolConfig config, String localZone, ClientTls tls, Function<List<Endpoint>, Affinity> affinity) {

@@ -45,11 +45,14 @@ public final class Secrets {
     public static Secrets random() {
         byte[] secret = new byte[32];
         new SecureRandom().nextBytes(secret);
-        return of(secret);
+        return of(List.of(secret));
     }
 
-    public static Secrets of(byte[] secret) {
-        return new Secrets(List.of(new SecretKeySpec(secret, ALGORITHM)));
+    /** Generated secrets, of which the first signs. The caller limits their number. */
+    public static Secrets of(List<byte[]> secrets) {
+        return new Secrets(secrets.stream()
+                .map(secret -> new SecretKeySpec(secret, ALGORITHM))
+                .toList());
     }
 
     /** The secret that signs new cookies. */

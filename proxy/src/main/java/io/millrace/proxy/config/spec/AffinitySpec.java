@@ -31,7 +31,8 @@ final class AffinitySpec {
             "name",
             Scalars.text("the name of a cookie such as LB", MAX_NAME, "[!#$%&'*+.^_`|~0-9A-Za-z-]+", text -> text)
                     .expanding(Variables.Scope.ANYWHERE),
-            "Cookie name. With mode insert, the backend applications must not use it");
+            "Cookie name. With mode insert, the backend applications must not use it, and pools whose cookies"
+                    + " would replace each other add a suffix");
     private static final Key<String> PATH = Key.withDefault(
             "path",
             Scalars.text("a path such as /", MAX_PATH, "/[!#-+\\--:<-\\[\\]-~]*", text -> text),

@@ -75,7 +75,7 @@ final class NodeSpec {
     private static final Key<FileRef> COOKIE_SECRET_FILE = Key.optional(
             "cookie-secret-file",
             new FileType(),
-            "a generated secret, kept in node.state-dir",
+            "a generated secret, kept in node.state-dir and shared in a cluster",
             "The secret-file of every sticky cookie that has none of its own");
     private static final Key<Integer> CONNECTIONS = Key.withDefault(
             "connections",

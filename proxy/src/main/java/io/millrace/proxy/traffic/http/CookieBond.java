@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.http;
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.CookieAffinity;
+import io.millrace.proxy.backend.pool.CookieName.Match;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.session.Tokens;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -42,15 +43,38 @@ final class CookieBond {
     private int tokenLength;
     private boolean hasToken;
 
+    /** Whether {@link #token} came under the name with the pool's suffix. */
+    private boolean tokenIsSuffixed;
+
+    /** A client that has the name with the suffix keeps it, so that cookie is never older than the plain one. */
+    private boolean hasSuffixed;
+
     /** Whether the request has a cookie that names an endpoint of this pool. */
     static boolean isBound(CookieAffinity affinity, RequestHead head) {
-        long part = HeadPart.cookie(head, affinity.name());
-        return part != HeadPart.MISSING
-                && affinity.find(
-                                head.bytes(),
-                                HeadPart.start(part),
-                                tokenEnd(affinity, head.bytes(), HeadPart.start(part), HeadPart.end(part)))
-                        >= 0;
+        for (int field = 0; field < head.fieldCount(); field++) {
+            if (!head.dropped(field)
+                    && FieldLines.isNamed(COOKIE, head, field)
+                    && isBound(affinity, head.bytes(), head.valueStart(field), head.valueEnd(field))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isBound(CookieAffinity affinity, byte[] b, int from, int to) {
+        int at = from;
+        while (at < to) {
+            int end = Octets.indexOf(';', b, at, to);
+            Match match = affinity.name().match(b, at, end);
+            if (match == Match.PLAIN || match == Match.SUFFIXED) {
+                int value = affinity.name().valueStart(match, at);
+                if (affinity.find(b, value, tokenEnd(affinity, b, value, end)) >= 0) {
+                    return true;
+                }
+            }
+            at = HeadPart.afterSpaces(b, end + 1, to);
+        }
+        return false;
     }
 
     /** The end of the part of a value that names the endpoint; {@code from} if it has none. */
@@ -76,6 +100,8 @@ final class CookieBond {
         affinity = by;
         found = NONE;
         hasToken = false;
+        tokenIsSuffixed = false;
+        hasSuffixed = false;
         outcome = null;
         boolean some = false;
         for (int field = 0; field < head.fieldCount(); field++) {
@@ -101,11 +127,16 @@ final class CookieBond {
             while (end < head.valueEnd(field) && b[end] != ';') {
                 end++;
             }
-            if (isOurs(b, at, end)) {
+            Match match = affinity.name().match(b, at, end);
+            if (match == Match.OTHER_POOL) {
+                at = cut(head, field, at, end);
+                continue;
+            }
+            if (match != Match.NONE) {
                 some = true;
-                int value = at + affinity.name().length + 1;
+                int value = affinity.name().valueStart(match, at);
                 int tokenEnd = tokenEnd(affinity, b, value, end);
-                lookUp(b, value, tokenEnd);
+                lookUp(b, value, tokenEnd, match == Match.SUFFIXED);
                 if (affinity.config().mode() == CookieConfig.Mode.INSERT) {
                     at = cut(head, field, at, end);
                     continue;
@@ -127,19 +158,22 @@ final class CookieBond {
                 : "";
     }
 
-    private void lookUp(byte[] b, int from, int to) {
-        if (found < 0 && to - from <= CookieConfig.MAX_VALUE) {
+    private void lookUp(byte[] b, int from, int to, boolean suffixed) {
+        hasSuffixed |= suffixed;
+        boolean goesFirst = found < 0 || (suffixed && !tokenIsSuffixed && affinity.find(b, from, to) >= 0);
+        if (goesFirst && to - from <= CookieConfig.MAX_VALUE) {
             tokenLength = to - from;
             token = token == null || token.length < tokenLength ? new byte[tokenLength] : token;
             System.arraycopy(b, from, token, 0, tokenLength);
             hasToken = true;
+            tokenIsSuffixed = suffixed;
             found = affinity.find(b, from, to);
         }
     }
 
     /** Continues with the pool's next version. Returns false if that has another cookie. */
     boolean moveTo(Pool next, CookieAffinity by) {
-        if (!Arrays.equals(affinity.name(), by.name())) {
+        if (!Arrays.equals(affinity.name().plain(), by.name().plain())) {
             return false;
         }
         pool = next;
@@ -147,11 +181,6 @@ final class CookieBond {
         found = hasToken ? by.find(token, 0, tokenLength) : NONE;
         outcome = hasToken && found < 0 ? AffinityOutcome.IGNORED : null;
         return true;
-    }
-
-    private boolean isOurs(byte[] b, int from, int to) {
-        byte[] name = affinity.name();
-        return to - from > name.length && b[from + name.length] == '=' && HeadPart.begins(b, from, name);
     }
 
     /* Takes a pair out, with what parts it from the next one, or else from the one before; returns where the next one begins. */
@@ -192,13 +221,17 @@ final class CookieBond {
             editApplicationCookie(response, place);
             return null;
         }
-        boolean bound = found >= 0 && !Tokens.outdated(found) && Tokens.endpoint(found) == place;
+        boolean withSuffix = hasSuffixed || affinity.suffixed();
+        boolean bound = found >= 0
+                && !Tokens.outdated(found)
+                && Tokens.endpoint(found) == place
+                && tokenIsSuffixed == withSuffix;
         if (bound || Answer.ofStatus(response.status()) == Answer.GATEWAY_FAILURE) {
             return null;
         }
         markPrivate(pool, response);
         countGiven();
-        return affinity.binding(place, overTls);
+        return affinity.binding(place, overTls, withSuffix);
     }
 
     /** Applies {@code no-cache} to a response that gets the pool's cookie. */
@@ -215,7 +248,7 @@ final class CookieBond {
         for (int field = 0, count = response.fieldCount();
                 field < count && mode != CookieConfig.Mode.PASSIVE;
                 field++) {
-            long part = HeadPart.givenCookie(response, field, affinity.name());
+            long part = HeadPart.givenCookie(response, field, affinity.name().plain());
             if (part != HeadPart.MISSING) {
                 String line = response.value(field);
                 int from = HeadPart.start(part) - response.valueStart(field);

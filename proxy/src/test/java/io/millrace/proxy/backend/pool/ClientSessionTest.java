@@ -49,7 +49,7 @@ class ClientSessionTest {
                     zones: [ { name: z, endpoints: [ %s ] } ]
                 """.formatted(onDown, endpoints);
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
-        return Pools.none(1, 3).next(valid.config().pools(), null, Map.of(), Map.of(), sessions);
+        return Pools.none(1, 3).next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions);
     }
 
     private Pool pool(String onDown) {

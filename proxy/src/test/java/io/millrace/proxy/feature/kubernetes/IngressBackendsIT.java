@@ -311,6 +311,28 @@ class IngressBackendsIT {
     }
 
     @Test
+    void servicesOfOneHostHaveACookieEachAndTheIngressesOfOneServiceShareIt() throws Exception {
+        fourPods();
+        String sticky = "affinity=cookie; session-cookie-path=/";
+        start(app(sticky), ingress("slow", "a.test", sticky + "; proxy-connect-timeout=9", "Prefix /slow app"));
+        assertThat(cookieName("/")).isEqualTo(cookieName("/slow")).isEqualTo("INGRESSCOOKIE");
+        Map<String, String> sessions = sessions();
+
+        api.apply(service("api"), slice("api", pod("api")), ingress("api", "a.test", sticky, "Prefix /api api"));
+        Await.until("the second Service", () -> get("a.test", "/api").equals("200 api"));
+        assertThat(cookieName("/"))
+                .startsWith("INGRESSCOOKIE-")
+                .isEqualTo(cookieName("/slow"))
+                .isNotEqualTo(cookieName("/api"));
+        sessions.putAll(sessions());
+        expectKept(sessions, "proxy-connect-timeout=3");
+    }
+
+    private String cookieName(String path) throws IOException {
+        return node.exchange(request("a.test", path)).fields().one("Set-Cookie").replaceFirst("=.*", "");
+    }
+
+    @Test
     void noTuningMovesASession() throws Exception {
         fourPods();
         start(app("affinity=cookie; proxy-connect-timeout=3; session-cookie-max-age=60"));

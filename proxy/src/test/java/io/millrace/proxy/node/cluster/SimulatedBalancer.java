@@ -139,7 +139,7 @@ final class SimulatedBalancer implements Network {
 
     private void serve() {
         PoolTables tables = new PoolTables(replica, 1, HashSecret.of("site", 1), clocks.monotonic());
-        pools = pools.next(config.pools(), null, Map.of(), Map.of(), tables.seats(tables.of(config.pools())));
+        pools = pools.next(config.pools(), null, Map.of(), pools.cookies(), tables.seats(tables.of(config.pools())));
         health.apply(pools.all(), List.of());
         recovery.onPools(config, pools.all());
         if (GtmConfig.of(config) != null) {

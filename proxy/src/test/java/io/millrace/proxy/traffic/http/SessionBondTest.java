@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolCookies;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.ConfigReader;
@@ -50,7 +51,7 @@ class SessionBondTest {
                 """.formatted(on);
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
         return Pools.none(1, 3)
-                .next(valid.config().pools(), null, Map.of(), Map.of(), sessions)
+                .next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions)
                 .named("app");
     }
 

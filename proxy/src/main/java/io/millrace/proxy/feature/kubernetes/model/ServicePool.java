@@ -167,7 +167,7 @@ public record ServicePool(
         var annotations = new ServiceAnnotations(json.at("/metadata/annotations"));
         List<String> warnings = new ArrayList<>(annotations.unknown());
         PoolConfig pool = settings(inputs, annotations, warnings).named(name);
-        pool = signedAs.isEmpty() ? pool : pool.signedAs(PoolNames.accepted(inputs, name, signedAs));
+        pool = signedAs.isEmpty() ? pool : pool.signedAs(PoolNames.accepted(inputs, name, signedAs), signedAs.get(0));
         OwnSockets own = inputs.get(new OwnSockets.Find());
         int checkPort = pool.healthCheck() == null ? 0 : pool.healthCheck().port();
         if (external != null) {
