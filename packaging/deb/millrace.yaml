@@ -2,7 +2,7 @@
 # The manual and more examples are in /usr/share/doc/millrace.
 
 # The admin API and console on 127.0.0.1:9900, used by "millrace ctl" and "millrace top".
-# Every local user has access until you set token-file.
+# Every local user can read it. Changes need sudo, or a token-file for other users and their browsers.
 admin: {}
 
 listeners:

@@ -36,7 +36,8 @@ public final class AdminSpec {
             "token-file",
             new FileType(),
             "none",
-            "File of bearer tokens, one on each line after its owner's name. Clients must send one of them");
+            "File of bearer tokens, one on each line after its owner's name. Clients must send one of them."
+                    + " Without tokens or mTLS, only root and the node's user may make changes");
     private static final Key<FileRef> CERTIFICATE =
             Key.required("certificate", new FileType(), "Certificate and chain, in any order, as PEM or PKCS#12");
     private static final Key<FileRef> CLIENT_CA = Key.optional(

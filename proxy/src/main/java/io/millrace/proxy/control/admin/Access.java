@@ -64,6 +64,11 @@ public record Access(AdminConfig config, Tokens tokens, ServerTls tls) {
         return IpLiteral.parseOrNull(v6 ? name.substring(1, name.length() - 1) : name) != null;
     }
 
+    /** Whether privileged routes are only for the {@link Operators}, since clients have no credentials. */
+    boolean checksUsers() {
+        return Operators.ENFORCED && !config.asksForProof();
+    }
+
     /**
      * Who asks.
      *

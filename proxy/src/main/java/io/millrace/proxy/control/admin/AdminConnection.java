@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +60,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private boolean busy;
     private boolean ahead;
     private volatile boolean used;
+
+    /** Whether the client is known to be one of the {@link Operators}. */
+    private boolean operator;
 
     /** The target of the current request. */
     private String target = "/";
@@ -130,13 +134,34 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             byte[] body = ByteBufUtil.getBytes(request.content());
             Call call = new Call(
                     caller, found.names(), found.query(), request.headers().copy(), body);
-            server.perform(found.route(), call, answer -> answer(channel, call, answer, keepAlive));
+            Consumer<Answer> respond = answer -> answer(channel, call, answer, keepAlive);
+            if (found.route().privileged() && access.checksUsers()) {
+                Operators.refuseProxied(request.headers());
+                performForOperator(channel, found.route(), call, respond);
+            } else {
+                server.perform(found.route(), call, respond);
+            }
         } catch (Problem refused) {
             answer(
                     channel,
                     Answer.of(refused),
                     keepAlive && request.decoderResult().isSuccess());
         }
+    }
+
+    private void performForOperator(ChannelHandlerContext channel, Route route, Call call, Consumer<Answer> respond) {
+        if (operator) {
+            server.perform(route, call, respond);
+            return;
+        }
+        server.checkUser(channel.channel(), refusalOrNull -> {
+            operator = refusalOrNull == null;
+            if (operator) {
+                server.perform(route, call, respond);
+            } else {
+                respond.accept(refusalOrNull);
+            }
+        });
     }
 
     /** Who has not shown who he is learns nothing of what there is. */
@@ -330,6 +355,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private boolean mayHear(ChannelHandlerContext channel) {
         if (!mayGoOn() || server.handedOver()) {
             return false;
+        }
+        if (feedOrNull != null && server.accessOrNull().checksUsers()) {
+            // A token that began this tap counts no longer.
+            return operator;
         }
         try {
             server.accessOrNull().caller(streaming, certifiedOrNull(channel), address(channel));

@@ -81,9 +81,17 @@ public final class AdminServer implements AutoCloseable {
      *
      * @param waiting for questions that wait for others, lest all the rest wait as well
      * @param reloading for the order that waits, a reload: its thread keeps its priority, see {@code Admin.THREAD_PREFIX}
+     * @param users for finding the user of a connection, which may take a pass over all sockets
      */
     public record Crew(
-            EventLoop loop, Turns turns, Work work, Work waiting, Work reloading, EventClients events, Unsent unsent) {
+            EventLoop loop,
+            Turns turns,
+            Work work,
+            Work waiting,
+            Work reloading,
+            Work users,
+            EventClients events,
+            Unsent unsent) {
 
         private Work workFor(Route route) {
             if (!route.waits()) {
@@ -259,6 +267,23 @@ public final class AdminServer implements AutoCloseable {
         return crew.unsent();
     }
 
+    /** Calls {@code then} on the loop: with null for one of the {@link Operators}, else with the refusal. */
+    void checkUser(Channel client, Consumer<Answer> then) {
+        crew.users()
+                .order(
+                        () -> {
+                            try {
+                                Operators.require(client);
+                                return null;
+                            } catch (Problem refused) {
+                                return Answer.of(refused);
+                            } catch (RuntimeException | Error bug) {
+                                return internalError(bug);
+                            }
+                        },
+                        then);
+    }
+
     /** Has a request be done; the answer is given to {@code then} on the loop. Threading: the loop. */
     void perform(Route route, Call call, Consumer<Answer> then) {
         Work work = crew.workFor(route);
@@ -297,10 +322,14 @@ public final class AdminServer implements AutoCloseable {
         } catch (Problem refused) {
             return Answer.of(refused);
         } catch (RuntimeException | Error bug) {
-            LOG.error("a request to the admin listener failed by a bug in Millrace", bug);
-            return Answer.of(new Problem(
-                    HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error in Millrace; see the node's log"));
+            return internalError(bug);
         }
+    }
+
+    private static Answer internalError(Throwable bug) {
+        LOG.error("a request to the admin listener failed by a bug in Millrace", bug);
+        return Answer.of(new Problem(
+                HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error in Millrace; see the node's log"));
     }
 
     /** Ends its connections as well, each after the answer under way. */

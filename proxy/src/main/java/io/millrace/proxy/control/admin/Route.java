@@ -18,6 +18,7 @@ import java.util.Map;
  * @param streams whether those who ask for {@code text/event-stream} are told as things happen
  * @param forAll whether nobody has to show who he is. It is answered at once, so it must not wait for anybody
  * @param waits whether it may take seconds, since others have to do their part first: workers, name servers
+ * @param privileged whether it changes something or may show secrets, and so is closed to other local users
  */
 public record Route(
         HttpMethod method,
@@ -30,6 +31,7 @@ public record Route(
         boolean streams,
         boolean forAll,
         boolean waits,
+        boolean privileged,
         Action action) {
 
     /** What is done. */
@@ -41,35 +43,66 @@ public record Route(
     /** Something to be seen. */
     public static Route get(String path, String summary, Class<?> gives, Action action) {
         return new Route(
-                HttpMethod.GET, segments(path), summary, Map.of(), null, gives, null, false, false, false, action);
+                HttpMethod.GET,
+                segments(path),
+                summary,
+                Map.of(),
+                null,
+                gives,
+                null,
+                false,
+                false,
+                false,
+                false,
+                action);
     }
 
     /** Something to be done. */
     public static Route post(String path, String summary, Class<?> takes, Class<?> gives, Action action) {
         return new Route(
-                HttpMethod.POST, segments(path), summary, Map.of(), takes, gives, null, false, false, false, action);
+                HttpMethod.POST,
+                segments(path),
+                summary,
+                Map.of(),
+                takes,
+                gives,
+                null,
+                false,
+                false,
+                false,
+                true,
+                action);
     }
 
     public Route openToAll() {
-        return new Route(method, path, summary, query, takes, gives, otherwise, streams, true, waits, action);
+        return new Route(
+                method, path, summary, query, takes, gives, otherwise, streams, true, waits, privileged, action);
     }
 
     /** The same with names that may stand in the query. */
     public Route asking(Map<String, String> names) {
-        return new Route(method, path, summary, names, takes, gives, otherwise, streams, forAll, waits, action);
+        return new Route(
+                method, path, summary, names, takes, gives, otherwise, streams, forAll, waits, privileged, action);
     }
 
     public Route thatWaits() {
-        return new Route(method, path, summary, query, takes, gives, otherwise, streams, forAll, true, action);
+        return new Route(
+                method, path, summary, query, takes, gives, otherwise, streams, forAll, true, privileged, action);
     }
 
     /** The same, whose answer may also be bad news, with this status. */
     public Route or(HttpResponseStatus badNews) {
-        return new Route(method, path, summary, query, takes, gives, badNews, streams, forAll, waits, action);
+        return new Route(
+                method, path, summary, query, takes, gives, badNews, streams, forAll, waits, privileged, action);
+    }
+
+    public Route thatIsPrivileged() {
+        return new Route(method, path, summary, query, takes, gives, otherwise, streams, forAll, waits, true, action);
     }
 
     public Route thatStreams() {
-        return new Route(method, path, summary, query, takes, gives, otherwise, true, forAll, waits, action);
+        return new Route(
+                method, path, summary, query, takes, gives, otherwise, true, forAll, waits, privileged, action);
     }
 
     /** Whether something is to be done, and not only to be seen. */

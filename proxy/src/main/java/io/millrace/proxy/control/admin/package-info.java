@@ -6,7 +6,7 @@
  *
  * <p>Entry type: {@link io.millrace.proxy.control.admin.AdminServer}. Threading: sockets belong to one loop, {@code millrace-admin}; what takes time is
  * done by {@code millrace-admin-work}, what waits for workers by {@code millrace-admin-waiting}, a reload by {@code millrace-reload}.
- * No worker waits for any of them.
+ * {@code millrace-admin-users} finds the user of a connection. No worker waits for any of them.
  *
  * <p>Why a library speaks HTTP here, and not the engine of the data path: bodies are small and complete, speed counts for nothing,
  * and a mistake here must not be one there.

@@ -220,6 +220,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
                 new Work(THREAD_PREFIX + "-work", loop.loop(), NanoClock::now),
                 new Work(THREAD_PREFIX + "-waiting", loop.loop(), NanoClock::now),
                 new Work("millrace-reload", loop.loop(), NanoClock::now),
+                new Work(THREAD_PREFIX + "-users", loop.loop(), NanoClock::now),
                 new EventClients(loop.loop(), turns, node.health().journal(), unsent),
                 unsent);
         if (door != null) {
@@ -345,6 +346,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
             crew.work().close();
             crew.waiting().close();
             crew.reloading().close();
+            crew.users().close();
         }
     }
 }

@@ -231,10 +231,11 @@ public final class Service {
                                         + " session ID in hexadecimal")),
                 Route.get("/cluster", "Show the cluster's nodes", ClusterReport.class, this::cluster),
                 Route.get(
-                        "/config",
-                        "Show the active configuration",
-                        ConfigReport.class,
-                        call -> Answer.json(reporter.config())),
+                                "/config",
+                                "Show the active configuration",
+                                ConfigReport.class,
+                                call -> Answer.json(reporter.config()))
+                        .thatIsPrivileged(),
                 alarmTests.route(),
                 LogLevelRoutes.show(),
                 LogLevelRoutes.change(),

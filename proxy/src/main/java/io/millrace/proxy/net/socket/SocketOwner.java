@@ -1,0 +1,58 @@
+package io.millrace.proxy.net.socket;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.OptionalLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The user at the other end of a TCP connection within this network namespace, as Linux reports it.
+ *
+ * <p>Threading: it blocks, so no event loop.
+ */
+@NullMarked
+public final class SocketOwner {
+
+    /** A socket in the kernel's table. */
+    record Entry(int state, long uid, long inode) {
+        private static final int ESTABLISHED = 1;
+        private static final int FIN_WAIT_1 = 4;
+        private static final int FIN_WAIT_2 = 5;
+
+        /** A socket that its process has closed has no inode, and may show user 0 whoever opened it. */
+        boolean isOpenConnection() {
+            return inode != 0 && (state == ESTABLISHED || state == FIN_WAIT_1 || state == FIN_WAIT_2);
+        }
+    }
+
+    private SocketOwner() {}
+
+    /**
+     * The ID of the user who opened the peer's socket. Empty if that is closed, or is on another machine or behind NAT.
+     *
+     * @param accepted in non-blocking mode
+     */
+    public static OptionalLong ofPeer(SocketChannel accepted) throws IOException {
+        InetSocketAddress client = (InetSocketAddress) accepted.getRemoteAddress();
+        InetSocketAddress server = (InetSocketAddress) accepted.getLocalAddress();
+        Entry entry = SocketDiag.find(client, server);
+        if (entry == null && !isReset(accepted)) {
+            entry = ProcNetTcp.find(client, server);
+        }
+        // After a reset, the addresses may already be those of another user's connection.
+        return entry != null && entry.isOpenConnection() && !isReset(accepted)
+                ? OptionalLong.of(entry.uid())
+                : OptionalLong.empty();
+    }
+
+    /** A connected channel is selected for OP_CONNECT only after an error or a hang-up. This reads nothing. */
+    private static boolean isReset(SocketChannel connected) throws IOException {
+        try (Selector selector = Selector.open()) {
+            connected.register(selector, SelectionKey.OP_CONNECT);
+            return selector.selectNow() > 0;
+        }
+    }
+}

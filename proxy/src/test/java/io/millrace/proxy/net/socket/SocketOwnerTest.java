@@ -1,0 +1,87 @@
+package io.millrace.proxy.net.socket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class SocketOwnerTest {
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, INET", "127.0.0.2, INET6", "::1, INET6"})
+    void bothSourcesNameTheOwnerUntilItCloses(String address, StandardProtocolFamily family) throws IOException {
+        try (ServerSocketChannel server = listen(address)) {
+            SocketChannel client = SocketChannel.open(family);
+            client.connect(server.getLocalAddress());
+            try (SocketChannel accepted = accept(server)) {
+                InetSocketAddress from = (InetSocketAddress) accepted.getRemoteAddress();
+                InetSocketAddress to = (InetSocketAddress) accepted.getLocalAddress();
+                try (client) {
+                    assertThat(SocketDiag.find(from, to)).isNotNull().isEqualTo(ProcNetTcp.find(from, to));
+                    assertThat(SocketOwner.ofPeer(accepted)).hasValue(ownUid());
+
+                    client.shutdownOutput();
+                    assertThat(SocketOwner.ofPeer(accepted)).hasValue(ownUid());
+                }
+                assertThat(SocketOwner.ofPeer(accepted)).isEmpty();
+                assertThat(ProcNetTcp.find(from, to)).matches(entry -> entry == null || !entry.isOpenConnection());
+            }
+        }
+    }
+
+    @Test
+    void aLaterConnectionFromTheSamePortDoesNotCount() throws IOException {
+        try (ServerSocketChannel server = listen("127.0.0.1");
+                SocketChannel second = SocketChannel.open()) {
+            // Other tests take their ports from another address.
+            SocketChannel first = SocketChannel.open().bind(new InetSocketAddress("127.0.11.1", 0));
+            first.connect(server.getLocalAddress());
+            try (SocketChannel accepted = accept(server)) {
+                first.write(ByteBuffer.allocate(1));
+                first.setOption(StandardSocketOptions.SO_LINGER, 0).close();
+                second.bind(accepted.getRemoteAddress()).connect(server.getLocalAddress());
+                try (SocketChannel later = accept(server)) {
+                    assertThat(SocketOwner.ofPeer(later)).hasValue(ownUid());
+                    assertThat(SocketOwner.ofPeer(accepted)).isEmpty();
+                }
+            }
+        }
+    }
+
+    @Test
+    void aListeningSocketIsNoConnection() throws IOException {
+        try (ServerSocketChannel server = listen("127.0.0.1")) {
+            InetSocketAddress address = (InetSocketAddress) server.getLocalAddress();
+            assertThat(SocketDiag.find(address, new InetSocketAddress("127.0.0.1", 9)))
+                    .matches(entry -> entry == null || !entry.isOpenConnection());
+        }
+    }
+
+    private long ownUid() throws IOException {
+        return Integer.toUnsignedLong((int) Files.getAttribute(directory, "unix:uid"));
+    }
+
+    private static ServerSocketChannel listen(String address) throws IOException {
+        return ServerSocketChannel.open().bind(new InetSocketAddress(address, 0));
+    }
+
+    private static SocketChannel accept(ServerSocketChannel server) throws IOException {
+        SocketChannel accepted = server.accept();
+        accepted.configureBlocking(false);
+        return accepted;
+    }
+}
