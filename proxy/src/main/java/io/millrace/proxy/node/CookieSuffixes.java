@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -114,8 +115,7 @@ final class CookieSuffixes {
 
     private List<Sticky> poolsOf(RouteConfig route) {
         return route.action().pools().stream()
-                .map(candidates::get)
-                .filter(Objects::nonNull)
+                .flatMap(pool -> Stream.ofNullable(candidates.get(pool)))
                 .toList();
     }
 

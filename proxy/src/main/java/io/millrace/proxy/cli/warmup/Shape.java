@@ -192,7 +192,8 @@ record Shape(NodeConfig node, List<Listener> listeners, Set<Object> traits) {
     private static Pool pool(PoolConfig pool, Protocol protocol) {
         List<String> all = new ArrayList<>(List.of("balance: " + word(pool.balance())));
         if (pool.balance().hashes()) {
-            all.add("hash: { on: " + key(pool.hash().on(), pool.hash().name()) + " }");
+            String bound = pool.hash().boundedLoad() > 0 ? ", bounded-load: 1.25" : "";
+            all.add("hash: { on: " + key(pool.hash().on(), pool.hash().name()) + bound + " }");
         }
         AffinityConfig affinity = pool.affinity();
         if (affinity != null) {
