@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -42,22 +43,26 @@ public record LoginHeadersConfig(Set<String> everywhere, Map<String, Set<String>
         return CREDENTIALS.contains(name.toLowerCase(Locale.ROOT));
     }
 
-    /** A tenant's login covers only the routes to its own pools, so that it cannot remove headers from another's requests. */
-    public LoginHeadersConfig withTenants(List<RouteConfig> routes) {
-        Map<String, Set<String>> byPool = new HashMap<>();
+    /**
+     * A tenant's login covers only the routes to its own backends, so that it cannot remove headers from another's requests.
+     *
+     * @param backendOf gives the same name to pools that have the same servers
+     */
+    public LoginHeadersConfig withTenants(List<RouteConfig> routes, UnaryOperator<String> backendOf) {
+        Map<String, Set<String>> byBackend = new HashMap<>();
         for (RouteConfig route : routes) {
             Set<String> own = filledBy(route.policies().all(), everywhere);
             if (!own.isEmpty()) {
-                route.action().pools().forEach(pool -> addAll(byPool, pool, own));
+                route.action().pools().forEach(pool -> addAll(byBackend, backendOf.apply(pool), own));
             }
         }
-        if (byPool.isEmpty()) {
+        if (byBackend.isEmpty()) {
             return this;
         }
         Map<String, Set<String>> byLabel = new HashMap<>();
         for (RouteConfig route : routes) {
             route.action().pools().stream()
-                    .flatMap(pool -> Stream.ofNullable(byPool.get(pool)))
+                    .flatMap(pool -> Stream.ofNullable(byBackend.get(backendOf.apply(pool))))
                     .forEach(names -> addAll(byLabel, route.label(), names));
         }
         return new LoginHeadersConfig(everywhere, byLabel);

@@ -47,6 +47,7 @@ final class ConfigAssembly {
     private final Map<String, List<Contribution.RankedRoute>> routes = new HashMap<>();
     private final ListenerCertificates certificates;
     private final Map<String, PoolConfig> pools = new LinkedHashMap<>();
+    private final Map<String, ObjectKey> servicesByPool = new HashMap<>();
 
     /** The pools whose algorithm an Ingress has chosen. The oldest that does so decides. */
     private final Set<String> balanced = new HashSet<>();
@@ -112,6 +113,7 @@ final class ConfigAssembly {
 
         List<PoolConfig> added = new ArrayList<>();
         for (ServicePool pool : contribution.pools()) {
+            servicesByPool.put(pool.name(), pool.service());
             boolean setsBalance = pool.keys().containsKey("balance") && balanced.add(pool.name());
             if (setsBalance || !pools.containsKey(pool.name())) {
                 ServicePool.Built built =
@@ -156,6 +158,11 @@ final class ConfigAssembly {
                 inputs.file().with(listeners, List.copyOf(pools.values())), reports, warnings, hosts, services);
     }
 
+    private String serviceOf(String pool) {
+        ObjectKey service = servicesByPool.get(pool);
+        return service == null ? pool : service.namespace() + "/" + service.name();
+    }
+
     /** The file's routes go first, except for a final one without a match, which serves the rest. */
     private ListenerConfig complete(ListenerConfig listener) {
         List<RouteConfig> all = new ArrayList<>(listener.routes());
@@ -171,6 +178,6 @@ final class ConfigAssembly {
                         ? listener.tls()
                         : listener.tls().withHostCertificates(own),
                 passthrough.on(listener),
-                listener.loginHeaders().withTenants(ofCluster));
+                listener.loginHeaders().withTenants(ofCluster, this::serviceOf));
     }
 }

@@ -1,13 +1,17 @@
 package io.millrace.proxy.feature.plugin;
 
+import io.millrace.proxy.config.LoginHeadersConfig;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.policy.PolicyConfig.Protection;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyType;
+import io.millrace.proxy.traffic.wire.FieldName;
+import io.millrace.proxy.traffic.wire.HeaderName;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -71,5 +75,21 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
         NodePlugins plugins = context.part(NodePlugins.class);
         plan.endRateLimits();
         config.uses().forEach(use -> plan.filterRequests(new PluginFilter(plugins.filter(use), context.scope())));
+    }
+
+    /** A client of an exempt route must not supply what the filters would. */
+    @Override
+    public void compileExemption(Filters ofListener, PlanBuilder plan) {
+        List<HeaderName> edited = ofListener.editedHeaders().stream()
+                .filter(name -> !LoginHeadersConfig.isCredential(name))
+                .map(HeaderName::of)
+                .filter(name -> name.kind() == FieldName.OTHER)
+                .toList();
+        if (!edited.isEmpty()) {
+            plan.filterRequests(request -> {
+                edited.forEach(request::removeHeader);
+                return Decision.CONTINUE;
+            });
+        }
     }
 }

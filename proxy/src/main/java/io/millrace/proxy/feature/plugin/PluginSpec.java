@@ -48,7 +48,8 @@ public final class PluginSpec {
                     0,
                     200),
             "any",
-            "Request headers that a listener's filter sets or removes. Kubernetes objects cannot match on them");
+            "Request headers that a listener's filter sets or removes. Kubernetes objects cannot match on them,"
+                    + " and a route with filters: off removes them");
     private static final Key<Duration> SOURCE_TIMEOUT = Key.withDefault(
             "timeout", Scalars.duration("10ms", "5m"), "10s", "Time for one call. The source is then interrupted");
     public static final Key<Duration> INTERVAL = Key.withDefault(

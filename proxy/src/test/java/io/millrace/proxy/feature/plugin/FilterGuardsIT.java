@@ -58,6 +58,17 @@ final class FilterGuardsIT extends PluginFixture {
     }
 
     @Test
+    void anExemptRouteForwardsNoHeaderThatTheFilterWouldSet() throws IOException {
+        start(request -> FilterResult.respond(403));
+        String filters = "filters: { name: test, edits-headers: [ X-Tenant, Authorization ] }, routes:";
+        millrace.reload(config("pool: app, filters: off").replace("routes:", filters));
+        get("/", "X-Tenant: forged", "Authorization: own");
+
+        assertThat(forwarded.get(0).fields().all("X-Tenant")).isEmpty();
+        assertThat(forwarded.get(0).fields().all("Authorization")).containsExactly("own");
+    }
+
+    @Test
     void aRewriteKeepsWhatTheFilterHasPutIntoTheTarget() throws IOException {
         start("match: { path: /api/ }, pool: app, rewrite: { prefix: /v2/ }, filters: test", context -> request -> {
             request.setTarget("/api/acme/orders?tenant=acme");

@@ -236,7 +236,7 @@ class AnnotationsIT extends IngressFixture {
                         "a.test",
                         "auth-url=http://login.shop.svc/; auth-response-headers=X-User",
                         "Prefix /account a"),
-                ingress("open", "a.test", "", "Prefix / a", "Prefix /b b"),
+                ingress("open", "a.test", "upstream-hash-by=$request_uri", "Prefix / a", "Prefix /b b"),
                 ingress("other", "b.test", "", "Prefix / b"));
 
         assertThat(List.of("a.test/account", "a.test/", "a.test/b", "b.test/"))
