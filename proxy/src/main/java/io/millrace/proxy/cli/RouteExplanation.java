@@ -101,8 +101,18 @@ final class RouteExplanation {
             line("action", "pool: " + listener.pool());
         } else {
             new LoginHeaders(listener.loginHeaders()).eraseBeforeRouting(head);
-            explainRoute(peer == null ? null : realClient(peer), scheme(peer));
+            InetAddress client = peer == null ? null : realClient(peer);
+            if (peer != null && client != null && isDeniedBehind(peer, client)) {
+                line("action", "respond 403, because the listener's access list denies the client");
+            } else {
+                explainRoute(client, scheme(peer));
+            }
         }
+    }
+
+    private boolean isDeniedBehind(InetAddress proxy, InetAddress client) {
+        return listener.access() != null
+                && Networks.allowedBy(listener.access()).excludesBehind(proxy, client);
     }
 
     private String place(RouteConfig route) {

@@ -37,6 +37,7 @@ final class ActiveConfig {
     private final NodeListeners listeners;
     private final NodeLogs logs;
     private final NodeMeters metrics;
+    private final AdmissionWatch admission;
     private final RouteTallies tallies = new RouteTallies();
     private final RouteCompilers compilers = new RouteCompilers();
     private final CookieSuffixes cookieSuffixes = new CookieSuffixes();
@@ -68,6 +69,8 @@ final class ActiveConfig {
         Told told = new Told(Map.of(), tallies, features.all(), files);
         snapshot = new Snapshot(file, Pools.none(node.workers().count(), Seeds.next()), TlsSetup.NONE, told, Map.of());
         inForce = new InForce(file, List.of(), List.of());
+        admission = new AdmissionWatch(node.workers(), this::snapshot);
+        node.tls().watch().afterReread(admission::check);
     }
 
     Snapshot snapshot() {
@@ -152,6 +155,7 @@ final class ActiveConfig {
         if (reload) {
             node.sessionTables().forget(Departures.between(poolsBefore, next.pools()));
         }
+        admission.check();
         listeners.endRevokedPassthrough(before.config(), next);
         finish(before);
     }

@@ -25,7 +25,6 @@ import io.millrace.proxy.traffic.listener.ListenerAddress;
 import io.millrace.proxy.traffic.upgrade.MovedRelay;
 import io.millrace.proxy.traffic.upgrade.MovedRelay.RelayBinding;
 import io.netty.util.concurrent.Future;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -162,13 +161,7 @@ final class ConnectionAdopter {
                 .filter(socket -> socket.covers(local))
                 .max(Comparator.comparing(own::test).thenComparing(exact::test))
                 .orElse(null);
-        if (found == null || found.owner().protocol() != Protocol.HTTP) {
-            return null;
-        }
-        ListenerAddress address = found.address();
-        InetAddress peer = connection.remoteAddress().getAddress();
-        InetAddress client = from.client().source().getAddress();
-        return own.test(found) || address.settings().entrance().admits(peer, client) ? address : null;
+        return found == null || found.owner().protocol() != Protocol.HTTP ? null : found.address();
     }
 
     private Endpoint endpoint(@Nullable Pool pool, RelayTarget target) {

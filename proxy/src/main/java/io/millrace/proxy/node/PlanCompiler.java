@@ -2,6 +2,7 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.config.AccessConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
@@ -17,6 +18,7 @@ import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.node.CompiledRoutes.Reuse;
 import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.traffic.policy.AltSvc;
+import io.millrace.proxy.traffic.policy.DeniedClients;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.Forward;
 import io.millrace.proxy.traffic.policy.Hsts;
@@ -56,6 +58,7 @@ final class PlanCompiler {
             RouteOrder order,
             @Nullable Object hsts,
             boolean quic,
+            @Nullable AccessConfig deniedClients,
             List<RequestFilter> firstFilters,
             List<ResponseFilter> firstResponseFilters) {}
 
@@ -67,6 +70,7 @@ final class PlanCompiler {
     private Pools pools;
     private PolicyScope listenerScope = new PolicyScope();
     private @Nullable Basis basis;
+    private @Nullable RequestFilter deniedClients;
 
     PlanCompiler(ListenerConfig listener, Pools pools, Told told) {
         this.listener = listener;
@@ -87,6 +91,7 @@ final class PlanCompiler {
                 next.routeOrder(),
                 next.tls() == null ? null : next.tls().hsts(),
                 NodeQuic.serves(next),
+                DeniedClients.listOf(next),
                 parts.stream()
                         .map(part -> part.firstFilter(config))
                         .filter(Objects::nonNull)
@@ -99,6 +104,8 @@ final class PlanCompiler {
         if (!basis.equals(before) || (reload && !next.policies().areReusable())) {
             reuse = Reuse.NONE;
             listenerScope = listenerScope.next();
+            AccessConfig access = basis.deniedClients();
+            deniedClients = access == null ? null : new DeniedClients(access, listenerScope);
             shared.clear();
             next.policies().byType().keySet().forEach(type -> share((PolicyType<?, ?>) type));
         }
@@ -147,6 +154,9 @@ final class PlanCompiler {
     private PlanBuilder compile(Set<Phase> phases, Policies route, PolicyContext context) {
         PlanBuilder plan = new PlanBuilder();
         Basis common = Objects.requireNonNull(basis);
+        if (deniedClients != null) {
+            plan.filterRequests(deniedClients);
+        }
         common.firstFilters().forEach(plan::filterRequests);
         common.firstResponseFilters().forEach(plan::filterResponses);
         for (Phase phase : phases) {

@@ -60,13 +60,13 @@ class AccessIT {
     }
 
     @Test
-    void aReloadDecidesForConnectionsThatComeAfterIt() throws Exception {
+    void aReloadDecidesForNewAndOpenConnections() throws Exception {
         try (TestNode node = TestNode.start(config("http", BUT_THIS_ONE));
                 RawClient before = node.connect()) {
             assertThat(before.exchange(GET).text()).isEqualTo("served");
             node.reload(config("http", NOT_THESE));
             assertThat(RawClient.endingOf(node.web())).isIn(Ending.FIN, Ending.RESET);
-            assertThat(before.exchange(GET).text()).isEqualTo("served");
+            assertThat(before.ending()).isEqualTo(Ending.FIN);
             node.reload(config("http", BUT_THIS_ONE));
             assertThat(node.exchange(GET).text()).isEqualTo("served");
         }

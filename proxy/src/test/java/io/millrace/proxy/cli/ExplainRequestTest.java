@@ -54,6 +54,13 @@ final class ExplainRequestTest {
     }
 
     @Test
+    void showsThatTheListenerDeniesAClientBehindAProxy() throws IOException {
+        text = FILE.replace("    max-body: 1MiB\n", "    access: { deny: 192.0.2.0/24 }\n");
+        explain("http://b:8080/health", "--client", "10.9.9.9", "-H", "X-Forwarded-For: 192.0.2.1");
+        assertThat(output.toString()).endsWith("respond 403, because the listener's access list denies the client\n");
+    }
+
+    @Test
     void showsThePriorityAndThePoolsOverloadControl() throws IOException {
         text = FILE.replace("name: p,", "name: p, overload: on,")
                 .replace("name: probe,", "name: probe, priority: high,");

@@ -373,6 +373,41 @@ class MovedConnectionsIT {
         echo(client);
     }
 
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, true", "127.0.0.1, false", "203.0.113.9, true", "203.0.113.9, false"})
+    void aMovedTunnelEndsWhenItsPeerOrItsRealClientIsDenied(String denied, boolean inTheUpgrade) throws Exception {
+        List<String> lines = List.of(
+                "timeouts: { tunnel-drain: 0s }",
+                "forwarded: { trusted-proxies: 127.0.0.1 }",
+                "access: { deny: 192.0.2.1 }");
+        String text = start(Setup.http(lines, List.of(), backend(TUNNEL)));
+        RawClient client = connect();
+        client.exchange(OPEN_TUNNEL.replace("Host: a", "Host: a\r\nX-Forwarded-For: 203.0.113.9"));
+        upgrade(text);
+        echo(client);
+
+        String next = text.replace("192.0.2.1", denied);
+        if (inTheUpgrade) {
+            upgrade(next);
+        } else {
+            node.reload(TestNode.config(3, next));
+        }
+
+        assertThat(client.ending()).isEqualTo(Ending.FIN);
+    }
+
+    @Test
+    void anIdleHttpConnectionThatItsOwnListenerDeniesAfterTheUpgradeCloses() throws Exception {
+        String address = backend(BackendScript.ok("ok"));
+        start(Setup.http(address));
+        RawClient client = connect();
+        client.exchange(GET);
+
+        upgrade(Setup.http(List.of("access: { deny: 127.0.0.1 }"), List.of(), address));
+
+        assertMoved(client, false);
+    }
+
     @Test
     void aTunnelOfARemovedListenerEndsAfterTunnelDrain() throws Exception {
         String text = start(Setup.http(List.of("timeouts: { tunnel-drain: 0s }"), List.of(), backend(TUNNEL)));

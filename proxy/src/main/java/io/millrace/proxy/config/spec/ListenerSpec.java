@@ -61,7 +61,7 @@ public final class ListenerSpec {
             AccessSpec.SECTION,
             "all clients",
             "Allow and deny lists of client addresses. With proxy-protocol, they apply to the address in the PROXY"
-                    + " header");
+                    + " header. deny also applies to the clients behind trusted proxies");
     static final Key<Values> TIMEOUTS = Key.section("timeouts", HttpSpec.TIMEOUTS, "Client timeouts (http only)");
     static final Key<Values> LIMITS = Key.section("limits", HttpSpec.LIMITS, "Per-connection limits");
     static final Key<Values> FORWARDED =

@@ -45,6 +45,9 @@ public abstract class DownstreamConnection implements MemoryHolder {
     /** As {@link #drain}, but only for a connection that carries requests. Others go on undisturbed. */
     public void endKeepAlive() {}
 
+    /** Drains an HTTP connection whose listener would no longer admit its client. Others go on undisturbed. */
+    public void recheckAdmission() {}
+
     /** A successor serves: sends the client there if that loses no request, and shortens nothing else. Called repeatedly. */
     public void drainForUpgrade() {}
 

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -49,6 +50,7 @@ public final class CertificateWatch implements AutoCloseable {
     private final LongAdder unstapled = new LongAdder();
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, ThreadScope.current().track(task -> new Thread(task, "millrace-certificates")));
+    private final List<Runnable> followers = new CopyOnWriteArrayList<>();
     private boolean started;
     private long judgedNanos = NanoClock.now();
 
@@ -60,6 +62,12 @@ public final class CertificateWatch implements AutoCloseable {
         watched.keySet().retainAll(new HashSet<>(next));
         watched.forEach((tls, files) -> readAgain(tls, files, files.stampsNow()));
         follow(next);
+        followers.forEach(Runnable::run);
+    }
+
+    /** Runs a task whenever files have been read again. Threading: any. */
+    public void afterReread(Runnable task) {
+        followers.add(task);
     }
 
     /** As {@link #watch}, without reading anything again. */
@@ -99,6 +107,7 @@ public final class CertificateWatch implements AutoCloseable {
 
     /** One look at all files, and at all that time has changed. */
     synchronized void look(long nowNanos, Instant now) {
+        long readBefore = reread.sum() + failed.sum();
         watched.forEach((tls, files) -> {
             tls.rotateTickets(nowNanos);
             if (files.mayHaveChanged()) {
@@ -109,6 +118,9 @@ public final class CertificateWatch implements AutoCloseable {
             }
             tls.lifetimes().forEach(lifetime -> warnOfEnd(tls, lifetime, now));
         });
+        if (reread.sum() + failed.sum() > readBefore) {
+            followers.forEach(Runnable::run);
+        }
         if (nowNanos - judgedNanos >= JUDGE_NANOS) {
             judgedNanos = nowNanos;
             watched.keySet().forEach(tls -> judgeStaples(tls, now));

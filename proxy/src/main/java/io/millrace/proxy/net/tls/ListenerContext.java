@@ -102,6 +102,11 @@ final class ListenerContext {
         return settings.equals(Settings.of(plan, otherTrust)) && (trust == null || trust.isSameAs(otherTrust));
     }
 
+    @Nullable
+    Trust trust() {
+        return trust;
+    }
+
     boolean hasTickets() {
         return settings.tickets();
     }

@@ -32,6 +32,9 @@ final class QuicContext {
 
     private final QuicSslContext context;
 
+    /** What verifies its clients. */
+    final @Nullable Trust trust;
+
     QuicContext(TlsConfig config, @Nullable Trust trust) {
         QuicSslContextBuilder builder = QuicSslContextBuilder.forServer(new Keys(), null)
                 .applicationProtocols("h3")
@@ -47,7 +50,8 @@ final class QuicContext {
             builder.trustManager(trust.manager())
                     .clientAuth(config.clientAuth().required() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
         }
-        context = builder.build();
+        this.context = builder.build();
+        this.trust = trust;
     }
 
     private QuicSslContext context() {

@@ -4,6 +4,7 @@ import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.tls.hello.EcCurve;
 import io.millrace.proxy.net.tls.hello.ServerName;
 import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Trust;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.quic.QuicSslEngine;
 import java.util.Set;
@@ -19,6 +20,7 @@ public final class QuicHandshake {
 
     private final ServerTls tls;
     private final QuicSslEngine engine;
+    private final @Nullable Trust trust;
     private @Nullable String serverName;
     private boolean refused;
     private boolean heard;
@@ -26,7 +28,9 @@ public final class QuicHandshake {
 
     public QuicHandshake(ServerTls tls, ByteBufAllocator allocator) {
         this.tls = tls;
-        this.engine = tls.quic().newEngine(allocator, this);
+        QuicContext context = tls.quic();
+        this.trust = context.trust;
+        this.engine = context.newEngine(allocator, this);
     }
 
     public QuicSslEngine engine() {
@@ -68,6 +72,6 @@ public final class QuicHandshake {
 
     /** As {@link TlsFacts#of}, once the handshake is done. */
     public TlsFacts facts() throws SSLException {
-        return TlsFacts.of(tls, engine, serverName, WallClock.source().instant());
+        return TlsFacts.of(tls, trust, engine, serverName, WallClock.source().instant());
     }
 }

@@ -134,7 +134,7 @@ public final class ServerTls {
 
     private synchronized QuicContext openQuic() {
         if (quic == null) {
-            QuicContext made = new QuicContext(plan.config(), material.trustOrNull());
+            QuicContext made = new QuicContext(plan.config(), clientTrustOrNull());
             if (tickets != null) {
                 made.ticketKeys(tickets.keys().keys());
             }
@@ -315,6 +315,23 @@ public final class ServerTls {
     /** Whether clients are asked for certificates. */
     public boolean asksForCertificates() {
         return plan.config().clientAuth() != null;
+    }
+
+    /**
+     * What verifies the certificates of new clients; null if they are asked for none. It is a new object whenever the CAs,
+     * the CRLs or the mode change.
+     */
+    public Trust clientTrustOrNull() {
+        return material.listener().trust();
+    }
+
+    /** Whether it accepts the client of an earlier handshake, which has shown no certificate if the chain is null. */
+    public boolean admits(ClientChain chainOrNull, Instant now) {
+        Trust trust = clientTrustOrNull();
+        if (trust == null) {
+            return true;
+        }
+        return chainOrNull == null ? !plan.config().clientAuth().required() : chainOrNull.isAcceptedBy(trust, now);
     }
 
     /** Whether the lists of revoked certificates in force still tell of a client's; always where there are none. See {@link Trust#tellsOf}. */

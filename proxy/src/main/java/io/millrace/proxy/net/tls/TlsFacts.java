@@ -2,6 +2,7 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.net.tls.keys.Chain;
 import io.millrace.proxy.net.tls.keys.ClientCertificate;
+import io.millrace.proxy.net.tls.keys.Trust;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -26,6 +27,7 @@ import javax.net.ssl.SSLSession;
  * @param certificateLines lines for the heads of requests that tell of the client's certificate, each with its CRLF; empty where clients are
  *     asked for none
  * @param verified whether the client has shown a certificate, which then is trusted
+ * @param chainOrNull the certificates of a verified client
  * @param tls what made the handshake
  */
 public record TlsFacts(
@@ -36,6 +38,7 @@ public record TlsFacts(
         String clientNameOrNull,
         byte[] certificateLines,
         boolean verified,
+        ClientChain chainOrNull,
         ServerTls tls) {
 
     private static final byte[] NO_LINES = new byte[0];
@@ -43,11 +46,12 @@ public record TlsFacts(
     /**
      * The facts of a handshake that is done.
      *
+     * @param trustOrNull {@link ServerTls#clientTrustOrNull}, from before the engine was made
      * @param serverNameOrNull what the client asked for, in lower case
      * @throws SSLException when the client's certificate is past its time, or no list tells any more whether it was revoked: it may
      *     come back by a ticket, of which nobody judges the certificate again
      */
-    public static TlsFacts of(ServerTls tls, SSLEngine engine, String serverNameOrNull, Instant now)
+    public static TlsFacts of(ServerTls tls, Trust trustOrNull, SSLEngine engine, String serverNameOrNull, Instant now)
             throws SSLException {
         SSLSession session = engine.getSession();
         X509Certificate client = tls.asksForCertificates() ? clientOrNull(tls, session, now) : null;
@@ -59,6 +63,7 @@ public record TlsFacts(
                 client == null ? null : Chain.commonNameOrNull(client),
                 lines(tls, session, client, now),
                 client != null,
+                client == null ? null : new ClientChain(session.getPeerCertificates(), trustOrNull),
                 tls);
     }
 

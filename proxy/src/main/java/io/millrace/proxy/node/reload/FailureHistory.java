@@ -1,10 +1,10 @@
 package io.millrace.proxy.node.reload;
 
 import io.millrace.proxy.control.report.InForce;
-import io.millrace.proxy.stats.outcome.Cause;
-import io.millrace.proxy.stats.outcome.Outcome;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import io.millrace.proxy.traffic.listener.Listener;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -23,8 +23,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class FailureHistory {
     private static final int SECONDS = 60;
-    /** TCP connections and UDP flows get their outcome when they end. Until then they count as served. */
-    private static final Cause OPEN = new Cause(Outcome.SERVED, "open");
 
     private final Supplier<InForce> active;
     /** Newest first. */
@@ -83,25 +81,34 @@ final class FailureHistory {
         return baselines;
     }
 
-    /** Starts to count from now. The supplier returns the counts so far, by listener name. */
-    Supplier<Map<String, OutcomeSnapshot>> fromNow() {
-        Map<Listener, OutcomeSnapshot> start = counts();
+    /**
+     * Starts to count from now. The supplier returns the counts so far, by listener name. They leave out bans, unless no other
+     * client has been served when {@code patience} is over.
+     */
+    Supplier<Map<String, OutcomeSnapshot>> fromNow(Duration patience) {
+        long startNanos = NanoClock.now();
+        Map<Listener, ListenerCounts> start = new LinkedHashMap<>();
+        active.get()
+                .listeners()
+                .forEach(bound -> start.put(bound.listener(), ListenerCounts.atStart(bound.listener())));
         return () -> {
-            Map<String, OutcomeSnapshot> since = new LinkedHashMap<>();
+            Map<String, ListenerCounts> since = new LinkedHashMap<>();
             start.forEach((listener, count) ->
-                    since.put(listener.name(), read(listener).minus(count)));
-            return since;
+                    since.put(listener.name(), ListenerCounts.atEnd(listener).minus(count)));
+            boolean lockout = NanoClock.now() - startNanos >= patience.toNanos()
+                    && since.values().stream().noneMatch(ListenerCounts::servedAnother);
+            Map<String, OutcomeSnapshot> judged = new LinkedHashMap<>();
+            since.forEach((name, count) -> judged.put(name, lockout ? count.outcomes() : count.withoutBans()));
+            return judged;
         };
     }
 
     private Map<Listener, OutcomeSnapshot> counts() {
         Map<Listener, OutcomeSnapshot> counts = new LinkedHashMap<>();
-        active.get().listeners().forEach(bound -> counts.put(bound.listener(), read(bound.listener())));
+        active.get()
+                .listeners()
+                .forEach(bound -> counts.put(
+                        bound.listener(), ListenerCounts.atEnd(bound.listener()).withoutBans()));
         return counts;
-    }
-
-    private static OutcomeSnapshot read(Listener listener) {
-        long open = listener.protocol().speaksHttp() ? 0 : listener.open() + listener.flows();
-        return listener.outcomes().snapshot().plus(new OutcomeSnapshot(Map.of(OPEN, open)));
     }
 }

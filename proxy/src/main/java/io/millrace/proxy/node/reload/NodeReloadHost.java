@@ -13,6 +13,7 @@ import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeTls;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -65,8 +66,8 @@ final class NodeReloadHost implements ReloadHost {
     }
 
     @Override
-    public Supplier<Map<String, OutcomeSnapshot>> countFromNow() {
-        return history.fromNow();
+    public Supplier<Map<String, OutcomeSnapshot>> countFromNow(Duration patience) {
+        return history.fromNow(patience);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.millrace.proxy.node.reload;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -36,7 +37,7 @@ interface ReloadHost {
     Map<String, GuardBaseline> baselines();
 
     /** As {@link FailureHistory#fromNow}. */
-    Supplier<Map<String, OutcomeSnapshot>> countFromNow();
+    Supplier<Map<String, OutcomeSnapshot>> countFromNow(Duration patience);
 
     /** Writes an event about a change from one configuration to another, each named by its hash. */
     void record(Kind kind, String before, String after, String cause);

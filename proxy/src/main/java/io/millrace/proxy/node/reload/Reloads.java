@@ -24,6 +24,7 @@ import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.node.Node;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,6 +49,9 @@ public final class Reloads {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int SHORT_HASH = 12;
+
+    /** How long a guard waits for another client before it takes a ban for a lockout. */
+    private static final Duration LOCKOUT_PATIENCE = Duration.ofSeconds(5);
 
     /** The step that makes a configuration the running one. */
     @FunctionalInterface
@@ -315,7 +319,8 @@ public final class Reloads {
                 WallClock.source().instant(),
                 host.nowNanos(),
                 baselines,
-                host.countFromNow());
+                host.countFromNow(Collections.min(
+                        List.of(LOCKOUT_PATIENCE, settings.window().dividedBy(2)))));
         window = opened;
         guard = opened.atStart();
         LOG.info("watching failures for {}", Words.lasting(settings.window().toMillis()));

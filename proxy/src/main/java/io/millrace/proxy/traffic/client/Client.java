@@ -79,6 +79,11 @@ public final class Client {
         return address;
     }
 
+    /** The other end of its TCP connection, whatever a PROXY header says; null without one, as over QUIC. */
+    public InetSocketAddress peerOrNull() {
+        return socket == null ? null : socket.remoteAddress();
+    }
+
     /** The address it connected to; null once its connection is closed, if nobody has asked before. */
     public InetSocketAddress localAddress() {
         return localAddress == null ? socket.localAddress() : localAddress;

@@ -27,15 +27,21 @@ public final class Networks {
      *      10.0.0.0/8 out    |─ in ─|─── out ──|─in─|
      *      10.1.0.0/16 in    |─ in ─|out|in|out|─in─|
      *
-     * What is kept of each part is its first address, in two halves, and whether it is in.
+     * What is kept of each part is its first address, in two halves, whether it is in, and the length of its block's prefix.
      */
     private static final int BITS = 128;
     private static final long IPV4 = 0xffff_0000_0000L;
     private static final int IPV4_PREFIX_BITS = BITS - Integer.SIZE;
 
+    /** One IPv6 client can use a whole /64. */
+    private static final int IPV6_CLIENT_BITS = 64;
+
     private final long[] highs;
     private final long[] lows;
     private final boolean[] inside;
+
+    /** As the block was written, so at most 32 for IPv4; 0 also where no block decides. */
+    private final short[] prefixBits;
 
     /**
      * The set of these blocks. One that is named both ways is out.
@@ -44,22 +50,25 @@ public final class Networks {
      */
     public Networks(List<Cidr> in, List<Cidr> out, boolean others) {
         List<Block> blocks = new ArrayList<>();
-        blocks.add(new Block(BigInteger.valueOf(IPV4), IPV4_PREFIX_BITS, others));
+        blocks.add(new Block(BigInteger.valueOf(IPV4), IPV4_PREFIX_BITS, 0, others));
         in.forEach(block -> blocks.add(Block.of(block, true)));
         out.forEach(block -> blocks.add(Block.of(block, false)));
         blocks.sort(Comparator.comparingInt(Block::prefixBits));
 
-        NavigableMap<BigInteger, Boolean> painted = new TreeMap<>(Map.of(BigInteger.ZERO, others));
+        NavigableMap<BigInteger, Block> painted =
+                new TreeMap<>(Map.of(BigInteger.ZERO, new Block(BigInteger.ZERO, 0, 0, others)));
         blocks.forEach(block -> block.paint(painted));
-        Map<BigInteger, Boolean> parts = painted.headMap(BigInteger.ONE.shiftLeft(BITS));
+        Map<BigInteger, Block> parts = painted.headMap(BigInteger.ONE.shiftLeft(BITS));
         highs = parts.keySet().stream()
                 .mapToLong(first -> first.shiftRight(Long.SIZE).longValue())
                 .toArray();
         lows = parts.keySet().stream().mapToLong(BigInteger::longValue).toArray();
         inside = new boolean[lows.length];
+        prefixBits = new short[lows.length];
         int part = 0;
-        for (boolean isIn : parts.values()) {
-            inside[part++] = isIn;
+        for (Block block : parts.values()) {
+            prefixBits[part] = (short) block.writtenBits();
+            inside[part++] = block.inside();
         }
     }
 
@@ -75,6 +84,34 @@ public final class Networks {
 
     /** The same for an address of 4 or 16 bytes. */
     public boolean contains(byte[] address) {
+        return inside[partOf(address)];
+    }
+
+    /**
+     * Whether a block shuts out a client without holding its proxy too. A block that holds both, and a /0 of either family,
+     * only says who may connect.
+     */
+    public boolean excludesBehind(InetAddress proxy, InetAddress client) {
+        byte[] address = client.getAddress();
+        int part = partOf(address);
+        return !inside[part] && prefixBits[part] > 0 && sharedBits(proxy.getAddress(), address) < prefixBits[part];
+    }
+
+    /** Whether a block for one client shuts out this address: an IPv4 address, or at most an IPv6 /64. */
+    public boolean bans(InetAddress client) {
+        byte[] address = client.getAddress();
+        int part = partOf(address);
+        return !inside[part] && prefixBits[part] >= Math.min(Byte.SIZE * address.length, IPV6_CLIENT_BITS);
+    }
+
+    private static int sharedBits(byte[] one, byte[] other) {
+        return one.length != other.length
+                ? 0
+                : Byte.SIZE * one.length
+                        - new BigInteger(1, one).xor(new BigInteger(1, other)).bitLength();
+    }
+
+    private int partOf(byte[] address) {
         ByteBuffer bytes = ByteBuffer.wrap(address);
         boolean ipv4 = bytes.remaining() == Integer.BYTES;
         long high = ipv4 ? 0 : bytes.getLong();
@@ -89,7 +126,7 @@ public final class Networks {
                 part = middle;
             }
         }
-        return inside[part];
+        return part;
     }
 
     private boolean beginsBehind(int part, long high, long low) {
@@ -98,21 +135,25 @@ public final class Networks {
     }
 
     /** A block in the row of all addresses. */
-    private record Block(BigInteger first, int prefixBits, boolean inside) {
+    private record Block(BigInteger first, int prefixBits, int writtenBits, boolean inside) {
 
         static Block of(Cidr block, boolean inside) {
             byte[] address = block.network().getAddress();
             BigInteger first = new BigInteger(1, address);
             return address.length == Integer.BYTES
-                    ? new Block(first.add(BigInteger.valueOf(IPV4)), IPV4_PREFIX_BITS + block.prefixBits(), inside)
-                    : new Block(first, block.prefixBits(), inside);
+                    ? new Block(
+                            first.add(BigInteger.valueOf(IPV4)),
+                            IPV4_PREFIX_BITS + block.prefixBits(),
+                            block.prefixBits(),
+                            inside)
+                    : new Block(first, block.prefixBits(), block.prefixBits(), inside);
         }
 
         /** Covers what is there, of which no part begins or ends within a block that is smaller than all before it. */
-        void paint(NavigableMap<BigInteger, Boolean> row) {
+        void paint(NavigableMap<BigInteger, Block> row) {
             BigInteger behind = first.add(BigInteger.ONE.shiftLeft(BITS - prefixBits));
             row.putIfAbsent(behind, row.floorEntry(behind).getValue());
-            row.put(first, inside);
+            row.put(first, this);
         }
     }
 }

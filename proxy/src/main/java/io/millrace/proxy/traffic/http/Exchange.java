@@ -43,6 +43,7 @@ import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -247,6 +248,10 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         take(plan, requestHead, current);
         AccessRecord record = recorder.begin(plan, head, current, trusted, client, downstream, begunNanos);
         request.begin(plan, head, client, trusted, record);
+        if (trusted && head.upgradeRequested()) {
+            // The request remembers it for the tunnel, which outlives the head.
+            request.realClient();
+        }
     }
 
     private void take(RoutePlan plan, RequestHead requestHead, HttpSettings current) {
@@ -440,6 +445,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     @Override
     public void onPolicy(PolicyCounter counter, String reasonOrNull) {
         recorder.policy(counter, reasonOrNull);
+    }
+
+    @Override
+    public void onBan() {
+        recorder.banned();
     }
 
     @Override
@@ -790,6 +800,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         }
     }
 
+    /** The real client of the connection it was switched to. */
+    public InetAddress tunnelClient() {
+        return request.realClient().address().getAddress();
+    }
+
     /** The connection it was switched to has ended. */
     public void tunnelEnded(Relay tunnel) {
         request.end();
@@ -812,7 +827,8 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
                 bond.inUseOrNull());
         request.end();
         backend.end();
-        return new Relayed(accepted, target, new TunnelRequest(drainNanos, recorder.detach()), tunnel.detach());
+        return new Relayed(
+                accepted, target, new TunnelRequest(drainNanos, recorder.detach(), tunnelClient()), tunnel.detach());
     }
 
     /** Takes the deadline out of the worker's wheel, as when the connection has ended. */

@@ -250,6 +250,10 @@ final class ExchangeRecorder {
         }
     }
 
+    void banned() {
+        counters.bans().add(HttpCounters.ACCESS_DENIED);
+    }
+
     void connectFailed(ConnectFailure why) {
         explain(Failure.UNAVAILABLE, why.word());
     }

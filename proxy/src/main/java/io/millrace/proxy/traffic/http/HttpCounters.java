@@ -6,6 +6,7 @@ import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.h2.ErrorCode;
 import io.millrace.proxy.traffic.h2.Flood;
+import io.millrace.proxy.traffic.policy.DeniedClients;
 import io.millrace.proxy.traffic.wire.Refusal;
 import java.util.Arrays;
 import java.util.List;
@@ -16,11 +17,15 @@ import java.util.concurrent.atomic.LongAdder;
 /** What happened on an http listener since it was first configured. Threading: any thread. */
 public final class HttpCounters {
 
+    /** The outcome of a request that an access list has refused. */
+    public static final Cause ACCESS_DENIED = DeniedClients.FORBIDDEN.cause();
+
     private static final List<Cause> REFUSED = Arrays.stream(Refusal.values())
             .map(refusal -> new Cause(Outcome.REFUSED, refusal.name().toLowerCase(Locale.ROOT)))
             .toList();
 
     private final OutcomeCounts outcomes = new OutcomeCounts();
+    private final OutcomeCounts bans = new OutcomeCounts();
     private final LongAdder exchanges = new LongAdder();
     private final LongAdder ended = new LongAdder();
     private final LongAdder pipelinePauses = new LongAdder();
@@ -42,6 +47,11 @@ public final class HttpCounters {
 
     public OutcomeCounts outcomes() {
         return outcomes;
+    }
+
+    /** Those of the outcomes that a {@code deny} entry for one client has caused. */
+    public OutcomeCounts bans() {
+        return bans;
     }
 
     public LongAdder exchanges() {

@@ -7,6 +7,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
 import io.millrace.proxy.net.socket.DetachedSocket;
 import io.millrace.proxy.stats.tally.Course;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +73,12 @@ public sealed interface DetachedConnection {
      *
      * @param drainNanos the listener's {@code tunnel-drain}
      * @param logged as {@link io.millrace.proxy.traffic.accesslog.LoggedRequest} names it
+     * @param realClient the client behind trusted proxies; null from a release that does not send it
      */
-    record TunnelRequest(long drainNanos, Map<String, String> logged) {}
+    record TunnelRequest(
+            long drainNanos,
+            Map<String, String> logged,
+            @Nullable InetAddress realClient) {}
 
     Accepted accepted();
 

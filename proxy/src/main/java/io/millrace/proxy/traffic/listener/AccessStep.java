@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class AccessStep implements Step {
 
-    static final String REFUSAL = "access does not let its address in";
-
     private final Networks clients;
 
     AccessStep(Networks clients) {
@@ -31,7 +29,8 @@ final class AccessStep implements Step {
         if (clients.contains(entrance.client().address().getAddress())) {
             entrance.stepDone();
         } else {
-            entrance.refuse(EntranceFailure.DENIED, REFUSAL);
+            entrance.listener().countIfBanned(clients, entrance.client().address());
+            entrance.refuse(Rejection.ADDRESS);
         }
     }
 

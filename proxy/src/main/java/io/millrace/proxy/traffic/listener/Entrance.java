@@ -189,6 +189,14 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     }
 
     private void handOver() {
+        // The rules may have changed since the steps were chosen.
+        Rejection rejection = owner().address() instanceof ListenerAddress address
+                ? address.settings().entrance().rejectionOrNull(client)
+                : null;
+        if (rejection != null) {
+            refuse(rejection);
+            return;
+        }
         ProtocolConnection protocol = protocols.newConnection(worker, socket, route);
         protocol.owner(owner());
         over = true;
@@ -221,6 +229,10 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
             step = null;
             ended.dispose();
         }
+    }
+
+    void refuse(Rejection rejection) {
+        refuse(rejection.failure, rejection.reason);
     }
 
     /** As {@link #fail}, where the client is to blame: it is told in the log, once in a while. */

@@ -1,8 +1,12 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.tls.ClientChain;
 import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,11 +25,27 @@ public record EntranceSettings(
     /** The protocol begins with the first byte. */
     public static final EntranceSettings NONE = new EntranceSettings(null, null, null, null, null);
 
-    /** Whether a connection from {@code peer} that another listener has accepted for {@code client} would be let in. */
-    public boolean admits(InetAddress peer, InetAddress client) {
-        boolean believed =
-                proxyHeader == null ? client.equals(peer) : proxyHeader.from().contains(peer);
-        return believed && (clients == null || clients.contains(client));
+    /** Why a client that has taken the steps of other settings would not be let in by these; null if it would. */
+    Rejection rejectionOrNull(Client client) {
+        InetAddress address = client.address().getAddress();
+        InetSocketAddress peer = client.peerOrNull();
+        if (peer != null && !believes(peer.getAddress(), address)) {
+            return Rejection.PROXY;
+        }
+        if (clients != null && !clients.contains(address)) {
+            return Rejection.ADDRESS;
+        }
+        ClientChain chain =
+                client.tlsOrNull() == null ? null : client.tlsOrNull().chainOrNull();
+        return tls == null || tls.admits(chain, WallClock.source().instant()) ? null : Rejection.CERTIFICATE;
+    }
+
+    private boolean believes(InetAddress peer, InetAddress client) {
+        return proxyHeader == null ? client.equals(peer) : proxyHeader.from().contains(peer);
+    }
+
+    boolean deniesBehind(Client proxy, InetAddress realClient) {
+        return clients != null && clients.excludesBehind(proxy.address().getAddress(), realClient);
     }
 
     /** The steps of one connection, in their order; empty where its protocol begins with the first byte. */

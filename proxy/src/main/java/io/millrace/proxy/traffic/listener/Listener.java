@@ -20,6 +20,8 @@ import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ClientGate;
+import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.HttpWorker;
@@ -36,6 +38,7 @@ import io.millrace.proxy.traffic.l4.TcpSettings;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;
 import io.millrace.proxy.traffic.tap.Capture;
 import io.millrace.proxy.traffic.tap.TapPoint;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +57,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: any worker.
  */
-public final class Listener implements ConnectionOwner {
+public final class Listener implements ConnectionOwner, ClientGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
@@ -78,6 +81,7 @@ public final class Listener implements ConnectionOwner {
     private final ConcurrentMap<Integer, HandshakeQueue> handshakes = new ConcurrentHashMap<>();
     private final UdpSide udp;
     private final OutcomeCounts outcomes;
+    private final OutcomeCounts bans;
     private final LogBudget refusalLog = new LogBudget();
     private final LogBudget entranceLog = new LogBudget();
     private final LogBudget faultLog = new LogBudget();
@@ -104,6 +108,7 @@ public final class Listener implements ConnectionOwner {
         this.outcomes = protocol == Protocol.UDP
                 ? udp.counters().outcomes()
                 : protocol.speaksHttp() ? httpCounters.outcomes() : new OutcomeCounts();
+        this.bans = protocol == Protocol.UDP ? udp.counters().bans() : httpCounters.bans();
     }
 
     @Override
@@ -163,6 +168,17 @@ public final class Listener implements ConnectionOwner {
     /** What its clients got, including those that were turned away before their protocol began. */
     public OutcomeCounts outcomes() {
         return outcomes;
+    }
+
+    /** Those of its {@link #outcomes} that a {@code deny} entry for one client has caused. Each is counted here first. */
+    public OutcomeCounts bans() {
+        return bans;
+    }
+
+    void countIfBanned(Networks clients, InetSocketAddress denied) {
+        if (clients.bans(denied.getAddress())) {
+            bans.add(EntranceFailure.DENIED.causeOrNull());
+        }
     }
 
     public LongAdder accepted() {
@@ -256,6 +272,30 @@ public final class Listener implements ConnectionOwner {
         }
     }
 
+    @Override
+    public boolean stillAdmits(Worker worker, Client client) {
+        return stillAdmits(worker, client, entrance());
+    }
+
+    boolean stillAdmits(Worker worker, Client client, EntranceSettings entrance) {
+        Rejection rejection = entrance.rejectionOrNull(client);
+        if (rejection != null && entranceLog.tryTake(worker.coarseNanos())) {
+            LOG.info("listener {}: connection of {} is no longer admitted: {}", name, client, rejection.reason);
+        }
+        return rejection == null;
+    }
+
+    @Override
+    public boolean deniesBehind(Client proxy, InetAddress realClient) {
+        return entrance().deniesBehind(proxy, realClient);
+    }
+
+    /** The stand-in for a listener that an upgrade has removed has no settings. */
+    private EntranceSettings entrance() {
+        ListenerSettings settings = settings();
+        return settings == null ? EntranceSettings.NONE : settings.entrance();
+    }
+
     /** Admits a connection, or turns it away. Ownership: takes the socket, which has not begun. */
     void accept(ListenerAddress address, Worker worker, TcpSocket client) {
         if (tryEnter()) {
@@ -319,6 +359,7 @@ public final class Listener implements ConnectionOwner {
             Client known = Client.of(socket).restored(from.client());
             adopt(worker, connection, known);
             connection.takeOver(known);
+            connection.recheckAdmission();
         }
     }
 

@@ -6,8 +6,11 @@ import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ClientGate;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.http.HttpSettings;
+import java.net.InetAddress;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread.
  */
 @NullMarked
-public final class ListenerAddress implements ConnectionOwner {
+public final class ListenerAddress implements ConnectionOwner, ClientGate {
 
     private final Listener listener;
     private volatile @Nullable ListenerSettings frozen;
@@ -45,6 +48,16 @@ public final class ListenerAddress implements ConnectionOwner {
         ListenerSettings current = listener.settings();
         ListenerSettings last = frozen;
         return last == null ? current : last;
+    }
+
+    @Override
+    public boolean stillAdmits(Worker worker, Client client) {
+        return listener.stillAdmits(worker, client, settings().entrance());
+    }
+
+    @Override
+    public boolean deniesBehind(Client proxy, InetAddress realClient) {
+        return settings().entrance().deniesBehind(proxy, realClient);
     }
 
     boolean waitsWhenFull() {

@@ -31,7 +31,7 @@ final class ProxyHeaderStep implements Step {
     public void begin(Entrance entrance) {
         InetAddress sender = entrance.client().address().getAddress();
         if (!rule.from().contains(sender)) {
-            entrance.refuse(EntranceFailure.UNTRUSTED_PROXY, "not among those whose PROXY header is believed");
+            entrance.refuse(Rejection.PROXY);
         }
     }
 

@@ -59,8 +59,9 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
         if (allowed == null || allowed.contains(client.getAddress())) {
             return true;
         }
+        listener.countIfBanned(allowed, client);
         listener.countEntranceFailure(EntranceFailure.DENIED);
-        listener.logRefused(worker, Client.of(client, owner.bound()), AccessStep.REFUSAL);
+        listener.logRefused(worker, Client.of(client, owner.bound()), Rejection.ADDRESS.reason);
         return false;
     }
 

@@ -98,6 +98,12 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
         }
         try {
             Client known = client.secured(quic.handshake().facts());
+            // The rules may have changed since the first packet.
+            Rejection rejection = address.settings().entrance().rejectionOrNull(known);
+            if (rejection != null) {
+                refuse(rejection.failure, rejection.reason);
+                return;
+            }
             ProtocolConnection protocol = listener.newHttp3Connection(address, worker, quic);
             protocol.owner(owner());
             leave();

@@ -11,6 +11,7 @@ import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.net.tls.TlsSocket;
 import io.millrace.proxy.net.tls.hello.Alert;
 import io.millrace.proxy.net.tls.hello.ClientHello;
+import io.millrace.proxy.net.tls.keys.Trust;
 import io.netty.buffer.ByteBuf;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -42,6 +43,7 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
     private Entrance entrance;
     private String serverName;
     private SSLEngine engine;
+    private Trust trustOrNull;
     private boolean challenge;
     private boolean queued;
     private ByteBuf earlyOrNull;
@@ -134,6 +136,7 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
             return;
         }
         serverName = hello.serverNameOrNull();
+        trustOrNull = tls.clientTrustOrNull();
         engine = challenge
                 ? tls.challengeEngineOrNull(entrance.worker().allocator(), hello)
                 : tls.newEngineOrNull(entrance.worker().allocator(), serverName, hello.ecdsa());
@@ -162,8 +165,8 @@ final class TlsStep implements Step, HandshakeListener, HandshakeQueue.Waiting {
             return;
         }
         try {
-            TlsFacts facts =
-                    TlsFacts.of(tls, engine, serverName, WallClock.source().instant());
+            TlsFacts facts = TlsFacts.of(
+                    tls, trustOrNull, engine, serverName, WallClock.source().instant());
             entrance.client(entrance.client().secured(facts));
         } catch (SSLException e) {
             entrance.refuse(EntranceFailure.HANDSHAKE_FAILED, HandshakeProblem.ofClient(e));

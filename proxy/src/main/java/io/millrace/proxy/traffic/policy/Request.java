@@ -44,6 +44,9 @@ public final class Request {
 
         void onPolicy(PolicyCounter counter, @Nullable String reason);
 
+        /** A {@code deny} entry for one client is about to refuse the request. */
+        void onBan();
+
         Networks trustedProxies();
 
         /** The request as routes see it. It is valid until the worker routes another one. */
@@ -407,6 +410,10 @@ public final class Request {
         if (record != null) {
             record.policy(counter.label());
         }
+    }
+
+    void countBan() {
+        owner.onBan();
     }
 
     /** Makes the pause that the calling filter returns. The client gets 504 if it lasts longer than the timeout. */

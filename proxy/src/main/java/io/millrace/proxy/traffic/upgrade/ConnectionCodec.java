@@ -101,6 +101,9 @@ final class ConnectionCodec {
             state.course().writeTo(out, nowNanos);
             InetSocketAddress backend = relayed.target().address();
             writeText(out, UnixAddress.isUnix(backend) ? UnixAddress.path(backend) : "");
+            InetAddress realClient =
+                    relayed.tunnel() == null ? null : relayed.tunnel().realClient();
+            writeBytes(out, realClient == null ? null : realClient.getAddress());
         } else if (connection instanceof IdleHttp idle) {
             writeSocket(out, idle.socket());
             out.writeBoolean(idle.served());
@@ -122,9 +125,14 @@ final class ConnectionCodec {
                 in.readLong(),
                 in.readLong(),
                 Course.readFrom(in, nowNanos));
-        Relayed relayed = new Relayed(accepted, target, tunnel, state);
         // Releases without Unix sockets end here.
         String socketPath = in.available() > 0 ? readText(in) : "";
+        // Releases up to 0.5.0 end here.
+        byte[] realClient = in.available() > 0 ? readOptional(in) : null;
+        if (tunnel != null && realClient != null) {
+            tunnel = new TunnelRequest(tunnel.drainNanos(), tunnel.logged(), InetAddress.getByAddress(realClient));
+        }
+        Relayed relayed = new Relayed(accepted, target, tunnel, state);
         return socketPath.isEmpty() ? relayed : withBackend(relayed, UnixAddress.of(socketPath));
     }
 
@@ -234,7 +242,7 @@ final class ConnectionCodec {
         for (int left = in.readInt(); left > 0; left--) {
             logged.put(readText(in), readText(in));
         }
-        return new TunnelRequest(drainNanos, logged);
+        return new TunnelRequest(drainNanos, logged, null);
     }
 
     private static void writeSocket(DataOutputStream out, DetachedSocket socket) throws IOException {

@@ -25,6 +25,7 @@ import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.LoggedRequest;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ClientGate;
 import io.millrace.proxy.traffic.client.ClientOutcome;
 import io.millrace.proxy.traffic.l4.ConnectionFailure;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
@@ -41,6 +42,7 @@ import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.log.TrafficDebug;
 import io.millrace.proxy.traffic.tap.Capture;
 import io.millrace.proxy.traffic.tap.TapPoint;
+import java.net.InetAddress;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -112,6 +114,7 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
         unbegun = null;
         followBackend();
         binding.listener().endIfPassthroughRevoked(this);
+        recheckAdmission();
         return true;
     }
 
@@ -260,6 +263,18 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
                     binding.listener().settings() instanceof ListenerSettings.Http current
                             ? current.http().tunnelDrainNanos()
                             : tunnel.drainNanos());
+        }
+    }
+
+    @Override
+    public void recheckAdmission() {
+        if (tunnel == null) {
+            return;
+        }
+        InetAddress realClient = tunnel.realClient();
+        if (ClientGate.rejects(this, worker, client)
+                || (realClient != null && ClientGate.rejectsBehind(this, client, realClient))) {
+            drain();
         }
     }
 

@@ -57,7 +57,8 @@ final class CacheRequestTest {
                 words.stream().filter(word -> word.matches("[A-Z].*")).toArray(String[]::new));
         Client client = Client.of(ADDRESS, ADDRESS);
         if (words.contains("tls") || words.contains("mtls")) {
-            client = client.secured(new TlsFacts("", "", null, null, null, new byte[0], words.contains("mtls"), null));
+            client = client.secured(
+                    new TlsFacts("", "", null, null, null, new byte[0], words.contains("mtls"), null, null));
         }
         Request request = new Request(null, null);
         request.begin(null, received, client, words.contains("trusted"), null);

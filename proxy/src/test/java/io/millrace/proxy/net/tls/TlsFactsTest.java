@@ -71,7 +71,7 @@ class TlsFactsTest {
     private static TlsFacts facts(ServerTls tls, SslContext client, Instant now) throws SSLException {
         try (EnginePair pair = pair(tls, client)) {
             pair.connect();
-            return TlsFacts.of(tls, pair.server, "a.test", now);
+            return TlsFacts.of(tls, tls.clientTrustOrNull(), pair.server, "a.test", now);
         }
     }
 
@@ -186,7 +186,8 @@ class TlsFactsTest {
 
         try (EnginePair pair = pair(tls, client).connected()) {
             assertThat(pair.resumed()).isTrue();
-            assertThat(TlsFacts.of(tls, pair.server, "a.test", Instant.now()).certificateLines())
+            assertThat(TlsFacts.of(tls, tls.clientTrustOrNull(), pair.server, "a.test", Instant.now())
+                            .certificateLines())
                     .isEqualTo(first);
         }
     }
@@ -220,7 +221,7 @@ class TlsFactsTest {
         try (EnginePair pair = pair(tls, client).connected()) {
             assertThat(pair.resumed()).isTrue();
             Instant later = end.plus(Duration.ofHours(1));
-            assertThatThrownBy(() -> TlsFacts.of(tls, pair.server, "a.test", later))
+            assertThatThrownBy(() -> TlsFacts.of(tls, tls.clientTrustOrNull(), pair.server, "a.test", later))
                     .isInstanceOf(SSLException.class)
                     .hasMessage("the list of revoked certificates of the client's authority is out of date");
         }

@@ -100,7 +100,7 @@ class VerifiedChainTest {
                     if (provider == Provider.BORINGSSL) {
                         assertThat(pair.resumed()).isEqualTo(resumed);
                     }
-                    TlsFacts facts = TlsFacts.of(tls, pair.server, "a.test", Instant.now());
+                    TlsFacts facts = TlsFacts.of(tls, tls.clientTrustOrNull(), pair.server, "a.test", Instant.now());
                     assertThat(new String(facts.certificateLines(), US_ASCII))
                             .endsWith("\r\nClient-Cert-Chain: " + item(LOWER) + ", " + item(UPPER) + "\r\n");
                 }

@@ -4,6 +4,7 @@ import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ final class FakeReloadHost implements ReloadHost {
     }
 
     @Override
-    public Supplier<Map<String, OutcomeSnapshot>> countFromNow() {
+    public Supplier<Map<String, OutcomeSnapshot>> countFromNow(Duration patience) {
         sinceReload = FailureCount.NONE;
         return () -> Map.of("web", outcomes(sinceReload));
     }

@@ -22,8 +22,8 @@ class ClientTest {
     private static final InetSocketAddress DESTINATION = new InetSocketAddress("198.51.100.1", 443);
     private static final ProxyHeader FRONT =
             new ProxyHeader(SOURCE, DESTINATION, new ProxyTlvs(bytes("h2"), bytes("front.test"), bytes("id"), null));
-    private static final TlsFacts FACTS =
-            new TlsFacts("TLSv1.3", "TLS_AES_128_GCM_SHA256", "shop.test", "http/1.1", "anna", new byte[0], true, null);
+    private static final TlsFacts FACTS = new TlsFacts(
+            "TLSv1.3", "TLS_AES_128_GCM_SHA256", "shop.test", "http/1.1", "anna", new byte[0], true, null, null);
 
     private final Client plain = Client.of(REMOTE, LOCAL);
 

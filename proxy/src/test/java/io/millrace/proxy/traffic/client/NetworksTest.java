@@ -115,6 +115,43 @@ class NetworksTest {
         }
     }
 
+    @RepeatedTest(100)
+    void behindAProxyOnlyTheBlocksWithoutItExclude(RepetitionInfo repetition) {
+        int seed = repetition.getCurrentRepetition();
+        Random random = new Random(seed);
+        List<Cidr> blocks =
+                Stream.generate(() -> block(random)).limit(30).distinct().toList();
+        int allowed = random.nextInt(blocks.size());
+        List<Cidr> in = blocks.subList(0, allowed);
+        List<Cidr> out = blocks.subList(allowed, blocks.size());
+        Networks networks = Networks.allowedBy(new AccessConfig(in, out));
+        for (int i = 0; i < 200; i++) {
+            InetAddress proxy = address(random);
+            InetAddress client = address(random);
+            List<Cidr> applying = out.stream()
+                    .filter(block -> block.prefixBits() > 0 && !holds(block, proxy))
+                    .toList();
+            assertThat(networks.excludesBehind(proxy, client))
+                    .as("seed %d: %s behind %s, in %s without %s", seed, client, proxy, in, out)
+                    .isEqualTo(!naively(client, in, applying, true));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.2, 10.0.0.2, true",
+        "10.0.0.2, 10.0.0.3, false",
+        "10.0.0.2/31, 10.0.0.2, false",
+        "2001:db8::1, 2001:db8::1, true",
+        "2001:db8::/64, 2001:db8::1, true",
+        "2001:db8::/63, 2001:db8::1, false",
+    })
+    void aBanIsADenyEntryForOneClient(String denied, String address, boolean banned) {
+        AccessConfig access = new AccessConfig(List.of(Cidr.parse("192.0.2.1")), List.of(Cidr.parse(denied)));
+        assertThat(Networks.allowedBy(access).bans(IpLiteral.parseOrNull(address)))
+                .isEqualTo(banned);
+    }
+
     private static Cidr block(Random random) {
         byte[] address = address(random).getAddress();
         int bits = address.length * 8;

@@ -93,7 +93,8 @@ class ConnectionCodecTest {
         }
         RelayState state = new RelayState(socket(random, 0), socket(random, 1), 3, 2, random.nextLong(), course);
         return List.of(
-                new Relayed(accepted, target, full ? new TunnelRequest(5, Map.of(":method", "GET")) : null, state),
+                new Relayed(
+                        accepted, target, full ? new TunnelRequest(5, Map.of(":method", "GET"), null) : null, state),
                 new IdleHttp(accepted, socket(random, 2), random.nextBoolean()));
     }
 
@@ -128,6 +129,19 @@ class ConnectionCodecTest {
 
         assertThat(read.target().address().getHostString()).isEqualTo("unix:/run/app.sock");
         assertThat(read.state().backend().remote().getHostString()).isEqualTo("unix:/run/app.sock");
+    }
+
+    @Test
+    void aTunnelKeepsItsRealClient() throws IOException {
+        List<DetachedConnection> batch = batch(new Random(3));
+        Relayed relayed = (Relayed) batch.get(0);
+        TunnelRequest tunnel =
+                new TunnelRequest(5, Map.of(), address(new Random(4)).getAddress());
+        Relayed sent = new Relayed(relayed.accepted(), relayed.target(), tunnel, relayed.state());
+
+        Relayed read = (Relayed) decode(encode(List.of(sent, batch.get(1)))).get(0);
+
+        assertThat(read.tunnel()).isEqualTo(tunnel);
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.millrace.proxy.feature.policy.access;
 
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.policy.Decision;
-import io.millrace.proxy.traffic.policy.LocalResponse;
+import io.millrace.proxy.traffic.policy.DeniedClients;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.Request;
@@ -12,9 +12,6 @@ import org.jspecify.annotations.NullMarked;
 /** Responds 403 to clients that a route's access list does not allow. */
 @NullMarked
 final class AccessList implements RequestFilter {
-    private static final LocalResponse FORBIDDEN =
-            LocalResponse.error(403, "access denied").failure("access_denied").build();
-
     private final Networks clients;
     private final PolicyCounter allowed;
     private final PolicyCounter denied;
@@ -32,8 +29,10 @@ final class AccessList implements RequestFilter {
 
     @Override
     public Decision apply(Request request) {
-        boolean passes = clients.contains(request.realClient().address().getAddress());
-        request.record(passes ? allowed : denied, passes ? null : "address");
-        return passes ? Decision.CONTINUE : FORBIDDEN;
+        if (!clients.contains(request.realClient().address().getAddress())) {
+            return DeniedClients.refuse(request, clients, denied);
+        }
+        request.record(allowed);
+        return Decision.CONTINUE;
     }
 }

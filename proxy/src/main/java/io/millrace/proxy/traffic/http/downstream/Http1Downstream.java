@@ -304,6 +304,9 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
         boolean fresh = head == null;
         if (fresh) {
             takeSettings();
+            if (!mayBeginRequest()) {
+                return false;
+            }
             head = http.takeRequestHead(settings.rules());
         }
         Progress progress = http.feed(head, in);
@@ -486,7 +489,14 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
             dropInput();
         }
         tunnel.begin(inputEnded, backendEnded);
-        if (draining) {
+        if (draining || stream.tunnelClientDenied()) {
+            drainTunnel();
+        }
+    }
+
+    @Override
+    void recheckTunnels() {
+        if (tunnel != null && stream.tunnelClientDenied()) {
             drainTunnel();
         }
     }

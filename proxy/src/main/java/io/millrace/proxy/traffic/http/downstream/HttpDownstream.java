@@ -13,6 +13,7 @@ import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ClientGate;
 import io.millrace.proxy.traffic.client.ClientOutcome;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.http.Failure;
@@ -51,6 +52,12 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
 
     /** Whether what it says of others is believed. */
     boolean trusted;
+
+    /** The settings under which its admission was last checked; null before its first request. */
+    private HttpSettings checkedUnder;
+
+    /** Whether its listener no longer admits the client. */
+    private boolean rejected;
 
     /** The ID of a refused request, from its log line until its response. */
     private RequestId refusedId;
@@ -132,6 +139,36 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
         judge();
         return true;
     }
+
+    /**
+     * Whether a request may begin under the settings that were just taken. Unlike other draining connections, a rejected one
+     * gets no last request, because the new routes may rely on the new rules. A request can get here before the reload
+     * has visited its connection.
+     */
+    final boolean mayBeginRequest() {
+        if (checkedUnder != settings) {
+            checkedUnder = settings;
+            recheckClient();
+        }
+        return !rejected;
+    }
+
+    @Override
+    public final void recheckAdmission() {
+        recheckClient();
+        recheckTunnels();
+    }
+
+    private void recheckClient() {
+        if (!rejected && client != null && ClientGate.rejects(this, worker, client)) {
+            rejected = true;
+            drain();
+            refuseNewRequests();
+        }
+    }
+
+    /** Drains the tunnels that a trusted proxy has opened for clients who are denied now. */
+    abstract void recheckTunnels();
 
     private void judge() {
         trusted = settings.forwarded().trusts(client.address().getAddress());

@@ -62,7 +62,7 @@ abstract class MultiplexedDownstream extends HttpDownstream {
     /** Sends GOAWAY. Requests that are on their way are still served. */
     abstract void leave();
 
-    /** Counts a new request and takes the current settings. Returns false if there is no memory for it. */
+    /** Counts a new request and takes the current settings. Returns false to refuse it, so that it can be retried. */
     final boolean admitRequest() {
         if (worker.memory().exhausted()) {
             worker.memory().countShed(ShedKind.REQUEST);
@@ -70,6 +70,9 @@ abstract class MultiplexedDownstream extends HttpDownstream {
         }
         if (takeSettings()) {
             headRules = textRules(settings.rules());
+        }
+        if (!mayBeginRequest()) {
+            return false;
         }
         requests++;
         if ((limits.maxRequests() > 0 && requests >= limits.maxRequests()) || draining || endsKeepAlive()) {
@@ -118,6 +121,11 @@ abstract class MultiplexedDownstream extends HttpDownstream {
         draining = true;
         leave();
         forEachRequest(MultiplexedRequest::drainTunnel);
+    }
+
+    @Override
+    final void recheckTunnels() {
+        forEachRequest(MultiplexedRequest::recheckTunnel);
     }
 
     /** A client may send no request after GOAWAY. */

@@ -543,7 +543,13 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
             stream.consumed(bytes);
         }
         relay.begin(stream.remoteEnded(), backendEnded);
-        if (connection.draining()) {
+        if (connection.draining() || tunnelClientDenied()) {
+            drainTunnel();
+        }
+    }
+
+    void recheckTunnel() {
+        if (relay != null && tunnelClientDenied()) {
             drainTunnel();
         }
     }

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.http.downstream;
 
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Carrier;
+import io.millrace.proxy.traffic.client.ClientGate;
 import io.millrace.proxy.traffic.http.DownstreamStream;
 import io.millrace.proxy.traffic.http.Exchange;
 import io.millrace.proxy.traffic.http.Failure;
@@ -52,6 +53,11 @@ abstract class ServerStream<C extends HttpDownstream> implements DownstreamStrea
     @Override
     public int pieceBytes() {
         return Math.min(DownstreamStream.super.pieceBytes(), settings.bufferBytes());
+    }
+
+    /** Whether the listener now denies the client behind the trusted proxy that has asked for this tunnel. */
+    final boolean tunnelClientDenied() {
+        return ClientGate.rejectsBehind(connection, connection.client, exchange.tunnelClient());
     }
 
     /** The client may send its body from now on, or has begun without waiting for 100 (Continue). */

@@ -17,7 +17,8 @@ public record UdpCounters(
         LongAdder endpointDatagrams,
         LongAdder endpointBytes,
         Map<Drop, LongAdder> drops,
-        OutcomeCounts outcomes) {
+        OutcomeCounts outcomes,
+        OutcomeCounts bans) {
 
     public UdpCounters() {
         this(
@@ -29,6 +30,7 @@ public record UdpCounters(
                 new LongAdder(),
                 new LongAdder(),
                 Tally.adders(Drop.class),
+                new OutcomeCounts(),
                 new OutcomeCounts());
     }
 

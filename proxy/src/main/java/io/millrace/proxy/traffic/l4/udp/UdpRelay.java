@@ -211,6 +211,9 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             return known;
         }
         Drop reason = current.admits(from) ? tryMakeRoom(key, current.limits()) : Drop.DENIED;
+        if (reason == Drop.DENIED && current.clients().bans(from.getAddress())) {
+            counters.bans().add(reason.causeOrNull());
+        }
         if (reason != null) {
             counters.refuseFlow(reason, worker.memory().exhausted());
             return null;
