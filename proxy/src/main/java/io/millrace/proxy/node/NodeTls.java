@@ -142,7 +142,7 @@ public final class NodeTls implements NodePart<NodeTls.Material> {
         watch.watch(watched);
     }
 
-    CertificateWatch watch() {
+    public CertificateWatch watch() {
         return watch;
     }
 

@@ -331,13 +331,13 @@ class ProxyProtocolIT {
     }
 
     @Test
-    void aReloadDecidesForConnectionsThatComeAfterIt() throws Exception {
+    void aReloadDecidesForNewAndOpenConnections() throws Exception {
         try (TestNode node = TestNode.start(http(FROM_HERE));
                 RawClient before = node.connect()) {
             assertThat(before.exchange(V2 + GET).text()).isEqualTo("203.0.113.7");
             node.reload(Setup.http(backend.address()));
             assertThat(node.exchange(GET).text()).isEqualTo("127.0.0.1");
-            assertThat(before.exchange(GET).text()).isEqualTo("203.0.113.7");
+            assertThat(before.ending()).isEqualTo(Ending.FIN);
             node.reload(http(FROM_HERE));
             assertThat(node.exchange(V2 + GET).text()).isEqualTo("203.0.113.7");
         }

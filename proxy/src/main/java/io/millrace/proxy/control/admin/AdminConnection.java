@@ -1,6 +1,7 @@
 package io.millrace.proxy.control.admin;
 
 import io.millrace.proxy.control.admin.Routes.Found;
+import io.millrace.proxy.net.tls.keys.Trust;
 import io.millrace.proxy.traffic.http.HttpDate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -55,6 +56,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     /** What was in force when the client came, by whose TLS he is known. */
     private final Access begun;
 
+    /** The client CAs of that time; null for none. Their file can change without the configuration. */
+    private final Trust begunTrust;
+
     private final ConnectionLimit limit;
     private ScheduledFuture<?> deadline;
     private boolean busy;
@@ -75,6 +79,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     AdminConnection(AdminServer server, ConnectionLimit limit) {
         this.server = server;
         this.begun = server.accessOrNull();
+        this.begunTrust = clientTrustOrNull(begun);
         this.limit = limit;
     }
 
@@ -349,7 +354,12 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private boolean mayGoOn() {
         Access access = server.accessOrNull();
         return access != null
-                && Objects.equals(access.config().tls(), begun.config().tls());
+                && Objects.equals(access.config().tls(), begun.config().tls())
+                && Objects.equals(clientTrustOrNull(access), begunTrust);
+    }
+
+    private static Trust clientTrustOrNull(Access access) {
+        return access.tls() == null ? null : access.tls().clientTrustOrNull();
     }
 
     private boolean mayHear(ChannelHandlerContext channel) {

@@ -173,6 +173,11 @@ public final class AdminServer implements AutoCloseable {
         handedOver = true;
         orders.release();
         stopListening();
+        recheckConnections();
+    }
+
+    /** Ends the connections that may not go on, soon. */
+    public void recheckConnections() {
         crew.loop().execute(() -> connections.forEach(each -> each.pipeline().fireUserEventTriggered(ACCESS_CHANGED)));
     }
 

@@ -64,7 +64,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
 
     private Door door;
     private SideLoop loop;
-    private AdminServer server;
+    private volatile AdminServer server;
     private Node node;
     private Crew crew;
     private Service service;
@@ -210,6 +210,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
 
     private void begin(Node steered) {
         node = steered;
+        node.tls().watch().afterReread(this::onCertificatesReread);
         service = new Service(node, new ReloadRoutes(node, reloads, guardThread));
         loop = new SideLoop(THREAD_PREFIX, Transport.NIO);
         Turns turns = new Turns(loop.loop());
@@ -245,6 +246,14 @@ public final class Admin implements AutoCloseable, UpgradePart {
         server.access(access());
         server.listen(door.socket());
         LOG.info("admin on {}", IpLiteral.textWithPort(address()));
+    }
+
+    /** Takes no lock: a reload holds this one while it waits for the certificate watch. */
+    private void onCertificatesReread() {
+        AdminServer current = server;
+        if (current != null) {
+            current.recheckConnections();
+        }
     }
 
     private Access access() {

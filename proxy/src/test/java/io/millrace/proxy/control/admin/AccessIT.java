@@ -2,8 +2,10 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.proxy.node.NodeStartException;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RawClient;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import javax.net.ssl.KeyManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +124,26 @@ class AccessIT {
                 assertThat(node.reloads().reload().problems()).isEmpty();
                 assertThatThrownBy(() -> bob.exchange(status(null))).isInstanceOf(IOException.class);
             }
+        }
+    }
+
+    @Test
+    @Tag("lab")
+    void aReplacedClientCaEndsOpenConnectionsWithoutAReload() throws Exception {
+        Certificates.write(folder, "lb", Certificates.ecdsa("lb-1.example.com"));
+        X509Bundle operators = Certificates.newAuthority("operators");
+        Certificates.writeAuthority(folder, "ca", operators);
+        String admin = "admin: { bind: 127.0.0.1:0, tls: { certificate: lb.pem, key: lb.key, client-ca: ca.pem } }\n";
+        KeyManager[] keys =
+                Certificates.client(operators, "CN=bob").toKeyManagerFactory().getKeyManagers();
+        try (AdminNode node = AdminNode.start(folder, admin + REST);
+                RawClient bob = connect(node, keys)) {
+            assertThat(node.reloads().reload().problems()).isEmpty();
+            assertThat(bob.exchange(status(null)).status()).isEqualTo(200);
+
+            Certificates.writeAuthority(folder, "ca", Certificates.newAuthority("successors"));
+
+            Await.until("the connection ends", () -> catchThrowable(() -> bob.exchange(status(null))) != null);
         }
     }
 
