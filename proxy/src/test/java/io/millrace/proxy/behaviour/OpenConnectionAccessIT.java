@@ -3,6 +3,7 @@ package io.millrace.proxy.behaviour;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -19,7 +20,6 @@ import io.millrace.proxy.testing.tunnel.TunnelBackend;
 import io.millrace.proxy.testing.tunnel.TunnelClient;
 import io.millrace.proxy.testing.tunnel.TunnelWay;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,7 +57,7 @@ class OpenConnectionAccessIT {
 
     private RawClient connectFrom(String address) throws IOException {
         return RawClient.over(
-                new Socket(node.web().getAddress(), node.web().getPort(), InetAddress.getByName(address), 0));
+                new Socket(node.web().getAddress(), node.web().getPort(), IpLiteral.parseOrNull(address), 0));
     }
 
     private static void assertServedAndKept(RawClient client) throws IOException {

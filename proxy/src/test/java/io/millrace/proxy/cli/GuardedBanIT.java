@@ -5,6 +5,7 @@ import static io.millrace.proxy.cli.ReloadRig.ctlInBackground;
 import static io.millrace.proxy.cli.ReloadRig.under;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Ending;
@@ -14,7 +15,6 @@ import io.millrace.proxy.testing.udp.UdpBackend;
 import io.millrace.proxy.testing.udp.UdpClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ class GuardedBanIT {
 
     private RawClient connectFrom(String client) throws IOException {
         return RawClient.over(
-                new Socket(address().getAddress(), address().getPort(), InetAddress.getByName(client), 0));
+                new Socket(address().getAddress(), address().getPort(), IpLiteral.parseOrNull(client), 0));
     }
 
     /** Returns the status, or 0 without a response. */
