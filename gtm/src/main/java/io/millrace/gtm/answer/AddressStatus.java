@@ -2,6 +2,7 @@ package io.millrace.gtm.answer;
 
 import io.millrace.gtm.model.PoolAddress;
 import io.millrace.gtm.model.TrafficOverride;
+import io.millrace.healthcheck.Health;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,16 @@ public record AddressStatus(
             case DEGRADED -> State.DEGRADED;
             case DOWN -> State.DOWN;
         };
+    }
+
+    /** Whether it counts as available only because its first verdict is still to come. */
+    boolean awaited() {
+        return override == null && state() == State.AVAILABLE && verdict.equals(AddressHealth.AWAITED);
+    }
+
+    /** Whether another service has it, so that it is no last resort. */
+    boolean foreign() {
+        return verdict.wrongIdentity() && verdict.health() == Health.DOWN && state() != State.AVAILABLE;
     }
 
     /** Whether a drill marks it down. An override still wins. */

@@ -100,7 +100,12 @@ public final class AnswerTable {
     /** Answers a query for a service of this table's catalog. It neither allocates nor locks. */
     public void resolve(IndexedService service, ServiceQuery query, ServiceAnswer answer) {
         int match = match(service, query);
-        policy(service, match).answers(query.type()).fill(answer, query.random());
+        PolicyStatus policy = policy(service, match);
+        if (policy.fails(query.type())) {
+            answer.fail();
+            return;
+        }
+        policy.answers(query.type()).fill(answer, query.random());
         answer.setTtlSeconds(service.service().ttlSeconds());
         answer.setScopeBits(SourceMap.scopeBits(match));
     }
@@ -122,7 +127,7 @@ public final class AnswerTable {
                 geo.locate(source),
                 policy,
                 SourceMap.scopeBits(match),
-                policy.answers(type).choose(random));
+                policy.fails(type) ? List.of() : policy.answers(type).choose(random));
     }
 
     private int match(IndexedService service, ServiceQuery query) {

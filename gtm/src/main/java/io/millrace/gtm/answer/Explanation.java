@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param location what the GeoIP data knows about the source, the most specific fact first
  * @param scopeBits the ECS scope
- * @param answers one answer, drawn from {@link #candidates}; empty for NODATA
+ * @param answers one answer, drawn from {@link #candidates}; empty for NODATA and SERVFAIL
  */
 @NullMarked
 public record Explanation(
@@ -93,6 +93,12 @@ public record Explanation(
     }
 
     private String selection() {
+        if (policy.awaitsChecks()) {
+            return "until the first checks have a verdict, the answer is that of the previous configuration, or SERVFAIL";
+        }
+        if (policy.fails(type)) {
+            return "other services have all addresses of the active pools, so the answer is SERVFAIL";
+        }
         AnswerSet candidates = candidates();
         String family = type == ServiceQuery.Type.AAAA ? "IPv6 address" : "IPv4 address";
         if (candidates.isEmpty()) {

@@ -42,8 +42,8 @@ public final class PolicyStatus {
     private final boolean held;
     private final Reason reason;
     private final PoolRole role;
-    private final AnswerSet ipv4;
-    private final AnswerSet ipv6;
+    private final PoolGroup.Family ipv4;
+    private final PoolGroup.Family ipv6;
 
     PolicyStatus(
             PolicyId id,
@@ -80,15 +80,15 @@ public final class PolicyStatus {
      * A family that the active pools lack gets no addresses, so that dual-stack clients stay with the active pools. A
      * family that they have, but with nothing available, is taken from the other pools if those can serve it.
      */
-    private AnswerSet select(boolean isIpv6) {
+    private PoolGroup.Family select(boolean isIpv6) {
         PoolGroup.Family active = group(role).family(isIpv6);
         PoolGroup.Family other = (role == PoolRole.DEFAULT ? backups : defaults).family(isIpv6);
         boolean borrows = reason != Reason.PINNED
                 && !active.available()
-                && !active.best().isEmpty()
+                && (!active.best().isEmpty() || active.withheld())
                 && other.available()
                 && !other.best().isCname();
-        return borrows ? other.best() : active.best();
+        return borrows ? other : active;
     }
 
     boolean isOf(PoolGroup otherDefaults, PoolGroup otherBackups, @Nullable TrafficOverride otherPin, boolean isHeld) {
@@ -130,13 +130,25 @@ public final class PolicyStatus {
         return group(which).available();
     }
 
-    /** What queries of this type are answered from. Empty means NODATA. */
+    /** What queries of this type are answered from. Empty means NODATA, unless it {@link #fails}. */
     public AnswerSet answers(ServiceQuery.Type type) {
         return switch (type) {
-            case A -> ipv4;
-            case AAAA -> ipv6;
-            case OTHER -> ipv4.isCname() ? ipv4 : AnswerSet.EMPTY;
+            case A -> ipv4.best();
+            case AAAA -> ipv6.best();
+            case OTHER -> ipv4.best().isCname() ? ipv4.best() : AnswerSet.EMPTY;
         };
+    }
+
+    /** Whether its answers hold a new address whose first verdict is still to come. */
+    public boolean awaitsChecks() {
+        return ipv4.awaited() || ipv6.awaited();
+    }
+
+    /** Whether it has no answer for this type: it {@link #awaitsChecks}, or other services have all addresses. */
+    public boolean fails(ServiceQuery.Type type) {
+        return awaitsChecks()
+                || (type == ServiceQuery.Type.A && ipv4.withheld())
+                || (type == ServiceQuery.Type.AAAA && ipv6.withheld());
     }
 
     /** The reason in words. */

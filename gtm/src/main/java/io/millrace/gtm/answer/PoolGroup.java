@@ -22,11 +22,14 @@ final class PoolGroup {
     /**
      * What the group offers in one address family. Host names belong to both families.
      *
-     * @param best empty only if the pools have no address of this family
+     * @param best empty only if the pools have no address of this family, or if it is {@code withheld}
      * @param available whether {@code best} holds available addresses of available pools, and is no last resort
+     * @param awaited whether an address of {@code best} waits for its first verdict
+     * @param withheld whether other services have all addresses of this family
      */
-    record Family(AnswerSet best, boolean available) {
-        static final Family ABSENT = new Family(AnswerSet.EMPTY, false);
+    record Family(AnswerSet best, boolean available, boolean awaited, boolean withheld) {
+        static final Family ABSENT = new Family(AnswerSet.EMPTY, false, false, false);
+        static final Family WITHHELD = new Family(AnswerSet.EMPTY, false, false, true);
     }
 
     /** {@code weights} has a positive one for each pool, or is empty. */
@@ -41,20 +44,29 @@ final class PoolGroup {
     private Family select(Predicate<PoolAddress> inFamily) {
         List<Member> best = new ArrayList<>();
         int bestRank = Integer.MAX_VALUE;
+        boolean awaited = false;
+        boolean foreign = false;
         for (AddressPoolStatus pool : pools) {
             boolean poolAvailable = pool.available();
             for (AddressStatus address : pool.addresses()) {
                 int rank = rank(address.state(), poolAvailable);
-                if (rank <= bestRank && inFamily.test(address.address())) {
+                if (address.foreign()) {
+                    foreign |= inFamily.test(address.address());
+                } else if (rank <= bestRank && inFamily.test(address.address())) {
                     if (rank < bestRank) {
                         best.clear();
                         bestRank = rank;
+                        awaited = false;
                     }
+                    awaited |= address.awaited();
                     best.add(new Member(pool.pool(), address.address()));
                 }
             }
         }
-        return best.isEmpty() ? Family.ABSENT : new Family(answers(best), bestRank == 0);
+        if (best.isEmpty()) {
+            return foreign ? Family.WITHHELD : Family.ABSENT;
+        }
+        return new Family(answers(best), bestRank == 0, awaited, false);
     }
 
     /** The pools that have members share the answers by their weights. */

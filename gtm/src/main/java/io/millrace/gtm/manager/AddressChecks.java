@@ -6,6 +6,7 @@ import io.millrace.gtm.model.AddressId;
 import io.millrace.gtm.model.AddressPool;
 import io.millrace.gtm.model.PoolAddress;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.schedule.BlockedChecks;
 import io.millrace.healthcheck.schedule.Check;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -30,6 +32,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class AddressChecks implements Checker.Listener {
+    /** The longest time that answers wait for the first verdict on a new address. */
+    private static final long FIRST_VERDICT_SECONDS = 10;
+
+    private final EventLoop loop;
     private final Checker checker;
     private final LongSupplier nanoClock;
     private final DrillLayer drill;
@@ -51,6 +57,7 @@ final class AddressChecks implements Checker.Listener {
             Runnable onChange,
             Consumer<TrafficEvent> events) {
         this.checker = new Checker(loop, prober, nanoClock, seed, maxInFlight, this);
+        this.loop = loop;
         this.drill = drill;
         this.onChange = onChange;
         this.nanoClock = nanoClock;
@@ -74,12 +81,25 @@ final class AddressChecks implements Checker.Listener {
         }
         Map<Check, Health> wanted = new LinkedHashMap<>();
         Map<AddressId, AddressHealth> nextResults = new HashMap<>();
+        List<AddressId> added = new ArrayList<>();
         nextUsers.forEach((check, ids) -> {
             // A running check keeps its verdict, which then also holds for addresses that join it.
             AddressHealth known = firstResult(users.getOrDefault(check, ids), results);
             wanted.put(check, known.health());
-            ids.forEach(id -> nextResults.put(id, known));
+            for (AddressId id : ids) {
+                if (known.health() != Health.UNKNOWN) {
+                    nextResults.put(id, known.withWrongIdentity(known.wrongIdentity() && hasIdentity(check)));
+                } else if (results.containsKey(id)) {
+                    nextResults.put(id, results.getOrDefault(id, known));
+                } else {
+                    nextResults.put(id, AddressHealth.AWAITED);
+                    added.add(id);
+                }
+            }
         });
+        if (!added.isEmpty()) {
+            var unused = loop.schedule(() -> stopAwaiting(added), FIRST_VERDICT_SECONDS, TimeUnit.SECONDS);
+        }
         checker.apply(wanted);
         wanted.keySet().forEach(check -> checker.startAtOnce(check, 0));
         users = nextUsers;
@@ -89,19 +109,33 @@ final class AddressChecks implements Checker.Listener {
                 .anyMatch(id -> id.pool().equals(pool)));
     }
 
+    private static boolean hasIdentity(Check check) {
+        return check.probe() instanceof Probe.Http http && http.identity() != null;
+    }
+
+    private void stopAwaiting(List<AddressId> ids) {
+        for (AddressId id : ids) {
+            if (results.replace(id, AddressHealth.AWAITED, AddressHealth.UNCHECKED)) {
+                onChange.run();
+            }
+        }
+    }
+
     List<SavedTraffic.OfAddress> save() {
         List<SavedTraffic.OfAddress> saved = new ArrayList<>();
-        results.forEach((id, result) ->
-                saved.add(new SavedTraffic.OfAddress(id.pool(), id.address(), result.health(), result.cause())));
+        results.forEach((id, result) -> saved.add(new SavedTraffic.OfAddress(
+                id.pool(), id.address(), result.health(), result.cause(), result.wrongIdentity())));
         return saved;
     }
 
-    /** Takes over the verdicts that another process has on these addresses. */
+    /** Takes over the verdicts that another process has on these addresses. Its answers go on without a pause. */
     void restore(List<SavedTraffic.OfAddress> saved) {
         Map<AddressId, AddressHealth> verdicts = new HashMap<>();
         saved.forEach(each -> verdicts.put(
-                new AddressId(each.pool(), each.address()), new AddressHealth(each.health(), each.cause())));
+                new AddressId(each.pool(), each.address()),
+                new AddressHealth(each.health(), each.cause(), null, each.wrongIdentity())));
         Map<Check, Health> wanted = new LinkedHashMap<>();
+        stopAwaiting(List.copyOf(results.keySet()));
         Map<Check, Health> replaced = new LinkedHashMap<>();
         users.forEach((check, ids) -> {
             AddressHealth known = firstResult(ids, verdicts);
@@ -136,6 +170,7 @@ final class AddressChecks implements Checker.Listener {
         }
         for (AddressId id : users.getOrDefault(check, List.of())) {
             blocked.onResult(id.pool(), check, result, nanoClock.getAsLong());
+            follow(id, check, result);
         }
         if (!drill.active()) {
             return;
@@ -147,6 +182,18 @@ final class AddressChecks implements Checker.Listener {
                 case UNCHANGED -> {}
             }
             hurryIfWatched(check, id);
+        }
+    }
+
+    private void follow(AddressId id, Check check, ProbeResult result) {
+        AddressHealth known = results.getOrDefault(id, AddressHealth.UNCHECKED);
+        if (result.wrongIdentity(known.wrongIdentity()) != known.wrongIdentity()) {
+            results.put(id, known.withWrongIdentity(!known.wrongIdentity()));
+            onChange.run();
+        } else if (result.reason() == ProbeResult.Reason.NOT_RUN) {
+            stopAwaiting(List.of(id));
+        } else if (result.outcome() == ProbeResult.Outcome.INCONCLUSIVE && known.equals(AddressHealth.AWAITED)) {
+            checker.repeatAtFastInterval(check);
         }
     }
 
@@ -182,7 +229,8 @@ final class AddressChecks implements Checker.Listener {
         String cause = change.probes() + (change.probes() == 1 ? " check" : " checks") + outcome;
         AddressHealth result =
                 new AddressHealth(change.after(), change.after() == Health.UP ? cause : cause + ", " + change.cause());
-        users.getOrDefault(change.check(), List.of()).forEach(id -> results.put(id, result));
+        users.getOrDefault(change.check(), List.of())
+                .forEach(id -> results.merge(id, result, (old, next) -> next.withWrongIdentity(old.wrongIdentity())));
         onChange.run();
     }
 

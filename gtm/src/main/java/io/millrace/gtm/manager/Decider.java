@@ -77,6 +77,7 @@ final class Decider {
     /** Switches to a new configuration. */
     void activate(Generation next) {
         reportGeoChanges(generation.geoFiles, next.geoFiles);
+        next.succeed(generation);
         generation = next;
         update();
     }
@@ -130,6 +131,9 @@ final class Decider {
                 new Conditions(verdicts(local), overrides.copy(), holds.all().keySet()));
         AnswerTable table = drill.apply(real, nowNanos);
         generation.table = table;
+        if (!local.containsValue(AddressHealth.AWAITED)) {
+            generation.forgetPrevious();
+        }
         holds.follow(real, nowNanos);
         List<TrafficEvent> events = new ArrayList<>(pending);
         pending.clear();

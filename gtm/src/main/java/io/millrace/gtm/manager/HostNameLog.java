@@ -12,6 +12,12 @@ import org.slf4j.LoggerFactory;
 final class HostNameLog implements Names.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(HostNameLog.class);
 
+    private final Runnable onLost;
+
+    HostNameLog(Runnable onLost) {
+        this.onLost = onLost;
+    }
+
     @Override
     public void onChange(Map<String, KnownName> known) {
         // Each probe looks up the current addresses.
@@ -20,6 +26,7 @@ final class HostNameLog implements Names.Listener {
     @Override
     public void onLost(String name, KnownName known) {
         LOG.warn("host name {} of an address pool does not resolve: {}", name, known.trouble());
+        onLost.run();
     }
 
     @Override

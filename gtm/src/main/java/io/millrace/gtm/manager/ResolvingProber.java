@@ -13,31 +13,43 @@ import io.millrace.healthcheck.verdict.ProbeResult.Layer;
 import io.millrace.healthcheck.verdict.ProbeResult.Outcome;
 import io.millrace.healthcheck.verdict.ProbeResult.Reason;
 import io.netty.channel.EventLoop;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Probes a host name at one of its current addresses. It stays with an address while that passes, and moves to the next
- * one after a failure, as a client would. A name that has never resolved fails its check.
+ * one after a failure, as a client would. A name without addresses fails its check.
  */
 @NullMarked
 final class ResolvingProber implements Prober {
     private final EventLoop loop;
     private final Prober prober;
     private final Supplier<Map<String, KnownName>> names;
+    private final Consumer<Map<String, Set<InetAddress>>> forget;
     /** The position of the address to probe, by target; 0 where missing. */
     private final Map<Target, Integer> positions = new HashMap<>();
 
-    ResolvingProber(EventLoop loop, Prober prober, Supplier<Map<String, KnownName>> names) {
+    /** The address of each target whose last probe failed. */
+    private final Map<Target, InetAddress> failed = new HashMap<>();
+
+    /** {@code forget} is {@code Names.forget}. */
+    ResolvingProber(
+            EventLoop loop,
+            Prober prober,
+            Supplier<Map<String, KnownName>> names,
+            Consumer<Map<String, Set<InetAddress>>> forget) {
         this.loop = loop;
         this.prober = prober;
         this.names = names;
+        this.forget = forget;
     }
 
     /** The host names that the checks of these pools need. */
@@ -59,6 +71,13 @@ final class ResolvingProber implements Prober {
         positions
                 .keySet()
                 .removeIf(target -> !hostNames.contains(target.address().getHostString()));
+        failed.keySet().retainAll(positions.keySet());
+    }
+
+    /** Drops the addresses that have failed, of the names that do not exist. */
+    void forgetFailed() {
+        failed.forEach(
+                (target, address) -> forget.accept(Map.of(target.address().getHostString(), Set.of(address))));
     }
 
     @Override
@@ -82,6 +101,10 @@ final class ResolvingProber implements Prober {
         return prober.start(probe, new Target(address, name, target.source(), target.proxyHeader()), result -> {
             if (result.outcome() == Outcome.FAIL) {
                 positions.put(target, position + 1);
+                failed.put(target, address.getAddress());
+                forget.accept(Map.of(name, Set.of(address.getAddress())));
+            } else if (result.outcome() != Outcome.INCONCLUSIVE) {
+                failed.remove(target, address.getAddress());
             }
             listener.onResult(result);
         });

@@ -121,8 +121,8 @@ public final class TrafficManager implements AutoCloseable {
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
         queries = new QueryWatch(nanoClock);
-        names = new Names(wire, nanoClock, seed, new HostNameLog());
-        resolvingProber = new ResolvingProber(loop, prober, names::known);
+        names = new Names(wire, nanoClock, seed, new HostNameLog(this::onNameLost));
+        resolvingProber = new ResolvingProber(loop, prober, names::known, names::forget);
         checks = new AddressChecks(
                 loop,
                 resolvingProber,
@@ -139,6 +139,10 @@ public final class TrafficManager implements AutoCloseable {
 
     private void publish(List<TrafficEvent> events) {
         listeners.forEach(each -> each.accept(events));
+    }
+
+    private void onNameLost() {
+        resolvingProber.forgetFailed();
     }
 
     private void onCheckResult() {

@@ -90,6 +90,10 @@ public final class Responder {
             length = response.length;
             System.arraycopy(response, 0, writer.buffer, 0, length);
         }
+        if (lookup.takeFailure()) {
+            fail(Rcode.SERVFAIL);
+            return;
+        }
         rcode = writer.buffer[3] & 0xf;
         boolean hasAnswers = Query.unsignedShort(writer.buffer, 6) > 0;
         boolean address = query.type == Type.A || query.type == Type.AAAA;

@@ -18,6 +18,7 @@ final class ServiceLookup {
     private final ClientSubnet subnet;
     private final Requester requester;
     private final SplittableRandom random;
+    private boolean failed;
 
     ServiceLookup(ClientSubnet subnet, Requester requester, SplittableRandom random) {
         this.subnet = subnet;
@@ -43,8 +44,16 @@ final class ServiceLookup {
             }
             resolver.resolve(question, answer);
             subnet.requireScope(answer.scopeBits());
+            failed |= answer.failed();
         }
         return answer;
+    }
+
+    /** Whether a service has had no answer since the last call. */
+    boolean takeFailure() {
+        boolean taken = failed;
+        failed = false;
+        return taken;
     }
 
     /** After an empty result. A service may have data after a switch of pools, so its own TTL is an upper bound. */

@@ -19,6 +19,7 @@ public final class ServiceAnswer {
     private int ttlSeconds;
     private int scopeBits;
     private @Nullable String addressPool;
+    private boolean failed;
 
     public void clear() {
         addressCount = 0;
@@ -26,6 +27,16 @@ public final class ServiceAnswer {
         ttlSeconds = 0;
         scopeBits = 0;
         addressPool = null;
+        failed = false;
+    }
+
+    /** Responds with SERVFAIL, so that the resolver asks another name server. */
+    public void fail() {
+        failed = true;
+    }
+
+    public boolean failed() {
+        return failed;
     }
 
     /** Appends 4 bytes for an A query or 16 for AAAA. Addresses beyond {@link #MAX_ADDRESSES} are ignored. */

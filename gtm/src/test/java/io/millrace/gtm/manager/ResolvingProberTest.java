@@ -9,10 +9,12 @@ import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.probe.Target;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class ResolvingProberTest {
@@ -21,6 +23,7 @@ final class ResolvingProberTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Map<String, KnownName> names = new HashMap<>();
     private final List<Target> probed = new ArrayList<>();
+    private final List<Map<String, Set<InetAddress>>> forgotten = new ArrayList<>();
     private final ResolvingProber prober = new ResolvingProber(
             channel.eventLoop(),
             (probe, target, listener) -> {
@@ -31,7 +34,8 @@ final class ResolvingProberTest {
                                 : ProbeResult.failed(ProbeResult.Layer.L4, ProbeResult.Reason.REFUSED, ""));
                 return null;
             },
-            () -> names);
+            () -> names,
+            forgotten::add);
 
     private ProbeResult.Outcome probe() {
         List<ProbeResult> results = new ArrayList<>();
@@ -48,6 +52,19 @@ final class ResolvingProberTest {
         assertThat(probe()).isEqualTo(ProbeResult.Outcome.FAIL);
         names.put(NAME, new KnownName(List.of(ip("192.0.2.2")), "name server does not answer", 1));
         assertThat(probe()).as("the last known address").isEqualTo(ProbeResult.Outcome.PASS);
+    }
+
+    @Test
+    void offersAFailedAddressToBeForgottenAtOnceAndWhenItsNameIsLost() {
+        names.put(NAME, new KnownName(List.of(ip("192.0.2.1"), ip("192.0.2.2")), "", 0));
+        Map<String, Set<InetAddress>> first = Map.of(NAME, Set.of(ip("192.0.2.1")));
+
+        probe();
+        probe();
+        assertThat(forgotten).containsExactly(first);
+
+        prober.forgetFailed();
+        assertThat(forgotten).containsExactly(first, first);
     }
 
     @Test

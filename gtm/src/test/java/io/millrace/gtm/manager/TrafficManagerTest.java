@@ -57,6 +57,8 @@ final class TrafficManagerTest {
     private static final String B = "198.51.100.1";
     private static final PolicyId ANYONE = new PolicyId(SERVICE, "anyone");
     private static final OverrideTarget.Policies ALL_POLICIES = new OverrideTarget.Policies(SERVICE, null);
+    private static final ProbeResult NO_RESULT =
+            new ProbeResult(ProbeResult.Outcome.INCONCLUSIVE, ProbeResult.Layer.SELF, ProbeResult.Reason.NOT_READY, "");
     private static final List<AddressPool> POOLS = List.of(pool("a", A), pool("b", B));
 
     @TempDir
@@ -138,7 +140,7 @@ final class TrafficManagerTest {
     private String answer() {
         ServiceAnswer answer = new ServiceAnswer();
         resolver.resolve(ServiceQuery.of(ServiceQuery.Type.A, ip("203.0.113.9"), 0), answer);
-        return String.join(" ", TrafficSamples.addresses(answer));
+        return answer.failed() ? "SERVFAIL" : String.join(" ", TrafficSamples.addresses(answer));
     }
 
     private static TrafficConfig manual() {
@@ -148,8 +150,8 @@ final class TrafficManagerTest {
 
     @Test
     void switchesAtOnceAndReturnsAfterTheHoldDown() {
-        assertThat(answer()).as("not checked yet").isEqualTo(A);
         fail();
+        assertThat(answer()).isEqualTo(A);
         fail(A);
         assertThat(answer()).isEqualTo(B);
         assertThat(events)
@@ -168,6 +170,53 @@ final class TrafficManagerTest {
                 .containsExactly(Kind.ADDRESS_UP, Kind.POOL_AVAILABLE, Kind.FAILBACK);
         assertThat(events.get(2).causes()).contains("the hold-down has ended");
         assertThat(manager.status().holds()).isEmpty();
+    }
+
+    @Test
+    void answersOnlyOnceTheFirstChecksHaveAVerdict() {
+        assertThat(answer()).isEqualTo("SERVFAIL");
+
+        pass(0.1);
+        assertThat(answer()).isEqualTo(A);
+    }
+
+    @Test
+    void answersAfterTenSecondsWithoutAVerdict() {
+        ofLiveAddresses = NO_RESULT;
+        pass(9.9);
+        assertThat(answer()).isEqualTo("SERVFAIL");
+
+        pass(0.2);
+        assertThat(answer()).isEqualTo(A);
+    }
+
+    @Test
+    void aCheckThatCannotBeRunDelaysNoAnswer() {
+        ofLiveAddresses = new ProbeResult(NO_RESULT.outcome(), NO_RESULT.layer(), ProbeResult.Reason.NOT_RUN, "");
+        pass(0.1);
+
+        assertThat(answer()).isEqualTo(A);
+    }
+
+    @Test
+    void aSuccessorAnswersWithoutWaitingForChecks() throws IOException {
+        upgrade(config(POOLS, List.of(), policy("", "a", "b")));
+
+        assertThat(answer()).isEqualTo(A);
+    }
+
+    @Test
+    void aServiceKeepsItsAnswersWhileTheAddressesOfAReloadAreChecked() throws IOException {
+        fail();
+        TrafficConfig moved = config(List.of(pool("a", "192.0.2.2"), pool("b", B)), List.of(), policy("", "a", "b"));
+
+        load(moved);
+        assertThat(answer()).isEqualTo(A);
+        load(moved);
+        assertThat(answer()).isEqualTo(A);
+
+        pass(0.1);
+        assertThat(answer()).isEqualTo("192.0.2.2");
     }
 
     /** Replaces the manager with one that has inherited its state, and has run no probe. */
@@ -285,6 +334,7 @@ final class TrafficManagerTest {
 
     @Test
     void anOverrideSurvivesAReloadAndExpires() throws IOException {
+        fail();
         manager.setOverrides(
                 List.of(new TrafficOverride(ALL_POLICIES, Setting.BACKUP, OPERATOR, now().plusSeconds(5))));
         assertThat(answer()).isEqualTo(B);
@@ -370,6 +420,7 @@ final class TrafficManagerTest {
 
     @Test
     void reloadsAChangedGeoipFileAndKeepsTheOldDataOfADamagedOne() throws IOException {
+        fail();
         Path file = directory.resolve("country.mmdb");
         TrafficConfig config = config(POOLS, List.of(file), policy("country:CN", "b", ""), policy("", "a", ""));
         assertThatThrownBy(() -> manager.prepare(config)).hasMessageEndingWith("country.mmdb: not a readable file");

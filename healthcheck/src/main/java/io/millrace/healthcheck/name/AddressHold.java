@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -30,5 +31,9 @@ final class AddressHold {
         }
         answer.addresses().forEach(address -> lastSeenNanos.put(address, nowNanos));
         return Answer.of(List.copyOf(lastSeenNanos.keySet()), answer.ttlSeconds());
+    }
+
+    void forget(Set<InetAddress> addresses) {
+        lastSeenNanos.keySet().removeAll(addresses);
     }
 }

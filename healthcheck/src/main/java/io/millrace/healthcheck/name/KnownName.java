@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * What is known of one host name.
  *
- * @param addresses in numerical order, at most {@link Names#MAX_ADDRESSES}; none while nobody has ever known any
+ * @param addresses in numerical order, at most {@link Names#MAX_ADDRESSES}; none while nobody has known any, or all are forgotten
  * @param trouble why the last question was not answered, with the addresses those of the last good answer; empty for none
  * @param troubleSinceNanos on the clock of {@link Names}, when the trouble began; 0 for none
  */

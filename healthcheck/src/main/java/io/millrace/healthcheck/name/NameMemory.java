@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +32,8 @@ final class NameMemory {
     /*
      * Each family is remembered by itself. An answer replaces it, "there is none" empties it, a failure leaves it. When that
      * would leave no address at all, everything stays as it was and the name is in trouble: a name that vanishes is far more
-     * often a mistake in a zone file, or a server that lost its data, than the end of a service.
+     * often a mistake in a zone file, or a server that lost its data, than the end of a service. An address goes only
+     * when it has failed as well: see forget.
      */
     private List<InetAddress> ipv4 = List.of();
     private List<InetAddress> ipv6 = List.of();
@@ -42,11 +44,15 @@ final class NameMemory {
     private long ttlSeconds;
     private int leftOut;
 
+    /** Whether the last answers said that the name has none of the remembered addresses. */
+    private boolean gone;
+
     /** Takes in what came of one question for each family. */
     void onAnswers(Answer a4, Answer a6, NamePolicy.Families families, long nowNanos) {
         List<InetAddress> next4 = remembered(ipv4, a4);
         List<InetAddress> next6 = remembered(ipv6, a6);
-        if (next4.isEmpty() && next6.isEmpty()) {
+        gone = next4.isEmpty() && next6.isEmpty();
+        if (gone) {
             String reason = a4.kind() == Answer.Kind.FAILED ? a4.reason() : a6.reason();
             onTrouble(reason.isEmpty() ? "no address of a machine" : reason, nowNanos);
             return;
@@ -65,6 +71,15 @@ final class NameMemory {
         } else {
             onTrouble(failed.reason(), nowNanos);
         }
+    }
+
+    /** Drops addresses that have failed, if the name is known not to exist. Returns whether there was one. */
+    boolean forget(Set<InetAddress> failed) {
+        if (!gone || addresses.stream().noneMatch(failed::contains)) {
+            return false;
+        }
+        inherit(addresses.stream().filter(address -> !failed.contains(address)).toList());
+        return true;
     }
 
     /** Whether a query failed whose addresses would have been used. The name works, but is asked for again soon. */

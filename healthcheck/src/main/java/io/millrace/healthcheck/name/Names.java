@@ -51,7 +51,7 @@ public final class Names {
         /** The addresses of at least one name are others now. */
         void onChange(Map<String, KnownName> known);
 
-        /** A name stopped resolving; its last addresses stay. */
+        /** A name stopped resolving; its last addresses stay until {@link Names#forget} drops them. */
         void onLost(String name, KnownName known);
 
         /** A name resolves again. */
@@ -119,6 +119,26 @@ public final class Names {
     public void refresh(Set<String> names) {
         Set<String> wanted = Set.copyOf(names);
         wire.loop().execute(() -> wanted.forEach(name -> askEarly(asked.get(name))));
+    }
+
+    /**
+     * Drops addresses that have failed, by name, because another server may get them. It affects only names whose last answer was
+     * NXDOMAIN or had no address, so call it again while an address keeps failing. Threading: any thread.
+     */
+    public void forget(Map<String, Set<InetAddress>> failed) {
+        Map<String, Set<InetAddress>> copy = Map.copyOf(failed);
+        wire.loop().execute(() -> copy.forEach((name, addresses) -> forget(asked.get(name), addresses)));
+    }
+
+    private void forget(Asked name, Set<InetAddress> addresses) {
+        if (name != null && name.memory.forget(addresses)) {
+            name.held4.forget(addresses);
+            name.held6.forget(addresses);
+            counters.changes().increment();
+            addressesChanged = true;
+            gather();
+            askEarly(name);
+        }
     }
 
     /** Gives the new names of the next {@link #apply} addresses to keep if their lookups fail. */

@@ -101,7 +101,9 @@ final class FutileEjections {
 
     void addKeepers(BitSet keepers) {
         if (futile) {
-            watched.stream().filter(FutileEjections::isEjected).forEach(member -> keepers.set(member.index()));
+            watched.stream()
+                    .filter(member -> isEjected(member) && !member.foreign())
+                    .forEach(member -> keepers.set(member.index()));
         }
     }
 

@@ -95,6 +95,9 @@ final class Lanes {
     }
 
     private boolean keeps(Member member, Selection selection) {
+        if (member.foreign()) {
+            return false;
+        }
         boolean down = member.health() == Health.DOWN || member.drilled() || !member.pending() && mustPassFirst(member);
         if (selection.mode() == Mode.PANIC) {
             return !down || !hasLastResort() || member.plan().tier() == failOpenTier;
@@ -130,7 +133,7 @@ final class Lanes {
             drawLastResort(tiers, selection);
         } else if (selection.mode() == Mode.PANIC) {
             List<Member> open = new ArrayList<>();
-            tiers.forEach(tier -> open.addAll(chosen(tier, member -> member.availability() != Availability.CLOSED)));
+            tiers.forEach(tier -> open.addAll(chosen(tier, Member::mayFailOpen)));
             open.sort((one, other) -> Integer.compare(one.index(), other.index()));
             add(ALL_TIERS, 1, open);
         } else if (selection.mode() != Mode.NONE) {
@@ -151,16 +154,15 @@ final class Lanes {
         }
         if (serving.isEmpty()) {
             failOpenTier = selection.parts().indexOf(Selection.WHOLE);
-            addTier(
-                    failOpenTier,
-                    1,
-                    tiers.get(failOpenTier),
-                    member -> member.plan().open());
+            addTier(failOpenTier, 1, tiers.get(failOpenTier), Member::mayFailOpen);
         }
     }
 
     private boolean inReserve(Member member) {
-        return member.availability() == Availability.RESERVE && !member.pending() && !mustPassFirst(member);
+        return member.availability() == Availability.RESERVE
+                && !member.pending()
+                && !member.foreign()
+                && !mustPassFirst(member);
     }
 
     private static List<Member> chosen(List<Member> members, Predicate<Member> wanted) {

@@ -48,6 +48,9 @@ final class LastResortSelection {
         if (selected.mode() == Mode.RESERVE && policy == LastResort.PASSING) {
             selected = degradedOnly(tiers);
         }
+        if (selected.mode() == Mode.PANIC && firstTier(tiers, Member::mayFailOpen) < 0) {
+            selected = nobody(tiers);
+        }
         if (selected.mode() != Mode.NONE) {
             rememberServingTier(selected, tiers, nowNanos);
             if (failedOpen) {
@@ -58,7 +61,7 @@ final class LastResortSelection {
         }
         int tier = policy == LastResort.NONE ? -1 : preferredTier(tiers, LastResortSelection::passes);
         if (tier < 0 && policy == LastResort.FAIL_OPEN) {
-            tier = preferredTier(tiers, member -> member.plan().open());
+            tier = preferredTier(tiers, Member::mayFailOpen);
             failsOpen = tier >= 0;
         }
         if (tier < 0) {
@@ -108,6 +111,7 @@ final class LastResortSelection {
         for (Member member : members) {
             if (member.health() == Health.DOWN
                     && !member.drilled()
+                    && !member.foreign()
                     && member.plan().admin() != AdminState.MAINTENANCE
                     && (workedNanos == null || member.healthSinceNanos() - workedNanos > 0)) {
                 keepers.set(member.index());
@@ -118,9 +122,11 @@ final class LastResortSelection {
     /** The reserve without members that never passed a check. */
     private static Selection degradedOnly(List<List<Member>> tiers) {
         int tier = firstTier(tiers, member -> passes(member) && member.availability() == Availability.RESERVE);
-        return tier < 0
-                ? new Selection(Mode.NONE, Collections.nCopies(tiers.size(), 0))
-                : allTo(tier, Mode.RESERVE, tiers.size());
+        return tier < 0 ? nobody(tiers) : allTo(tier, Mode.RESERVE, tiers.size());
+    }
+
+    private static Selection nobody(List<List<Member>> tiers) {
+        return new Selection(Mode.NONE, Collections.nCopies(tiers.size(), 0));
     }
 
     /** Whether the member is in service and passes its health check. It may be ejected. */

@@ -5,6 +5,7 @@ import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.tier.SlowStart;
 import java.util.concurrent.TimeUnit;
 
@@ -22,6 +23,7 @@ final class Member {
     private Health health;
     private long healthSinceNanos;
     private boolean awaitsResult;
+    private boolean wrongIdentity;
     private Ejection judged = Ejection.NONE;
     private String judgedBecause = "";
     private boolean judgedForOnePath;
@@ -74,6 +76,7 @@ final class Member {
     void plan(MemberPlan next, int nextIndex) {
         plan = next;
         index = nextIndex;
+        wrongIdentity(wrongIdentity);
     }
 
     Health health() {
@@ -87,6 +90,28 @@ final class Member {
     void health(Health next, long sinceNanos) {
         health = next;
         healthSinceNanos = sinceNanos;
+    }
+
+    /** Whether the last identity that its check saw was that of another service. */
+    boolean wrongIdentity() {
+        return wrongIdentity;
+    }
+
+    void wrongIdentity(boolean wrong) {
+        wrongIdentity = wrong
+                && plan.check() != null
+                && plan.check().probe() instanceof Probe.Http http
+                && http.identity() != null;
+    }
+
+    /** Whether another service has its address, so that it gets no traffic even as a last resort. */
+    boolean foreign() {
+        return wrongIdentity && (health == Health.DOWN || health == Health.UNKNOWN);
+    }
+
+    /** Whether it may serve when the pool fails open or is in panic. */
+    boolean mayFailOpen() {
+        return plan.open() && !foreign();
     }
 
     /** Makes it a member of a pool that has just started, except for its health. */

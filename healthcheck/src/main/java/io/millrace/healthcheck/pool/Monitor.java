@@ -413,6 +413,9 @@ public final class Monitor {
             for (Ref ref : watch.refs(check)) {
                 blocked.onResult(ref.pool().plan().name(), check, result, nowNanos);
                 ref.pool().stopAwaiting(ref.member());
+                ref.pool()
+                        .identify(
+                                ref.member(), result.wrongIdentity(ref.member().wrongIdentity()));
                 if (result.outcome() != Outcome.INCONCLUSIVE) {
                     boolean passed = result.outcome() != Outcome.FAIL;
                     ref.pool().probed(ref.member(), passed, nowNanos);

@@ -369,6 +369,12 @@ public final class PoolHealth {
         }
     }
 
+    /** Notes whether a member's check has found another service at its address. */
+    void identify(Member member, boolean wrongIdentity) {
+        news |= member.wrongIdentity() != wrongIdentity;
+        member.wrongIdentity(wrongIdentity);
+    }
+
     /** A probe of a member ended, even if inconclusive: traffic does not wait for a second one. */
     void stopAwaiting(Member member) {
         news |= member.pending();
@@ -416,7 +422,7 @@ public final class PoolHealth {
         Map<String, PoolMemory.KnownMember> known = new HashMap<>();
         members.forEach(member -> known.put(
                 member.plan().name(),
-                new PoolMemory.KnownMember(member.health(), member.plan().tier())));
+                new PoolMemory.KnownMember(member.health(), member.plan().tier(), member.wrongIdentity())));
         List<OngoingEjection> ejections = new ArrayList<>(outliers.ongoing());
         if (slow != null) {
             ejections.addAll(slow.detector.ongoing());
@@ -430,6 +436,7 @@ public final class PoolHealth {
             PoolMemory.KnownMember known = memory.members().get(member.plan().name());
             if (known != null && checkOrNull(member) != null && member.health() == Health.UNKNOWN) {
                 inherit(member, known.health(), "known already", nowNanos);
+                identify(member, member.wrongIdentity() || known.wrongIdentity());
             }
         }
         if (routing == null) {

@@ -22,8 +22,16 @@ public record PoolMemory(
         List<OngoingEjection> ejections,
         List<FailbackProgress> failbacks) {
 
-    /** The verdict of a member's checks, and the tier that it was in. */
-    public record KnownMember(Health health, int tier) {}
+    /**
+     * The verdict of a member's checks, and the tier that it was in.
+     *
+     * @param wrongIdentity whether its check has found another service at its address
+     */
+    public record KnownMember(Health health, int tier, boolean wrongIdentity) {
+        public KnownMember(Health health, int tier) {
+            this(health, tier, false);
+        }
+    }
 
     public PoolMemory {
         members = Map.copyOf(members);

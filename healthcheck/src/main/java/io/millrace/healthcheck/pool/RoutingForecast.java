@@ -80,6 +80,9 @@ public final class RoutingForecast {
             MemberPlan plan = known.plan();
             Health health = lost.test(plan) || known.drilled() ? Health.DOWN : known.health();
             Member member = new Member(plan, index, health, false, 0);
+            member.wrongIdentity(known.check() != null
+                    && known.check().lastResult() != null
+                    && known.check().lastResult().wrongIdentity(false));
             if (known.ejection() != Ejection.NONE) {
                 member.judge(known.ejection(), known.ejectedBecause());
             }

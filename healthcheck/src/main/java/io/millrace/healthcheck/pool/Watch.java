@@ -313,6 +313,10 @@ final class Watch {
         List<Entry> before = List.copyOf(common.between(inOrder));
         List<Entry> changed = new ArrayList<>();
         Set<Check> touched = new LinkedHashSet<>();
+        Set<Check> foreign = new HashSet<>();
+        before.forEach(entry -> entry.refs.stream()
+                .filter(ref -> ref.member().wrongIdentity())
+                .forEach(ref -> foreign.add(ref.member().plan().check())));
         int kept = 0;
         List<Entry> next = new ArrayList<>();
         for (WatchedPool watched : common.between(pools)) {
@@ -348,6 +352,7 @@ final class Watch {
         busy.addAll(changed);
         awake.addAll(changed);
         probe(touched, whole, nowNanos);
+        touched.forEach(check -> shareIdentity(check, foreign.contains(check)));
         changed.forEach(entry -> entry.pool.drill(drill, nowNanos));
         changed.forEach(entry -> entry.refs.forEach(ref -> ref.pool().lookAtPassOver(ref.member(), nowNanos)));
         changed.forEach(entry -> entry.tell(entry.pool.decide(nowNanos)));
@@ -446,6 +451,14 @@ final class Watch {
                     .min()
                     .ifPresent(tier -> checker.startAtOnce(check, tier));
             refs.forEach(ref -> ref.pool().inherit(ref.member(), checker.health(check), "known already", nowNanos));
+        }
+    }
+
+    /** A member that joins a running check takes over what that has found, as it takes over the verdict. */
+    private void shareIdentity(Check check, boolean wasWrong) {
+        List<Ref> refs = refs(check);
+        if (wasWrong || refs.stream().anyMatch(ref -> ref.member().wrongIdentity())) {
+            refs.forEach(ref -> ref.pool().identify(ref.member(), true));
         }
     }
 

@@ -103,7 +103,7 @@ final class HttpAnswer extends ChannelInboundHandlerAdapter {
         int status = head.status().code();
         boolean asksToDrain = probe.drainOn404() && status == NOT_FOUND;
         if (!asksToDrain && probe.expectedStatus().stream().noneMatch(range -> range.contains(status))) {
-            fail(Reason.STATUS, String.valueOf(status));
+            failByStatus(head);
         } else if (!isItself(head)) {
             fail(Reason.IDENTITY, otherIdentity(head));
         } else if (asksToDrain) {
@@ -113,6 +113,17 @@ final class HttpAnswer extends ChannelInboundHandlerAdapter {
             if (body == null) {
                 attempt.end(ProbeResult.passed(Layer.L7));
             }
+        }
+    }
+
+    private void failByStatus(HttpResponse head) {
+        boolean named = probe.identity() != null
+                && head.headers().contains(probe.identity().name());
+        if (named && !isItself(head)) {
+            fail(Reason.IDENTITY, otherIdentity(head));
+        } else {
+            String status = String.valueOf(head.status().code());
+            attempt.end(new ProbeResult(Outcome.FAIL, Layer.L7, Reason.STATUS, status, named));
         }
     }
 

@@ -9,6 +9,9 @@ public enum LastResort {
     NONE,
     /** Those that pass their health check but are ejected or in connect backoff. Never one that is DOWN. */
     PASSING,
-    /** As {@link #PASSING}. When no endpoint passes, the DOWN endpoints of the tier that served last. */
+    /**
+     * As {@link #PASSING}. When no endpoint passes, the DOWN endpoints of the tier that served last, except
+     * those whose check has found another service.
+     */
     FAIL_OPEN
 }

@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
  *
  * @param layer where it ended
  * @param detail what was seen, at most {@link #MAX_DETAIL} characters of printable ASCII, empty for nothing to add
+ * @param identified whether a response with a failing status had the identity that the probe requires
  */
-public record ProbeResult(Outcome outcome, Layer layer, Reason reason, String detail) {
+public record ProbeResult(Outcome outcome, Layer layer, Reason reason, String detail, boolean identified) {
 
     /** Enough for an error of the system with a name in it; ten of them in one event are still a line that one can read. */
     public static final int MAX_DETAIL = 120;
@@ -86,6 +87,10 @@ public record ProbeResult(Outcome outcome, Layer layer, Reason reason, String de
         }
     }
 
+    public ProbeResult(Outcome outcome, Layer layer, Reason reason, String detail) {
+        this(outcome, layer, reason, detail, false);
+    }
+
     public static ProbeResult passed(Layer layer) {
         return new ProbeResult(Outcome.PASS, layer, Reason.PASSED, "");
     }
@@ -99,6 +104,18 @@ public record ProbeResult(Outcome outcome, Layer layer, Reason reason, String de
         return switch (reason) {
             case REFUSED, UNREACHABLE, TIMED_OUT -> outcome == Outcome.FAIL;
             default -> false;
+        };
+    }
+
+    /**
+     * Whether the target counts as another service after this result. It does from a wrong identity until the right one: a
+     * timeout or an anonymous error does not show that the address has changed hands again.
+     */
+    public boolean wrongIdentity(boolean before) {
+        return switch (reason) {
+            case IDENTITY -> true;
+            case PASSED, ASKED_TO_DRAIN, BODY -> false;
+            default -> before && !identified;
         };
     }
 

@@ -7,6 +7,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +61,21 @@ final class NameMemoryTest {
             assertThat(memory.known().lost()).isTrue();
             assertThat(memory.known().troubleSinceNanos()).isEqualTo(2);
         }
+    }
+
+    @Test
+    void forgetsAFailedAddressOnlyWhileTheNameIsKnownNotToExist() {
+        Set<InetAddress> failed = Set.of(address("10.0.0.1"));
+        memory.onAnswers(answer(60, "10.0.0.1", "10.0.0.2"), NONE, Families.BOTH, 1);
+        assertThat(memory.forget(failed)).isFalse();
+        memory.onAnswers(FAILED, FAILED, Families.BOTH, 2);
+        assertThat(memory.forget(failed)).isFalse();
+
+        memory.onAnswers(NONE, FAILED, Families.BOTH, 3);
+        assertThat(memory.forget(failed)).isTrue();
+        memory.onAnswers(FAILED, FAILED, Families.BOTH, 4);
+
+        assertThat(memory.known().addresses()).containsExactly(address("10.0.0.2"));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,7 +68,7 @@ final class HealthUpgrade implements UpgradePart {
     void inherit(Inheritance inheritance) throws IOException {
         Map<String, PoolMemory> pools = new HashMap<>();
         for (TransferMessage message : inheritance.take(POOL)) {
-            DataInput in = message.body();
+            DataInputStream in = message.body();
             pools.put(in.readUTF(), read(in));
         }
         Map<String, List<InetAddress>> names = new HashMap<>();
@@ -114,9 +115,17 @@ final class HealthUpgrade implements UpgradePart {
             out.writeUTF(failback.phase().name());
             out.writeLong(failback.remainingNanos());
         }
+        List<String> foreign = memory.members().entrySet().stream()
+                .filter(member -> member.getValue().wrongIdentity())
+                .map(Map.Entry::getKey)
+                .toList();
+        out.writeInt(foreign.size());
+        for (String member : foreign) {
+            out.writeUTF(member);
+        }
     }
 
-    static PoolMemory read(DataInput in) throws IOException {
+    static PoolMemory read(DataInputStream in) throws IOException {
         long atNanos = in.readLong();
         Map<String, PoolMemory.KnownMember> members = new HashMap<>();
         for (int left = in.readInt(); left > 0; left--) {
@@ -138,6 +147,11 @@ final class HealthUpgrade implements UpgradePart {
         for (int left = in.readInt(); left > 0; left--) {
             failbacks.add(new FailbackProgress(
                     in.readInt(), in.readInt(), FailbackProgress.Phase.valueOf(in.readUTF()), in.readLong()));
+        }
+        // Releases before 0.6.0 end here.
+        for (int left = in.available() > 0 ? in.readInt() : 0; left > 0; left--) {
+            members.computeIfPresent(
+                    in.readUTF(), (name, known) -> new PoolMemory.KnownMember(known.health(), known.tier(), true));
         }
         return new PoolMemory(atNanos, members, ejections, failbacks);
     }

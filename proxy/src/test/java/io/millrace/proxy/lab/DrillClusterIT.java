@@ -254,6 +254,7 @@ class DrillClusterIT {
         for (int node = 0; node < NODES; node++) {
             RawClient connection = keep(RawClient.connect(new InetSocketAddress(getLoopbackAddress(), web(node))));
             DnsClient resolver = new DnsClient(new InetSocketAddress("127.0.0.2", web(node)));
+            Poll.until(() -> "a first DNS answer", () -> !resolver.resolve(WWW).isEmpty());
             http.repeat(node, REQUEST_INTERVAL, () -> {
                 WireResponse response = connection.exchange("GET / HTTP/1.1\r\nHost: shop\r\n\r\n");
                 return response.status() == 200 ? response.text() : "status " + response.status();

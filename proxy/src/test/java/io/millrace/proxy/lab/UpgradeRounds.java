@@ -133,6 +133,7 @@ final class UpgradeRounds {
 
     private void upgradeUnderLoad(int rounds, PsqlProcess psql, ChatClient chat) throws Exception {
         DnsClient dns = new DnsClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), 5300));
+        dns.await("www.gtm.example", "192.0.2.1");
         // Paced, because on a saturated machine the stalls would measure the scheduler.
         Path pace = Files.writeString(directory.resolve("pace.lua"), "function delay() return 5 end");
         try (ChildProcess wrk = Shell.HOST.start(

@@ -64,6 +64,7 @@ public final class HostNames implements AutoCloseable {
     private final Runnable onChange;
     private final Supplier<Collection<Pool>> pools;
     private final FailingNames failing;
+    private final FailedAddresses failed;
     private final RecentAddresses recent = new RecentAddresses();
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-names");
     private final AtomicBoolean changed = new AtomicBoolean();
@@ -85,6 +86,7 @@ public final class HostNames implements AutoCloseable {
         this.pools = pools;
         this.onChange = onChange;
         this.failing = new FailingNames(health);
+        this.failed = new FailedAddresses(health);
         this.names = new Names(health.wire(), NanoClock::now, seed, new News());
     }
 
@@ -194,6 +196,7 @@ public final class HostNames implements AutoCloseable {
     private void refreshStaleNames() {
         names.checkSystemFiles();
         names.refresh(failing.find(pools.get(), poolsByName, names.known(), NanoClock.now()));
+        names.forget(failed.find(pools.get(), poolsByName, names.known(), NanoClock.now()));
     }
 
     /** A scheduled executor would swallow the error, and never run a periodic task again. */

@@ -218,7 +218,10 @@ public final class Pools {
                 config.ejection(),
                 plans,
                 firstCheck(config.balance()),
-                config.discovered());
+                // A zone is empty while its host names have no address.
+                config.discovered()
+                        || config.zones().stream()
+                                .anyMatch(zone -> zone.endpoints().isEmpty()));
         PoolCounters counters = before == null ? new PoolCounters(workers) : before.counters();
         Pool pool = new Pool(config, tls, affinity.apply(members), counters, plan, members, workers, seeds.nextLong());
         if (before != null) {

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -89,8 +90,12 @@ public final class Endpoint {
         }
     }
 
-    /** Connections that the kernel forwards. They stay out of {@link #traffic}, which drives ejection and balancing. */
-    public record Forwarded(LongAdder open, LongAdder ok, LongAdder failed) {}
+    /**
+     * Connections that the kernel forwards. They stay out of {@link #traffic}, which drives ejection and balancing.
+     *
+     * @param failing whether a handshake has failed, and none has succeeded since
+     */
+    public record Forwarded(LongAdder open, LongAdder ok, LongAdder failed, AtomicBoolean failing) {}
 
     private final Identity identity;
     private final String nameInPool;
@@ -118,7 +123,8 @@ public final class Endpoint {
     private final LongAdder connects = new LongAdder();
     private final LongAdder connectFailures = new LongAdder();
     private final LongAdder exchanges = new LongAdder();
-    private final Forwarded forwarded = new Forwarded(new LongAdder(), new LongAdder(), new LongAdder());
+    private final Forwarded forwarded =
+            new Forwarded(new LongAdder(), new LongAdder(), new LongAdder(), new AtomicBoolean());
 
     public Endpoint(Identity identity, int workers) {
         this.identity = identity;
@@ -147,6 +153,11 @@ public final class Endpoint {
 
     public Identity identity() {
         return identity;
+    }
+
+    /** Whether a connect has failed and none has succeeded since, relayed or forwarded by the kernel. */
+    public boolean connectsFail() {
+        return !passOver.inUse() || forwarded.failing().get();
     }
 
     /** {@link Identity#nameInPool}, computed once: each change of a pool needs that of every endpoint. */

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ final class DiscoveredSet {
     private @Nullable List<Instance> reported;
     private long reportedNanos;
 
-    /** The addresses of {@link #endpoints} that were last reported as shutting down, even if that report was held. */
+    /** The addresses of {@link #endpoints} that were last reported as shutting down, even if that report was held, or that have failed since they left. */
     private final Set<InetSocketAddress> shuttingDown = new HashSet<>();
 
     /** Whether {@link #endpoints} follow from {@link #reported}. */
@@ -133,6 +134,16 @@ final class DiscoveredSet {
         }
     }
 
+    /** While the source reports no ready endpoint, notes those that have failed, so that {@link #settle} does not keep them. */
+    synchronized void noteFailed(Supplier<Set<InetSocketAddress>> failed) {
+        if (!current && failure == null && reported != null && EndpointSets.isEmpty(reported)) {
+            Set<InetSocketAddress> left = new HashSet<>(failed.get());
+            left.retainAll(EndpointSets.addresses(endpoints));
+            left.removeAll(EndpointSets.addresses(reported));
+            shuttingDown.addAll(left);
+        }
+    }
+
     synchronized void onFailure(String why) {
         String text = Harmless.line(why.substring(0, Math.min(why.length(), MAX_PROBLEM_LENGTH)));
         if (!text.equals(failure)) {
@@ -193,7 +204,7 @@ final class DiscoveredSet {
         return replaceWith(next);
     }
 
-    /** An endpoint that has shut down and left is never kept: any other server may get its address. */
+    /** An endpoint that has shut down or failed, and has left, is never kept: any other server may get its address. */
     private List<Instance> withoutTerminated(List<Instance> next) {
         Set<InetSocketAddress> present = EndpointSets.addresses(next);
         return endpoints.stream()

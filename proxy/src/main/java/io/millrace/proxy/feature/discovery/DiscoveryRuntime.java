@@ -29,6 +29,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -277,6 +278,7 @@ final class DiscoveryRuntime {
         for (Running each : of.pools().values()) {
             DiscoveredSet set = each.set();
             room += set.endpoints().size();
+            set.noteFailed(() -> failed(set.pool()));
             int changes = set.settle(room, known -> anyServes(set.pool(), known), NanoClock.now());
             room -= set.endpoints().size();
             each.changes().add(changes);
@@ -314,6 +316,18 @@ final class DiscoveryRuntime {
             }
         }
         return false;
+    }
+
+    /** The endpoints that are DOWN or, without a health check, cannot be connected to. */
+    private Set<InetSocketAddress> failed(String name) {
+        return node.active().pools().stream()
+                .filter(pool -> pool.name().equals(name))
+                .flatMap(pool -> pool.endpoints().stream()
+                        .filter(endpoint -> pool.config().healthCheck() == null
+                                ? endpoint.connectsFail()
+                                : endpoint.outage().down()))
+                .map(Endpoint::address)
+                .collect(Collectors.toSet());
     }
 
     private static boolean serves(MemberStatus status) {

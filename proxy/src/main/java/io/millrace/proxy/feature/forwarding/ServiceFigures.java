@@ -116,6 +116,9 @@ final class ServiceFigures {
             pool.forwarded(endpoint, traffic.started());
             endpoint.connects().add(traffic.started());
             endpoint.forwarded().ok().add(served);
+            if (served > 0) {
+                endpoint.forwarded().failing().set(false);
+            }
             endpoint.tally().forwarded(traffic.bytesIn(), traffic.bytesOut());
         }
         if (listener != null && listener.settings() instanceof ListenerSettings.Tcp settings) {
@@ -158,6 +161,7 @@ final class ServiceFigures {
         if (endpoint != null) {
             endpoint.connectFailures().add(count);
             endpoint.forwarded().failed().add(count);
+            endpoint.forwarded().failing().set(true);
         }
     }
 

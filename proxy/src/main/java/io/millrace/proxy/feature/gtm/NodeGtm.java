@@ -1,9 +1,11 @@
 package io.millrace.proxy.feature.gtm;
 
+import io.millrace.gtm.answer.PolicyStatus;
 import io.millrace.gtm.manager.TrafficManager;
 import io.millrace.gtm.server.DnsServer;
 import io.millrace.gtm.server.DnsSettings;
 import io.millrace.gtm.zone.Zones;
+import io.millrace.healthcheck.probe.Prober;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.Config;
@@ -49,6 +51,11 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
     private final NodeContext node;
     private final GtmDecisions decisions;
     private volatile @Nullable ActiveGtm active;
+    private volatile boolean started;
+
+    /** Whether readiness waits for first checks. Only the first configuration of a node without listeners does. */
+    private volatile boolean starting;
+
     private Map<String, List<String>> texts = Map.of();
 
     NodeGtm(NodeContext node) {
@@ -115,13 +122,30 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
     }
 
     @Override
+    public void onStarted() {
+        started = true;
+    }
+
+    @Override
+    public @Nullable String unreadyReason() {
+        ActiveGtm running = active;
+        return starting && running != null && awaitsChecks(running)
+                ? "the traffic manager waits for its first health checks"
+                : null;
+    }
+
+    private static boolean awaitsChecks(ActiveGtm running) {
+        return running.manager().status().table().policies().stream().anyMatch(PolicyStatus::awaitsChecks);
+    }
+
+    @Override
     public Prepared<Void> prepare(Config next) throws ConfigChangeException {
         GtmConfig config = GtmConfig.of(next);
         if (config == null) {
             return Prepared.onCommit(this::close);
         }
         ActiveGtm running = active;
-        TrafficManager manager = running == null ? newManager() : running.manager();
+        TrafficManager manager = running == null ? newManager(!next.listeners().isEmpty()) : running.manager();
         DnsServer server = running == null ? newServer() : running.server();
         Runnable closeIfNew = () -> {
             if (running == null) {
@@ -157,15 +181,23 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
         return new DnsServer(workers.size(), workers.get(0).transport() != Transport.NIO);
     }
 
-    private TrafficManager newManager() {
+    /** A node with listeners may be a region that it checks, and that region is reachable only while the node is ready. */
+    private TrafficManager newManager(boolean hasListeners) {
+        Prober prober = hasListeners ? new StartupProber(health.prober(), () -> started) : health.prober();
         TrafficManager manager = new TrafficManager(
-                health.wire(), health.prober(), NanoClock::now, WallClock.source(), Seeds.next(), node.maxProbes());
+                health.wire(), prober, NanoClock::now, WallClock.source(), Seeds.next(), node.maxProbes());
+        starting = !started && !hasListeners;
         manager.listen(events -> GtmEvents.record(events, health.journal(), NanoClock.now()));
         TrafficUpgrade.inherit(node.inheritance(), manager);
         return manager;
     }
 
     private void commit(ActiveGtm next, TrafficManager.Prepared traffic, DnsServer.Prepared dns) {
+        ActiveGtm before = active;
+        // A reload must not make a node unready, or it would withdraw all name servers at once.
+        if (before != null && !awaitsChecks(before)) {
+            starting = false;
+        }
         active = next;
         health.trackProblems(event -> GtmEvents.isOpen(event, next.manager()));
         decisions.commitTraffic(next.manager(), traffic, next.config().downQuorum());

@@ -11,7 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides an address from this node's result and the ballots of the other nodes. Nodes without a result do not count.
+ * Decides an address from this node's result and the ballots of the other nodes. Nodes without a result do not count. While
+ * this node awaits its first result, the others decide only what its vote could not change.
  *
  * @param ballots by node name
  */
@@ -20,6 +21,13 @@ record VoteCount(DownQuorum quorum, Map<String, Ballot> ballots) implements Verd
 
     @Override
     public AddressHealth verdict(AddressId address, AddressHealth local) {
+        boolean awaitsOwnVote = local.equals(AddressHealth.AWAITED)
+                && count(address, new AddressHealth(Health.UP, "")).health()
+                        != count(address, new AddressHealth(Health.DOWN, "")).health();
+        return awaitsOwnVote ? local : count(address, local);
+    }
+
+    private AddressHealth count(AddressId address, AddressHealth local) {
         long hash = Ballot.hash(address);
         List<Health> all = new ArrayList<>(ballots.size() + 1);
         all.add(local.health());
@@ -34,6 +42,7 @@ record VoteCount(DownQuorum quorum, Map<String, Ballot> ballots) implements Verd
         int required = quorum.required(votes);
         Health verdict = down >= required ? Health.DOWN : failing >= required ? Health.DEGRADED : Health.UP;
         String count = failing + " of " + votes + " nodes see it " + (failing == down ? "down" : "down or degraded");
-        return new AddressHealth(verdict, count + ", " + required + " needed; here: " + local.cause());
+        return new AddressHealth(
+                verdict, count + ", " + required + " needed; here: " + local.cause(), null, local.wrongIdentity());
     }
 }

@@ -212,7 +212,7 @@ public final class NodeMeters {
                 names -> names.known().size());
         meters.gauge(
                 "millrace.names.lost",
-                "Endpoint host names that no longer resolve and keep their last addresses",
+                "Endpoint host names that do not resolve",
                 Tags.empty(),
                 hostNames,
                 HostNames::lost);

@@ -13,7 +13,7 @@ final class CheckedServer implements AutoCloseable {
     final RecordingBackend service;
     final UdpBackend datagrams;
     private final RecordingBackend health;
-    private volatile int status = 200;
+    private volatile String head = "200 X\r\n";
     private volatile CountDownLatch gate = new CountDownLatch(0);
 
     CheckedServer(String name) throws IOException {
@@ -21,16 +21,21 @@ final class CheckedServer implements AutoCloseable {
         datagrams = UdpBackend.start(name);
         health = RecordingBackend.start(BackendScript.http(request -> {
             Await.passed(gate);
-            return "HTTP/1.1 " + status + " X\r\nContent-Length: 0\r\n\r\n";
+            return "HTTP/1.1 " + head + "Content-Length: 0\r\n\r\n";
         }));
     }
 
     void passChecks() {
-        status = 200;
+        respondToChecks(200, "");
     }
 
     void failChecks() {
-        status = 503;
+        respondToChecks(503, "");
+    }
+
+    /** Checks get this status, and this {@code X-Service} unless it is empty. */
+    void respondToChecks(int status, String service) {
+        head = status + " X\r\n" + (service.isEmpty() ? "" : "X-Service: " + service + "\r\n");
     }
 
     /** Checks get no response until {@link #releaseChecks}. */

@@ -10,6 +10,7 @@ import io.millrace.proxy.testing.ExpectedLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,23 @@ class DiscoveredSetTest {
     void largeWeightsAreScaledWithoutReachingZero() {
         report(0, at(1).withWeight(65_535), at(2), at(3).withWeight(0), at(4).withWeight(32_000));
         assertThat(set.endpoints()).map(Instance::weight).containsExactly(256, 1, 0, 126);
+    }
+
+    @Test
+    void anEndpointThatHasLeftAndFailedIsNotKeptWithThoseThatServe() {
+        startWithSrv();
+        report(0, at(1), at(2));
+        set.noteFailed(() -> Set.of(at(2).address()));
+        report(10);
+        assertThat(set.endpoints()).containsExactly(at(1), at(2));
+
+        set.noteFailed(() -> Set.of(at(1).address()));
+        settle(11);
+        assertThat(set.endpoints()).containsExactly(at(2));
+
+        report(12, at(1), at(2));
+        report(13);
+        assertThat(set.endpoints()).containsExactly(at(1), at(2));
     }
 
     @Test

@@ -155,6 +155,19 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
     }
 
     @Test
+    void anEndpointThatFailsWhileTheSourceIsEmptyIsNotKeptWithThoseThatWork() throws Exception {
+        list(a, b);
+        start("http", "balance: round-robin");
+        list();
+        await("/status", "reports no ready endpoint");
+
+        a.refuse();
+        assertThat(List.of(get().text(), get().text())).containsOnly("b");
+
+        awaitEndpoints(b);
+    }
+
+    @Test
     void anEmptySetWaitsForTheChecksAndThePoolRecovers() throws Exception {
         list(a);
         start("http", CHECKED + ", affinity: { table: { on: source } }");

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +76,11 @@ class SharedTrafficIT {
         return String.join(",", GtmSetup.client(node.node()).resolve(WWW));
     }
 
+    private static String firstAnswer(AdminNode node) {
+        Await.until("the first checks have a verdict", () -> !answer(node).isEmpty());
+        return answer(node);
+    }
+
     private static void awaitAnswer(String address, AdminNode... nodes) {
         for (AdminNode node : nodes) {
             Await.until("the answer is " + address, () -> answer(node).equals(address));
@@ -120,6 +126,26 @@ class SharedTrafficIT {
     }
 
     @Test
+    void aJoiningNodeAnswersByTheVotesBeforeItsOwnCheckHasAVerdict() throws Exception {
+        checks.get(0).passes(false);
+        checks.get(1).passes(false);
+        AdminNode n0 = join(0);
+        awaitVotes("down down", n0, join(1));
+
+        CountDownLatch responds = new CountDownLatch(1);
+        checks.set(2, new SwitchableCheck(() -> {
+                    Await.passed(responds);
+                    return false;
+                }))
+                .close();
+        try {
+            assertThat(firstAnswer(join(2))).isEqualTo(WEST);
+        } finally {
+            responds.countDown();
+        }
+    }
+
+    @Test
     void overridesAndHoldsReachAJoiningNodeBeforeItAnswers() throws Exception {
         AdminNode n0 = join(0);
         n0.change("/gtm/pools/east", "{\"state\": \"offline\", \"reason\": \"flood\"}");
@@ -153,7 +179,7 @@ class SharedTrafficIT {
         rig.stop(node);
 
         node = rig.start("n0", alone(0, "state"));
-        assertThat(answer(node)).isEqualTo(EAST);
+        assertThat(firstAnswer(node)).isEqualTo(EAST);
         node.change("/gtm/services/" + WWW, "{\"state\": \"backup\"}");
         rig.stop(node);
 

@@ -45,6 +45,20 @@ class VoteCountTest {
         assertThat(count.verdict(ADDRESS, new AddressHealth(own, "")).health()).isEqualTo(verdict);
     }
 
+    @ParameterizedTest
+    @CsvSource({"UNKNOWN, UNKNOWN", "DOWN, UNKNOWN", "UP, UP", "DOWN UP, UNKNOWN", "DOWN DOWN, DOWN"})
+    void aFirstResultIsAwaitedIfItCouldChangeTheVerdict(String others, Health verdict) {
+        Map<String, Ballot> ballots = new HashMap<>();
+        for (String vote : others.split(" ", -1)) {
+            ballots.put("n" + ballots.size(), Ballot.of(Map.of(ADDRESS, Health.valueOf(vote))));
+        }
+
+        AddressHealth decided = new VoteCount(DownQuorum.MAJORITY, ballots).verdict(ADDRESS, AddressHealth.AWAITED);
+
+        assertThat(decided.health()).isEqualTo(verdict);
+        assertThat(decided.equals(AddressHealth.AWAITED)).isEqualTo(verdict == Health.UNKNOWN);
+    }
+
     @Test
     void tenThousandVotesTakeTwoBitsEachAndSurviveTheWire() {
         Random random = new Random(24);

@@ -141,7 +141,11 @@ final class RegionSimulationTest {
         site.failed.clear();
         site.pass(12_000);
         site.start(0);
-        site.await("lb-0 answers", 5_000, () -> site.node(0).serving());
+        site.await(
+                "lb-0 answers",
+                5_000,
+                () -> site.node(0).serving()
+                        && !site.node(0).query(manual(0), RESOLVER).equals("SERVFAIL"));
 
         checkAllAnswer(manual(0), 1);
         checkAllAnswer(automatic(0), 1);

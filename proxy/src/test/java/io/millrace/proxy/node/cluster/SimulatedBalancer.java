@@ -192,7 +192,7 @@ final class SimulatedBalancer implements Network {
         ServiceAnswer answer = new ServiceAnswer();
         InetAddress source = NetUtil.createInetAddressFromIpAddressString(resolver);
         resolvers.get(service).resolve(ServiceQuery.of(ServiceQuery.Type.A, source, 0), answer);
-        return NetUtil.bytesToIpAddress(answer.address(0));
+        return answer.failed() ? "SERVFAIL" : NetUtil.bytesToIpAddress(answer.address(0));
     }
 
     /** Runs {@code ctl failback} or {@code ctl gtm failback}. */

@@ -16,12 +16,14 @@ public final class NameServer implements AutoCloseable {
     private static final int HEADER_BYTES = 12;
     private static final int TYPE_A = 1;
     private static final int ANSWER = 0x8180;
+    private static final int SERVER_FAILURE = 0x8182;
     private static final int NO_SUCH_NAME = 0x8183;
 
     private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     private final Map<String, List<String>> addresses = new ConcurrentHashMap<>();
 
     private final int ttlSeconds;
+    private volatile boolean failing;
 
     /** With a TTL of one second. */
     public NameServer() throws IOException {
@@ -43,6 +45,11 @@ public final class NameServer implements AutoCloseable {
     /** From now on. */
     public void forgets(String name) {
         addresses.remove(name);
+    }
+
+    /** From now on, every query gets SERVFAIL. */
+    public void fails() {
+        failing = true;
     }
 
     /** Its address as a configuration file names it. */
@@ -71,10 +78,10 @@ public final class NameServer implements AutoCloseable {
         query.getShort();
         byte[] question = Arrays.copyOfRange(query.array(), HEADER_BYTES, query.position());
         List<String> known = addresses.get(name);
-        List<String> answers = known == null || type != TYPE_A ? List.of() : known;
+        List<String> answers = failing || known == null || type != TYPE_A ? List.of() : known;
         ByteBuffer reply = ByteBuffer.allocate(4096)
                 .putShort(id)
-                .putShort((short) (known == null ? NO_SUCH_NAME : ANSWER))
+                .putShort((short) (failing ? SERVER_FAILURE : known == null ? NO_SUCH_NAME : ANSWER))
                 .putShort((short) 1)
                 .putShort((short) answers.size())
                 .putInt(0)
