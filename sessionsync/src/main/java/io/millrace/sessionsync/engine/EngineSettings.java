@@ -17,6 +17,7 @@ import javax.net.ssl.SSLContext;
  * @param detection how soon members are missed
  * @param tlsOrNull whose certificates are shown and believed, for both ends of a connection; null for none, on loopback only
  * @param tuning sets options that the JDK has no names for on each socket that will carry TLS, before any other thread has it
+ * @param plainPeers who may be a member if there is no TLS
  */
 public record EngineSettings(
         String cluster,
@@ -24,16 +25,29 @@ public record EngineSettings(
         InetSocketAddress bind,
         Detection detection,
         SSLContext tlsOrNull,
-        Consumer<Socket> tuning) {
+        Consumer<Socket> tuning,
+        PlainPeers plainPeers) {
 
     /** A name is sent with each message. */
     public static final int MAXIMUM_NAME_BYTES = 128;
+
+    /** Without TLS, any local process may be a member. */
+    public EngineSettings(
+            String cluster,
+            Member self,
+            InetSocketAddress bind,
+            Detection detection,
+            SSLContext tlsOrNull,
+            Consumer<Socket> tuning) {
+        this(cluster, self, bind, detection, tlsOrNull, tuning, PlainPeers.ANY);
+    }
 
     public EngineSettings {
         requireNonNull(cluster, "cluster");
         requireNonNull(self, "self");
         requireNonNull(detection, "detection");
         requireNonNull(tuning, "tuning");
+        requireNonNull(plainPeers, "plainPeers");
         if (bind.isUnresolved() || bind.getAddress().isAnyLocalAddress() || bind.getPort() == 0) {
             throw new IllegalArgumentException(
                     "bind: " + bind + " (expected: the address of one machine, with a port)");

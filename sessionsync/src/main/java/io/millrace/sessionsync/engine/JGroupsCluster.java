@@ -48,8 +48,7 @@ final class JGroupsCluster implements Network, Receiver, AutoCloseable {
         this.settings = settings;
         this.counters = counters;
         this.mailbox = mailbox;
-        this.sockets = new PeerSockets(
-                settings.tlsOrNull(), settings.detection().connectionSilenceMillis(), settings.tuning(), counters);
+        this.sockets = new PeerSockets(settings, settings.detection().connectionSilenceMillis(), counters);
         this.stack = new Stack(settings, sockets, counters);
         this.links = new Links(settings, stack.tcp(), mailbox, counters);
         stack.tcp().shareWith(links);

@@ -21,13 +21,15 @@ final class PeerSockets extends DefaultSocketFactory {
 
     private final int silenceMillis;
     private final Consumer<Socket> tuning;
+    private final PlainSockets plain;
     private final EngineCounters counters;
     private volatile SSLContext tlsOrNull;
 
-    PeerSockets(SSLContext tlsOrNull, int silenceMillis, Consumer<Socket> tuning, EngineCounters counters) {
-        this.tlsOrNull = tlsOrNull;
+    PeerSockets(EngineSettings settings, int silenceMillis, EngineCounters counters) {
+        this.tlsOrNull = settings.tlsOrNull();
+        this.plain = new PlainSockets(settings.plainPeers(), counters);
         this.silenceMillis = silenceMillis;
-        this.tuning = tuning;
+        this.tuning = settings.tuning();
         this.counters = counters;
     }
 
@@ -39,9 +41,7 @@ final class PeerSockets extends DefaultSocketFactory {
     @Override
     public Socket createSocket(String service) throws IOException {
         SSLContext tls = tlsOrNull;
-        Socket socket = tls == null
-                ? super.createSocket(service)
-                : tls.getSocketFactory().createSocket();
+        Socket socket = tls == null ? plain.client() : tls.getSocketFactory().createSocket();
         if (socket instanceof SSLSocket secure) {
             secure.setEnabledProtocols(PROTOCOLS);
             tuning.accept(secure);
@@ -53,7 +53,7 @@ final class PeerSockets extends DefaultSocketFactory {
     @Override
     public ServerSocket createServerSocket(String service) throws IOException {
         return tlsOrNull == null
-                ? new PausingServerSocket()
+                ? plain.server()
                 : new GuardedServerSocket(() -> tlsOrNull, silenceMillis, tuning, counters);
     }
 }

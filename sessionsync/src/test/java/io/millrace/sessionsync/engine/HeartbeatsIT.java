@@ -65,7 +65,7 @@ class HeartbeatsIT {
         EngineSettings settings =
                 new EngineSettings("test", new Member("node", 1), LiveNode.free(), detection, null, socket -> {});
         EngineCounters counters = new EngineCounters();
-        Stack stack = new Stack(settings, new PeerSockets(null, 1_000, settings.tuning(), counters), counters);
+        Stack stack = new Stack(settings, new PeerSockets(settings, 1_000, counters), counters);
         return Arrays.stream(stack.protocols(List.of()))
                 .filter(FD_ALL3.class::isInstance)
                 .findFirst()

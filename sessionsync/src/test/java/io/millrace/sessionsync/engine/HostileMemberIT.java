@@ -107,7 +107,7 @@ class HostileMemberIT {
         EngineSettings settings =
                 new EngineSettings("test", new Member("hostile", 7), address, LiveNode.JOINING, null, socket -> {});
         EngineCounters counters = new EngineCounters();
-        Stack stack = new Stack(settings, new PeerSockets(null, 10_000, settings.tuning(), counters), counters);
+        Stack stack = new Stack(settings, new PeerSockets(settings, 10_000, counters), counters);
         hostile = new JChannel(stack.protocols(List.of(node.address)));
         stack.closeDiagnostics();
         hostile.addAddressGenerator(() -> MemberAddress.of(settings.self(), true));

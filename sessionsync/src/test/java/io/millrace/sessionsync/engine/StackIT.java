@@ -98,7 +98,7 @@ class StackIT {
         Detection patient = new Detection(60_000, 1_000, 1_000, 1_000, 100);
         EngineSettings settings = new EngineSettings("test", new Member(name, 1), address, patient, null, socket -> {});
         EngineCounters counters = new EngineCounters();
-        Stack stack = new Stack(settings, new PeerSockets(null, 60_000, settings.tuning(), counters), counters);
+        Stack stack = new Stack(settings, new PeerSockets(settings, 60_000, counters), counters);
         JChannel channel = new JChannel(stack.protocols(List.of(seed)));
         channels.add(channel);
         stack.closeDiagnostics();

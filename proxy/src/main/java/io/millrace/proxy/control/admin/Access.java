@@ -3,6 +3,7 @@ package io.millrace.proxy.control.admin;
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.config.value.ClientAddress;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.net.socket.TrustedUsers;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -66,7 +67,7 @@ public record Access(AdminConfig config, Tokens tokens, ServerTls tls) {
 
     /** Whether privileged routes are only for the {@link Operators}, since clients have no credentials. */
     boolean checksUsers() {
-        return Operators.ENFORCED && !config.asksForProof();
+        return TrustedUsers.ENFORCED && !config.asksForProof();
     }
 
     /**

@@ -38,7 +38,7 @@ final class ProcNetTcp {
             return find("tcp6", text(local) + " " + text(remote));
         }
         SocketOwner.Entry entry = find("tcp", text(local) + " " + text(remote));
-        return entry != null ? entry : find("tcp6", IPV4_MAPPED + text(local) + " " + IPV4_MAPPED + text(remote));
+        return entry != null ? entry : find("tcp6", mapped(local) + " " + mapped(remote));
     }
 
     private static SocketOwner.@Nullable Entry find(String table, String addresses) throws IOException {
@@ -57,6 +57,12 @@ final class ProcNetTcp {
         } catch (NoSuchFileException withoutIpv6) {
             return null;
         }
+    }
+
+    /** How a dual-stack socket lists an IPv4 address. */
+    private static String mapped(InetSocketAddress address) {
+        return (address.getAddress().isAnyLocalAddress() ? "0".repeat(IPV4_MAPPED.length()) : IPV4_MAPPED)
+                + text(address);
     }
 
     private static String text(InetSocketAddress address) {

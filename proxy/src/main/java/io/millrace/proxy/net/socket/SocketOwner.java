@@ -1,12 +1,14 @@
 package io.millrace.proxy.net.socket;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The user at the other end of a TCP connection within this network namespace, as Linux reports it.
@@ -21,6 +23,7 @@ public final class SocketOwner {
         private static final int ESTABLISHED = 1;
         private static final int FIN_WAIT_1 = 4;
         private static final int FIN_WAIT_2 = 5;
+        private static final int LISTEN = 10;
 
         /** A socket that its process has closed has no inode, and may show user 0 whoever opened it. */
         boolean isOpenConnection() {
@@ -38,14 +41,27 @@ public final class SocketOwner {
     public static OptionalLong ofPeer(SocketChannel accepted) throws IOException {
         InetSocketAddress client = (InetSocketAddress) accepted.getRemoteAddress();
         InetSocketAddress server = (InetSocketAddress) accepted.getLocalAddress();
-        Entry entry = SocketDiag.find(client, server);
-        if (entry == null && !isReset(accepted)) {
-            entry = ProcNetTcp.find(client, server);
-        }
+        OptionalLong owner = isReset(accepted) ? OptionalLong.empty() : ofConnection(client, server);
         // After a reset, the addresses may already be those of another user's connection.
-        return entry != null && entry.isOpenConnection() && !isReset(accepted)
-                ? OptionalLong.of(entry.uid())
-                : OptionalLong.empty();
+        return isReset(accepted) ? OptionalLong.empty() : owner;
+    }
+
+    /** The owner of the open connection's socket that has these addresses. */
+    public static OptionalLong ofConnection(InetSocketAddress local, InetSocketAddress remote) throws IOException {
+        Entry entry = find(local, remote);
+        return entry != null && entry.isOpenConnection() ? OptionalLong.of(entry.uid()) : OptionalLong.empty();
+    }
+
+    /** The owner of the socket that listens on this address. */
+    public static OptionalLong ofListener(InetSocketAddress address) throws IOException {
+        InetAddress any = InetAddress.getByAddress(new byte[address.getAddress().getAddress().length]);
+        Entry entry = find(address, new InetSocketAddress(any, 0));
+        return entry != null && entry.state() == Entry.LISTEN ? OptionalLong.of(entry.uid()) : OptionalLong.empty();
+    }
+
+    private static @Nullable Entry find(InetSocketAddress local, InetSocketAddress remote) throws IOException {
+        Entry entry = SocketDiag.find(local, remote);
+        return entry != null ? entry : ProcNetTcp.find(local, remote);
     }
 
     /** A connected channel is selected for OP_CONNECT only after an error or a hang-up. This reads nothing. */

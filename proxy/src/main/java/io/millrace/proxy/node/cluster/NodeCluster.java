@@ -112,7 +112,8 @@ public final class NodeCluster implements AutoCloseable {
                 cluster.bind(),
                 detection(cluster.detection()),
                 tls == null ? null : tls.context(),
-                new QuickRetransmission());
+                new QuickRetransmission(),
+                new LoopbackPeers());
         Settings settings = new Settings(
                 self,
                 PoolTables.shapes(config.pools()),

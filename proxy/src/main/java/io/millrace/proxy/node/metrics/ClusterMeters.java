@@ -78,7 +78,7 @@ public final class ClusterMeters {
         engine(
                 meters,
                 "strangers.refused",
-                "Cluster connections rejected for lack of a valid certificate",
+                "Cluster connections rejected for lack of a valid certificate, or without TLS for their user",
                 EngineState::strangersRefused);
         engine(meters, "failures", "Internal errors in replication; each is a bug", EngineState::failures);
         engine(

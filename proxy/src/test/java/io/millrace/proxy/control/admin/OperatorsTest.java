@@ -2,6 +2,7 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.socket.TrustedUsers;
 import java.util.OptionalLong;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +22,8 @@ final class OperatorsTest {
     void onlyRootAndTheNodesUserAreAllowed(long node, long ambiguous, Long client, String expected) {
         String verdict = "allowed";
         try {
-            new Operators(node, ambiguous).require(client == null ? OptionalLong.empty() : OptionalLong.of(client));
+            Operators.require(
+                    new TrustedUsers(node, ambiguous), client == null ? OptionalLong.empty() : OptionalLong.of(client));
         } catch (Problem refused) {
             verdict = refused.getMessage();
         }

@@ -66,7 +66,7 @@ final class SocketOwnerTest {
     void aListeningSocketIsNoConnection() throws IOException {
         try (ServerSocketChannel server = listen("127.0.0.1")) {
             InetSocketAddress address = (InetSocketAddress) server.getLocalAddress();
-            assertThat(SocketDiag.find(address, new InetSocketAddress("127.0.0.1", 9)))
+            assertThat(SocketDiag.find(address, new InetSocketAddress(address.getAddress(), 9)))
                     .matches(entry -> entry == null || !entry.isOpenConnection());
         }
     }
