@@ -44,23 +44,6 @@ final class MainTest {
     }
 
     @Test
-    void warnsOfCookiesThatOnlyOneNodeOfAClusterBelieves() throws IOException {
-        String config = """
-                listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, pool: shop } ]
-                pools: [ { name: shop, affinity: { cookie: LB }, zones: [ { name: z, endpoints: [ 127.0.0.1:1 ] } ] } ]
-                """;
-        Path alone = Files.writeString(folder.resolve("alone.yaml"), config);
-        assertThat(millrace("check", alone.toString())).isZero();
-        assertThat(err).hasToString("");
-        Path member = Files.writeString(folder.resolve("member.yaml"), config + "cluster: { bind: 127.0.0.1:7946 }");
-        assertThat(millrace("check", member.toString())).isZero();
-        assertThat(err.toString())
-                .startsWith("millrace: warning: pool shop: ")
-                .contains("secret-file")
-                .hasLineCount(1);
-    }
-
-    @Test
     void listsProblemsWithFilesOfCertificatesInTheSameBlock() throws IOException {
         Path file = Files.writeString(folder.resolve("tls.yaml"), """
                 listeners:

@@ -23,13 +23,18 @@ final class ClientProbes {
                 new Probe("Plug-in instances", "plugin", ClientProbes::plugin)
                         .listener(RESPOND + ", filters: [ { name: instance, settings: { owner: $ID } } ]")
                         .removed(),
+                new Probe("Hidden files", "hidden", ClientProbes::hiddenFile)
+                        .entry(
+                                "listeners",
+                                "bind: '$FRONT:80', protocol: http, static: { root: . }, access-log: { to: $ID.txt }")
+                        .edited("to: ", "to: other-"),
                 new Probe("Session tables", "session", ClientProbes::session)
                         .pool(BOTH + ", affinity: { table: { on: source } }")
                         .removed()
                         .edited(":8000", ":8001")
                         .edited("on: source", "on: { header: X-User }")
                         .withdrawnBy(sample -> moveSession(sample, "$B", "A")),
-                new Probe("Generated cookie secret", "cookie", ClientProbes::cookie)
+                new Probe("Generated cookie secrets", "cookie", ClientProbes::cookie)
                         .pool(BOTH + ", affinity: { cookie: LB }")
                         .removed(),
                 new Probe("TLS ticket keys", "ticket", ClientProbes::ticket).listener(ConnectionProbes.HTTPS),
@@ -47,6 +52,11 @@ final class ClientProbes {
                         .listener(RESPOND + ", rate-limit: { by: source, rate: 1/h, burst: 1 }")
                         .removed()
                         .edited("1/h", "5/s"));
+    }
+
+    private static Observer hiddenFile(Sample sample) {
+        assertThat(sample.lab.directory.resolve(sample.id + ".txt")).exists();
+        return node -> sample.get(node, "/" + sample.id + ".txt").status() == 404;
     }
 
     private static Observer plugin(Sample sample) throws IOException {
