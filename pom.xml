@@ -514,7 +514,7 @@
         <test.phase>none</test.phase>
         <mutation.verdicts>*.healthcheck.verdict.*,*.healthcheck.Availability,*.healthcheck.PassOver</mutation.verdicts>
         <mutation.tiers>*.healthcheck.tier.*</mutation.tiers>
-        <mutation.routing>*.traffic.route.*,*.policy.RequestConditions*,*.policy.TargetConditions,*.policy.ValueCondition</mutation.routing>
+        <mutation.routing>*.traffic.route.*,*.traffic.guard.*,*.policy.RequestConditions*,*.policy.TargetConditions,*.policy.ValueCondition</mutation.routing>
         <mutation.access>*.client.Networks*,*.policy.RealClient,*.auth.TokenRules*,*.auth.Claims,*.cors.OriginPattern,*.admin.Access</mutation.access>
         <mutation.cache>*.cache.CacheRequest,*.cache.Directives,*.cache.Freshness,*.cache.Variant,*.wire.Credential*</mutation.cache>
         <mutation.framing>*.wire.ChunkReader,*.wire.HeadParser,*.wire.Meaning,*.wire.RequestHead,*.wire.ResponseHead,*.wire.Trailer*,*.h2.RequestText,*.h2.ResponseText,*.h2.TrailerText,*.h3.RequestFrames</mutation.framing>
@@ -544,6 +544,7 @@
                 <test>*.healthcheck.pool.ImposedHoldsTest</test>
                 <test>*.healthcheck.pool.PoolDrillTest</test>
                 <test>*.traffic.route.*Test</test>
+                <test>*.traffic.guard.*Test</test>
                 <test>*.policy.RealClientTest</test>
                 <test>*.policy.RequestConditionsTest</test>
                 <test>*.traffic.wire.*Test</test>

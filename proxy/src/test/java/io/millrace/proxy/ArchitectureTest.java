@@ -51,7 +51,7 @@ class ArchitectureTest {
             feature
             control control.client control.admin control.report control.decision control.store
             traffic.upgrade traffic.listener traffic.http.downstream traffic.http.upstream traffic.http
-                traffic.policy traffic.l4 traffic.l4.udp traffic.h3 traffic.h2 traffic.tap traffic.accesslog
+                traffic.guard traffic.policy traffic.l4 traffic.l4.udp traffic.h3 traffic.h2 traffic.tap traffic.accesslog
                 traffic.spool traffic.log traffic.route traffic.wire traffic.client
             backend.name backend.health backend.pool backend.balance backend.session backend.upstream backend.overload
             net.egress net.proxyprotocol net.quic net.tls net.tls.keys net.tls.hello net.bandwidth net.socket net.transfer net.loop

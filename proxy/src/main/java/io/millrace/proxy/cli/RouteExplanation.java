@@ -25,9 +25,11 @@ import io.millrace.proxy.traffic.http.ForwardedProto;
 import io.millrace.proxy.traffic.http.LoginHeaders;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.RealClient;
+import io.millrace.proxy.traffic.route.OtherGuard;
 import io.millrace.proxy.traffic.route.OtherReadings;
 import io.millrace.proxy.traffic.route.Preflight;
 import io.millrace.proxy.traffic.route.PreflightRule;
+import io.millrace.proxy.traffic.route.Route;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
 import io.millrace.proxy.traffic.wire.Progress;
@@ -36,6 +38,7 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -164,13 +167,19 @@ final class RouteExplanation {
             line("action", "respond 400, because routes test the method and this one is not in upper case");
             return;
         }
-        OtherReadings<RouteConfig> readings = table.otherReadingsOrNull(request);
+        Route<RouteConfig> matched = table.route(request);
+        if (table.leavesPool(request, matched)) {
+            line("route", "ambiguous: a backend may read the path as that of another route");
+            line("action", "respond 400, because the path has .. and not all its readings lead to the same pool");
+            return;
+        }
+        OtherReadings<RouteConfig> readings = table.otherReadingsOrNull(request, matched);
         if (readings != null && readings.refused()) {
             line("route", "ambiguous: a backend may read the path or host as that of another route");
             line("action", "respond 400, because a protected route is involved");
             return;
         }
-        RouteConfig route = Preflight.route(table, request, this::preflightRule);
+        RouteConfig route = Preflight.route(table, request, matched, this::preflightRule);
         line("route", route == null ? "none" : route.label() + " (" + place(route) + ")");
         if (route != null && listener.protocol().speaksHttp() && Preflight.is(head) && preflightRule(route) != null) {
             explainPolicies(route, client, PreflightRule.class::isInstance);
@@ -181,6 +190,13 @@ final class RouteExplanation {
         explainPolicies(route, client, PolicyConfig::protects);
         if (readings != null) {
             readings.targets().forEach(this::explainOtherRoute);
+            for (OtherGuard<RouteConfig> guard : readings.guards()) {
+                explainOtherGuard(guard, client);
+                if (guard.demand().refuses()) {
+                    line("action", guard.target().action().describe());
+                    return;
+                }
+            }
         }
         explainPolicies(route, client, policy -> !policy.protects());
         String unrouted = listener.protocol().speaksHttp() ? "respond 404" : "close the connection";
@@ -207,6 +223,16 @@ final class RouteExplanation {
             String spill = overload.spill() ? " spills to its next tier, then" : "";
             line("overload", "pool " + pool.name() + spill + " sheds by priority with 503");
         }
+    }
+
+    private void explainOtherGuard(OtherGuard<RouteConfig> guard, @Nullable InetAddress client) {
+        RouteConfig other = guard.target();
+        line("also", "route " + other.label() + " (" + place(other) + ") covers the request, so its guards apply");
+        Map<PolicyKey<?, ?>, PolicyConfig> policies =
+                new LinkedHashMap<>(other.policies().inheritedFrom(listener.policies()));
+        policies.putAll(other.policies().byType());
+        policies.keySet().retainAll(guard.demand().types());
+        explainPolicies("its ", policies, client, PolicyConfig::protects);
     }
 
     private void explainOtherRoute(RouteConfig other) {

@@ -41,8 +41,13 @@ public record RouteConfig(MatchConfig match, String name, String pool, Policies 
         if (policies.byType().isEmpty()) {
             return false;
         }
-        return policies.all().stream().anyMatch(PolicyConfig::protects)
-                || listener.byType().entrySet().stream()
+        return policies.all().stream().anyMatch(PolicyConfig::protects) || isExempt(listener);
+    }
+
+    /** Whether it skips a guard of the listener. */
+    public boolean isExempt(Policies listener) {
+        return !policies.byType().isEmpty()
+                && listener.byType().entrySet().stream()
                         .anyMatch(policy -> policy.getValue().protects() && policies.overrides(policy.getKey()));
     }
 

@@ -172,10 +172,14 @@ final class PlanCompiler {
                     route.byType().isEmpty() && listener.policies().byType().isEmpty()
                             ? List.of()
                             : TYPES_BY_PHASE.getOrDefault(phase, List.of());
-            types.forEach(type -> addShared((PolicyType<?, ?>) type, route, plan));
-            types.forEach(type -> addOwn((PolicyType<?, ?>) type, route, context, plan));
             if (phase == Phase.GUARD) {
+                types.forEach(type -> plan.addGuards(type, () -> addShared((PolicyType<?, ?>) type, route, plan)));
+                types.forEach(type ->
+                        plan.addGuards(type, () -> addOwn((PolicyType<?, ?>) type, route, context, plan)));
                 plan.endGuards();
+            } else {
+                types.forEach(type -> addShared((PolicyType<?, ?>) type, route, plan));
+                types.forEach(type -> addOwn((PolicyType<?, ?>) type, route, context, plan));
             }
         }
         return plan;

@@ -6,7 +6,10 @@ import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.value.ListChange;
+import io.millrace.proxy.traffic.guard.ConfiguredScope;
+import io.millrace.proxy.traffic.guard.PathGlobs;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.RequestConditions;
 import io.millrace.proxy.traffic.policy.TargetConditions;
@@ -14,13 +17,20 @@ import io.millrace.proxy.traffic.route.PathView;
 import io.millrace.proxy.traffic.route.Route;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteRules;
+import io.millrace.proxy.traffic.route.RouteScope;
 import io.millrace.proxy.traffic.route.RouteTable;
 import io.millrace.proxy.traffic.wire.HeadRules;
 import io.millrace.proxy.traffic.wire.HeadRules.UnderscoreNames;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -34,27 +44,30 @@ public final class RouteTables {
 
     /** {@code compile} is called once for each route, however many hosts and paths it has. */
     public static <T> RouteTable<T> of(ListenerConfig listener, FilePresence files, Function<RouteConfig, T> compile) {
-        return of(listener, files, compile, route -> RequestConditions.of(route.match(), listener.routeOrder(), files));
+        return of(listener, files, compile, conditions(listener, files));
     }
 
-    /** The same with other conditions; {@code conditions} returns null for a route that has none. */
+    /** The same with other conditions; {@code conditions} gets a route and the part of its match to test, and returns null for none. */
     public static <T> RouteTable<T> of(
             ListenerConfig listener,
             FilePresence files,
             Function<RouteConfig, T> compile,
-            Function<RouteConfig, @Nullable Predicate<RouteRequest>> conditions) {
+            BiFunction<RouteConfig, MatchConfig, @Nullable Predicate<RouteRequest>> conditions) {
         return new Builder<T>()
                 .build(
                         listener.routeOrder(),
                         listener.routes().stream()
-                                .map(route -> new Entry<>(
-                                        listener, route, files, compile.apply(route), conditions.apply(route)))
+                                .map(route -> new Entry<>(listener, route, files, compile.apply(route), conditions))
                                 .toList());
     }
 
     static <T> Entry<T> entry(ListenerConfig listener, RouteConfig route, FilePresence files, T target) {
-        return new Entry<>(
-                listener, route, files, target, RequestConditions.of(route.match(), listener.routeOrder(), files));
+        return new Entry<>(listener, route, files, target, conditions(listener, files));
+    }
+
+    private static BiFunction<RouteConfig, MatchConfig, @Nullable Predicate<RouteRequest>> conditions(
+            ListenerConfig listener, FilePresence files) {
+        return (route, match) -> RequestConditions.of(match, listener.routeOrder(), files);
     }
 
     /** What a table needs of one route, whatever its position. */
@@ -64,6 +77,7 @@ public final class RouteTables {
         private final boolean testsScheme;
         private final boolean testsHost;
         private final boolean testsMethod;
+        private final boolean exempt;
 
         /** Negative until it is in a table. */
         private int rank = -1;
@@ -73,7 +87,7 @@ public final class RouteTables {
                 RouteConfig route,
                 FilePresence files,
                 T target,
-                @Nullable Predicate<RouteRequest> condition) {
+                BiFunction<RouteConfig, MatchConfig, @Nullable Predicate<RouteRequest>> conditions) {
             this.route = route;
             MatchConfig match = route.match();
             testsScheme = match.scheme() != null;
@@ -87,14 +101,62 @@ public final class RouteTables {
             Predicate<RouteRequest> aliases = aliasCondition(match, guarded, listener.routeOrder(), files);
             Set<Object> checks = route.checks(listener.policies());
             Set<Object> pageChecks = route.pageChecks();
+            exempt = route.isExempt(listener.policies());
+            boolean wildcards = guarded && match.hasAsterisk() && route.isProtected(Policies.NONE);
+            Predicate<RouteRequest> common =
+                    conditions.apply(route, wildcards ? match.withPaths(List.of(), List.of(), List.of()) : match);
+            Function<MatchConfig, Predicate<RouteRequest>> compiler = compiler(match, files);
             for (String host : orAny(match.hosts())) {
                 for (Pattern regex : orAny(fileOrder ? List.of() : match.pathRegexes())) {
                     for (String path : orAny(fileOrder ? List.of() : match.paths())) {
+                        MatchConfig own = only(match, path, regex);
+                        RouteScope scope = new ConfiguredScope(route, listener.policies(), own, compiler);
+                        boolean glob = wildcards && own.hasAsterisk();
                         ways.add(new Route<>(
-                                host, path, regex, condition, aliases, 0, guarded, checks, pageChecks, target));
+                                host,
+                                glob && path != null ? directoryBeforeAsterisk(path) : path,
+                                regex,
+                                glob ? withGlobs(own, common) : common,
+                                aliases,
+                                0,
+                                guarded,
+                                checks,
+                                pageChecks,
+                                scope,
+                                target));
                     }
                 }
             }
+        }
+
+        /** It runs on a worker, which must not wait for the first check of a file. */
+        private static Function<MatchConfig, Predicate<RouteRequest>> compiler(MatchConfig match, FilePresence files) {
+            if (!anyPart(match, part -> part.file() != null)) {
+                return part -> RequestConditions.all(part, files);
+            }
+            Map<Path, BooleanSupplier> watched = new HashMap<>();
+            match.withExclusions()
+                    .map(MatchConfig::file)
+                    .filter(Objects::nonNull)
+                    .forEach(file -> watched.put(file, files.of(file)));
+            return part -> RequestConditions.all(part, file -> Objects.requireNonNull(watched.get(file)));
+        }
+
+        private static MatchConfig only(MatchConfig match, @Nullable String path, @Nullable Pattern regex) {
+            if (path != null && match.paths().size() > 1) {
+                return match.withPaths(List.of(path));
+            }
+            return regex != null && match.pathRegexes().size() > 1 ? match.withPathRegexes(List.of(regex)) : match;
+        }
+
+        /** In the default order, a path with wildcards ranks as this prefix with a condition. */
+        private static String directoryBeforeAsterisk(String path) {
+            return path.substring(path.indexOf('/'), path.lastIndexOf('/', path.indexOf('*')) + 1);
+        }
+
+        private static Predicate<RouteRequest> withGlobs(MatchConfig match, @Nullable Predicate<RouteRequest> others) {
+            Predicate<RouteRequest> globs = PathGlobs.asWritten(match)::matches;
+            return others == null ? globs : globs.and(others);
         }
 
         private static boolean anyPart(MatchConfig match, Predicate<MatchConfig> test) {
@@ -119,6 +181,7 @@ public final class RouteTables {
         private @Nullable RouteTable<T> table;
         private int testingHost;
         private int testingMethod;
+        private int exempt;
 
         RouteTable<T> build(RouteOrder order, List<Entry<T>> next) {
             ListChange<Entry<T>> change = ListChange.of(entries, next);
@@ -136,7 +199,8 @@ public final class RouteTables {
             PathView form = next.isEmpty()
                     ? PathView.NORMALIZED
                     : TargetConditions.view(next.get(0).route.match());
-            RouteRules rules = new RouteRules(fileOrder, form, testingHost > 0, fileOrder && testingMethod > 0);
+            RouteRules rules =
+                    new RouteRules(fileOrder, form, testingHost > 0, fileOrder && testingMethod > 0, exempt > 0);
             RouteTable<T> previous = table;
             table = table != null && fileOrder && rankAdded(change)
                     ? table.editedOrNull(ways(removed), ways(added), rules)
@@ -151,6 +215,7 @@ public final class RouteTables {
         private void count(Entry<T> entry, int step) {
             testingHost += entry.testsHost ? step : 0;
             testingMethod += entry.testsMethod ? step : 0;
+            exempt += entry.exempt ? step : 0;
         }
 
         /** Returns false if routes have changed places, or a gap is full. */

@@ -300,9 +300,9 @@ final class RouteKeysIT {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ' ', textBlock = """
             /a%40b 401 401
-            /a@b 400 400
+            /a@b 401 401
             /a@c /a@c /a@c
-            /%C3%A9 401 400
+            /%C3%A9 401 401
             http://admin.test/ 403 403
             http://staff.test/ 403 403
             http://inner/ 401 401

@@ -74,7 +74,7 @@ class RoutingIT {
         "elsewhere.org, /static/x.css, site",
         "elsewhere.org, /static, site",
         "api.example.com, /v1/./x, api",
-        "api.example.com, /x/../v1/beta, api-v2",
+        "api.example.com, /v1/beta/x/../y, api-v2",
         "api.example.com, /%761/x, api",
     })
     void theMostSpecificRouteWins(String host, String target, String pool) throws IOException {

@@ -73,6 +73,29 @@ final class ExplainRequestTest {
     }
 
     @Test
+    void showsTheGuardsOfAnotherRouteThatCoversTheRequest() throws IOException {
+        explain("http://a/ADMIN", "--listener", "web", "--client", "192.0.2.1", "--method", "PUT");
+
+        assertThat(output.toString())
+                .containsSubsequence(
+                        "route     write",
+                        "also      route admin (routes[0]) covers the request",
+                        "policy    its access: allow 10.0.0.0/8 -> denied, 403");
+    }
+
+    @Test
+    void showsTheRefusalOfAnotherRouteAndOfAPathThatClimbs() throws IOException {
+        text = FILE.replace(
+                "match: { path: =/health }, pool: p", "match: { path: =/health }, respond: { status: 410 }");
+        explain("http://a/health/", "--listener", "web", "--method", "PUT");
+        explain("http://a/v1/..;/other", "--listener", "web", "--header", "X-Token: hunter2");
+
+        assertThat(output.toString())
+                .containsSubsequence("action    respond: 410", "respond 400, because the path has ..")
+                .doesNotContain("pool: p");
+    }
+
+    @Test
     void followsTheOrderTheFormTheSchemeAndTheSource() throws IOException {
         text = """
                 listeners:

@@ -168,18 +168,6 @@ final class IncludeTest {
     }
 
     @Test
-    void aSiteThatTakesTheRequestsOfAGuardedRouteIsReported() throws IOException {
-        write(
-                "main.yaml",
-                MAIN.replace(
-                        "http", "http, routes: { match: { path: /admin }, access: { allow: 10.0.0.1 }, pool: a }"));
-        assertThat(lines(valid().warnings()))
-                .singleElement()
-                .asString()
-                .contains("main.yaml:3:", "bypasses", "line 1 of sites/a.yaml");
-    }
-
-    @Test
     void aPathThatSeemsToStartAtItsSiteIsReported() throws IOException {
         String site = "listeners: { name: web, routes: { static: { root: '%s' } } }";
         for (String root : List.of(".", "./", "..")) {

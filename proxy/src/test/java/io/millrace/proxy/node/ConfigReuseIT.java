@@ -167,9 +167,9 @@ class ConfigReuseIT {
                 head.advance();
                 RouteRequest request = new RouteRequest().set(head);
                 assertThat(edited.match(request)).as("step %d", step).isEqualTo(fresh.match(request));
-                assertThat(edited.otherReadingsOrNull(request))
+                assertThat(edited.otherReadingsOrNull(request, edited.route(request)))
                         .as("step %d", step)
-                        .isEqualTo(fresh.otherReadingsOrNull(request));
+                        .isEqualTo(fresh.otherReadingsOrNull(request, fresh.route(request)));
             }
         }
     }

@@ -192,7 +192,7 @@ final class FileOrderPropertyTest {
                         .as("seed %d, %s%n%s", seed, sent, file)
                         .isEqualTo(expected);
                 reached.add(expected);
-                OtherReadings<Integer> readings = table.otherReadingsOrNull(request);
+                OtherReadings<Integer> readings = table.otherReadingsOrNull(request, table.route(request));
                 Integer decoded = first(routes, sent, forms.get(2));
                 if (decoded != null && denies(decoded) && (expected == null || !denies(expected))) {
                     assertThat(readings != null && readings.refused())

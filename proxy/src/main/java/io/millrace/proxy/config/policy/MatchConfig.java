@@ -118,22 +118,55 @@ public record MatchConfig(
     }
 
     public MatchConfig withPaths(List<String> otherPaths, List<String> prefixes, List<String> suffixes) {
-        return with(otherPaths, prefixes, suffixes, not);
+        return with(hosts, otherPaths, prefixes, suffixes, pathRegexes, not);
     }
 
     public MatchConfig withNot(List<MatchConfig> others) {
-        return with(paths, pathPrefixes, pathSuffixes, others);
+        return with(hosts, paths, pathPrefixes, pathSuffixes, pathRegexes, others);
+    }
+
+    public MatchConfig withPathRegexes(List<Pattern> others) {
+        return with(hosts, paths, pathPrefixes, pathSuffixes, others, not);
+    }
+
+    /** Without any of the four path keys. */
+    public MatchConfig withoutPaths() {
+        return with(hosts, List.of(), List.of(), List.of(), List.of(), not);
+    }
+
+    public MatchConfig withoutHosts() {
+        return with(List.of(), paths, pathPrefixes, pathSuffixes, pathRegexes, not);
+    }
+
+    /** Whether some path does not match. */
+    public boolean testsPath() {
+        return !(paths.isEmpty() || paths.contains("/"))
+                || !(pathPrefixes.isEmpty() || pathPrefixes.contains("/"))
+                || !pathSuffixes.isEmpty()
+                || !pathRegexes.isEmpty();
+    }
+
+    /** Whether a path, prefix or suffix has one. */
+    public boolean hasAsterisk() {
+        return Stream.of(paths, pathPrefixes, pathSuffixes)
+                .flatMap(List::stream)
+                .anyMatch(text -> text.contains("*"));
     }
 
     private MatchConfig with(
-            List<String> otherPaths, List<String> prefixes, List<String> suffixes, List<MatchConfig> excluded) {
+            List<String> otherHosts,
+            List<String> otherPaths,
+            List<String> prefixes,
+            List<String> suffixes,
+            List<Pattern> regexes,
+            List<MatchConfig> excluded) {
         return new MatchConfig(
-                hosts,
+                otherHosts,
                 hostRegexes,
                 otherPaths,
                 prefixes,
                 suffixes,
-                pathRegexes,
+                regexes,
                 ignoreCase,
                 pathForm,
                 methods,

@@ -54,7 +54,12 @@ public interface PolicyConfig {
         return this;
     }
 
-    /** The same for a file that is served as an index or fallback; null if the policy does not guard such a file. */
+    /** For a policy that protects: whether it may judge by the path, and so miss a spelling that it does not expect. */
+    default boolean decidesByPath() {
+        return false;
+    }
+
+    /** The same as {@link #check} for a file that is served as an index or fallback; null if the policy does not guard such a file. */
     default @Nullable Object pageCheck(MatchConfig route) {
         return check(route);
     }

@@ -87,7 +87,9 @@ public interface PolicyKey<V, C extends PolicyConfig> extends Extension {
 
     /** What a route has that sets this section to {@code off}; null if that equals leaving it out. */
     default @Nullable PolicyConfig off() {
-        return merge() == Merge.ROUTE_ONLY || phase() == Phase.ACTION ? null : new PolicyOff(key().name());
+        // A guard can also come from another route.
+        boolean inherited = phase() == Phase.GUARD || (merge() != Merge.ROUTE_ONLY && phase() != Phase.ACTION);
+        return inherited ? new PolicyOff(key().name()) : null;
     }
 
     /** The settings of a route whose listener has some too. Override it for {@link Merge#COMBINE}. */

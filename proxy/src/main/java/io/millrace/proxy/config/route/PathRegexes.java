@@ -1,9 +1,12 @@
 package io.millrace.proxy.config.route;
 
 import com.google.re2j.Pattern;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -12,10 +15,8 @@ import org.jspecify.annotations.NullMarked;
 public final class PathRegexes {
 
     private static final int MAX_EXAMPLE = 128;
-    private static final String CLASS = "\\[\\^?(?:\\[:[a-z]+:]|\\\\.|[^]])++]";
+    private static final int MAX_SAMPLES = 64;
     private static final String NOT_OPTIONAL = "(?![?*{])";
-    private static final java.util.regex.Pattern TOKEN = java.util.regex.Pattern.compile(
-            "\\(\\?[a-zU-]*\\)|\\((?:\\?(?:P?<\\w+>|[a-zU-]*:))?|" + CLASS + "|\\{[0-9]{1,3}(?:,[0-9]*)?}|\\\\.|.");
     private static final java.util.regex.Pattern STEM =
             java.util.regex.Pattern.compile("\\^((?:(?:[\\w/~%-]|\\\\[./-])" + NOT_OPTIONAL + ")++)");
     private static final java.util.regex.Pattern IMPOSSIBLE =
@@ -25,7 +26,21 @@ public final class PathRegexes {
 
     /** One path that the expression matches, or none if its first alternatives do not spell one. */
     public static List<String> examples(Pattern regex) {
-        String text = firstAlternatives(regex.pattern());
+        return example(regex, 0);
+    }
+
+    /** Paths that it matches, from each of its alternatives and with different characters where it has a choice. */
+    public static List<String> samples(Pattern regex) {
+        long alternatives = 1 + regex.pattern().chars().filter(c -> c == '|').count();
+        return IntStream.rangeClosed(0, (int) Math.min(alternatives, MAX_SAMPLES))
+                .boxed()
+                .flatMap(choice -> example(regex, choice).stream())
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> example(Pattern regex, int choice) {
+        String text = text(new ArrayDeque<>(RegexTokens.of(regex.pattern())), choice);
         return Stream.of(RouteEntry.withoutLastSlash(text), text, "/x" + text, "/" + text)
                 .flatMap(path -> path.endsWith(".") ? Stream.of(path + "x") : Stream.of(path))
                 .filter(path -> path.startsWith("/")
@@ -46,40 +61,39 @@ public final class PathRegexes {
 
     /** Whether it needs what no path has: a query, a space, or a start other than a slash. */
     static boolean matchesNoPath(Pattern regex) {
-        String text = regex.pattern().replaceAll("(?<!\\\\)" + CLASS, ".");
+        String text = regex.pattern().replaceAll("(?<!\\\\)" + RegexTokens.CLASS, ".");
         return !text.matches(".*(?:\\||\\)[?*{]).*") && IMPOSSIBLE.matcher(text).find();
     }
 
-    private static String firstAlternatives(String regex) {
+    /** Takes the tokens up to the end of the group. Of its alternatives, it spells the chosen one or the last. */
+    private static String text(Deque<String> tokens, int choice) {
+        List<String> alternatives = new ArrayList<>();
         StringBuilder text = new StringBuilder();
-        // Above 0 inside a later alternative: one more than the groups that are open in it.
-        int skipping = 0;
-        for (String token :
-                TOKEN.matcher(regex).results().map(MatchResult::group).toList()) {
-            boolean opens = token.startsWith("(") && !token.endsWith(")");
-            if (skipping > 0) {
-                skipping += opens ? 1 : token.equals(")") ? -1 : 0;
-            } else if (token.equals("|")) {
-                skipping = 1;
-            } else if (token.length() > 1 && token.startsWith("{") && !text.isEmpty()) {
+        for (String token = tokens.poll(); token != null && !token.equals(")"); token = tokens.poll()) {
+            if (token.equals("|")) {
+                alternatives.add(text.toString());
+                text.setLength(0);
+            } else if (RegexTokens.opensGroup(token)) {
+                text.append(text(tokens, choice));
+            } else if (RegexTokens.isCount(token) && !text.isEmpty()) {
                 int count = Integer.parseInt(token.substring(1).split("[,}]", -1)[0]);
                 text.append(text.substring(text.length() - 1).repeat(Math.max(0, count - 1)));
             } else {
-                text.append(character(token));
+                text.append(character(token, choice == 0));
             }
         }
-        return text.toString();
+        return choice < alternatives.size() ? alternatives.get(choice) : text.toString();
     }
 
-    /** A character that the token may match; nothing for an operator. */
-    private static String character(String token) {
+    /** One of two characters that the token may match; nothing for an operator. */
+    private static String character(String token, boolean first) {
         if (token.equals(".") || token.startsWith("[^") || token.matches("\\\\[wDS]")) {
-            return "x";
+            return first ? "x" : "y";
         }
         if (token.startsWith("[") || token.startsWith("\\")) {
-            String first = token.replaceFirst("^\\[", "");
-            return first.startsWith("\\d") ? "1" : first.replaceFirst("^\\\\[bAz]$|^\\\\?(.).*", "$1");
+            String start = token.replaceFirst(first ? "^\\[" : "^\\[(?:\\w-(?=\\w))?", "");
+            return start.startsWith("\\d") ? first ? "1" : "2" : start.replaceFirst("^\\\\[bAz]$|^\\\\?(.).*", "$1");
         }
-        return token.startsWith("(") || "^$)*+?".contains(token) ? "" : token;
+        return token.startsWith("(") || "^$*+?".contains(token) ? "" : token;
     }
 }

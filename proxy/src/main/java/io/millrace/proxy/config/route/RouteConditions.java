@@ -6,7 +6,6 @@ import io.millrace.proxy.config.policy.TextPart;
 import io.millrace.proxy.config.policy.ValueMatch;
 import io.millrace.proxy.config.value.Cidr;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -65,7 +64,7 @@ public record RouteConditions(
     }
 
     /** True only if every request that meets these conditions meets the others. */
-    boolean imply(RouteConditions others) {
+    public boolean imply(RouteConditions others) {
         return (others.methods.isEmpty() || (!methods.isEmpty() && others.methods.containsAll(methods)))
                 && imply(headers, others.headers)
                 && imply(query, others.query)
@@ -74,35 +73,6 @@ public record RouteConditions(
                 && (others.scheme == null || others.scheme == scheme)
                 && (others.sources.isEmpty() || (!sources.isEmpty() && others.sources.containsAll(sources)))
                 && not.containsAll(others.not);
-    }
-
-    /** The conditions of requests that meet both; null if an ordinary request cannot, or if that is unknown. */
-    @Nullable
-    RouteConditions and(RouteConditions others) {
-        List<String> common = methods.isEmpty()
-                ? others.methods
-                : methods.stream()
-                        .filter(method -> others.methods.isEmpty() || others.methods.contains(method))
-                        .toList();
-        if ((common.isEmpty() && !methods.isEmpty())
-                || exclude(headers, others.headers)
-                || exclude(query, others.query)
-                || exclude(raw, others.raw)
-                || (scheme != null && others.scheme != null && scheme != others.scheme)
-                || (!sources.isEmpty() && !others.sources.isEmpty() && !sources.equals(others.sources))
-                || !not.isEmpty()
-                || !others.not.isEmpty()) {
-            return null;
-        }
-        return new RouteConditions(
-                common,
-                Stream.concat(headers.stream(), others.headers.stream()).toList(),
-                Stream.concat(query.stream(), others.query.stream()).toList(),
-                Stream.concat(raw.stream(), others.raw.stream()).toList(),
-                Stream.concat(files.stream(), others.files.stream()).toList(),
-                scheme == null ? others.scheme : scheme,
-                sources.isEmpty() ? others.sources : sources,
-                List.of());
     }
 
     /** One case for each method, since several routes may share the methods between them. */
@@ -131,17 +101,5 @@ public record RouteConditions(
                         && one.items() == other.items()
                         && (other.ignoreCase() || !one.ignoreCase())
                         && other.values().containsAll(one.values()));
-    }
-
-    private static boolean exclude(List<ValueMatch> some, List<ValueMatch> others) {
-        return some.stream()
-                .anyMatch(one ->
-                        others.stream().anyMatch(other -> one.name().equals(other.name()) && !shareAValue(one, other)));
-    }
-
-    private static boolean shareAValue(ValueMatch one, ValueMatch other) {
-        return implies(one, other)
-                || implies(other, one)
-                || (!one.items() && !other.items() && !Collections.disjoint(one.values(), other.values()));
     }
 }

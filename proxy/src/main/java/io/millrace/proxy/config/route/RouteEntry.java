@@ -16,16 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param route the index of the route in its listener
  * @param host empty for any
  * @param path {@code =/x}, a prefix without its last slash, or the text of the expression
- * @param examples paths that it matches
  */
 @NullMarked
 record RouteEntry(
-        int route,
-        String host,
-        String path,
-        @Nullable Pattern regex,
-        RouteConditions conditions,
-        List<String> examples) {
+        int route, String host, String path, @Nullable Pattern regex, RouteConditions conditions) {
 
     private static final java.util.regex.Pattern ESCAPE = java.util.regex.Pattern.compile("%[0-9A-Fa-f]{2}");
 
@@ -36,16 +30,11 @@ record RouteEntry(
         for (String host : match.hosts().isEmpty() ? List.of("") : match.hosts()) {
             for (String written : anyPath ? List.of("/") : match.paths()) {
                 String path = match.pathForm() == PathForm.RAW || !written.contains("%") ? written : normal(written);
-                if (path.startsWith("=")) {
-                    entries.add(new RouteEntry(route, host, path, null, conditions, List.of(path.substring(1))));
-                } else {
-                    String prefix = withoutLastSlash(path);
-                    entries.add(new RouteEntry(route, host, prefix, null, conditions, List.of(path, prefix + "/x")));
-                }
+                entries.add(new RouteEntry(
+                        route, host, path.startsWith("=") ? path : withoutLastSlash(path), null, conditions));
             }
             for (Pattern regex : match.pathRegexes()) {
-                entries.add(
-                        new RouteEntry(route, host, regex.pattern(), regex, conditions, PathRegexes.examples(regex)));
+                entries.add(new RouteEntry(route, host, regex.pattern(), regex, conditions));
             }
         }
         return List.copyOf(entries);
@@ -72,17 +61,7 @@ record RouteEntry(
         if (regex != null) {
             return regex.matcher(requested).find();
         }
-        return isExact() ? examples.contains(requested) : isBelow(requested, path);
-    }
-
-    /** False only if no path matches both. */
-    boolean mayOverlap(RouteEntry other) {
-        return regex != null
-                || other.regex != null
-                || isExact()
-                || other.isExact()
-                || isBelow(path, other.path)
-                || isBelow(other.path, path);
+        return isExact() ? path.substring(1).equals(requested) : isBelow(requested, path);
     }
 
     private static boolean isBelow(String path, String prefix) {

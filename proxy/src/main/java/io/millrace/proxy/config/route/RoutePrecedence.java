@@ -20,12 +20,10 @@ final class RoutePrecedence {
 
     private final Map<String, List<RouteEntry>> byPath = new HashMap<>();
     private final List<RouteEntry> regexes = new ArrayList<>();
-    private final List<RouteEntry> all;
     private final ComparisonBudget budget;
 
     /** The entries come in file order. */
     RoutePrecedence(List<RouteEntry> entries, List<RouteConfig> routes, ComparisonBudget budget) {
-        this.all = entries;
         this.budget = budget;
         Map<String, Integer> unconditional = new HashMap<>();
         for (RouteEntry entry : entries) {
@@ -47,27 +45,6 @@ final class RoutePrecedence {
         regexes.sort(Comparator.<RouteEntry>comparingInt(
                         entry -> Math.min(entry.route(), unconditional.getOrDefault(entry.path(), entry.route())))
                 .thenComparing(samePath));
-    }
-
-    List<RouteEntry> all() {
-        return all;
-    }
-
-    List<RouteEntry> regexes() {
-        return regexes;
-    }
-
-    /** The first entry that accepts every request with this path and these conditions. */
-    @Nullable
-    RouteEntry first(String path, RouteConditions conditions) {
-        RouteEntry found = first(byPath.getOrDefault("=" + path, List.of()), List.of(path), conditions);
-        if (found == null) {
-            found = first(regexes, List.of(path), conditions);
-        }
-        for (int end = path.length(); found == null && end >= 0; end = path.lastIndexOf('/', end - 1)) {
-            found = first(byPath.getOrDefault(path.substring(0, end), List.of()), List.of(path), conditions);
-        }
-        return found;
     }
 
     /** An entry of another route that takes all requests of {@code entry} with these conditions, if there is one. */

@@ -1,2 +1,2 @@
-/** Finds routes that are shadowed or that bypass a guard. Entry type: {@code RouteWarnings}. Pure. */
+/** Finds routes that can never match. Entry type: {@code RouteWarnings}. Pure. */
 package io.millrace.proxy.config.route;

@@ -43,7 +43,6 @@ final class MatchChecks {
                 checkUnique(MatchSpec.build(match, PathForm.NORMALIZED), route.spot(), first, reading);
             }
         }
-        WildcardPaths.warn(routes, order == RouteOrder.FILE, reading);
     }
 
     private static void checkIgnoreCase(Values match, Reading reading) {

@@ -67,7 +67,8 @@ public final class MatchSpec {
             "path",
             oneOrMore("paths", Scalars.text(PATH_EXPECTED, MAX_PATH_LENGTH, PATH_FORM, MatchSpec::path), MAX_ITEMS),
             "any",
-            "Path prefix (/x or /x/*, which match /x and paths below it) or exact path (=/x)");
+            "Path prefix (/x or /x/*, which match /x and paths below it) or exact path (=/x). On a protected"
+                    + " route, * stands for any text");
     static final Key<List<Located<Pattern>>> PATH_REGEX = Key.optional(
             "path-regex",
             oneOrMore("expressions", RegexType.of("a regular expression such as ^/v[0-9]+/"), MAX_REGEXES),

@@ -2,28 +2,20 @@ package io.millrace.proxy.config.spec;
 
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.MatchConfig;
-import io.millrace.proxy.config.policy.PathForm;
-import io.millrace.proxy.config.schema.Located;
-import io.millrace.proxy.config.schema.Reading;
-import io.millrace.proxy.config.schema.Refused;
-import io.millrace.proxy.config.schema.Spot;
-import io.millrace.proxy.config.schema.Values;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a route path that ends in {@code /*} or {@code /**} as the prefix before it.
  *
- * <p>If the listener already has that prefix for the same host, the asterisk stays a literal character, because two
- * routes in the default order cannot match the same requests.
+ * <p>If the listener already has that prefix for the same host, the asterisk stays, because two routes in the
+ * default order cannot have the same match.
  */
 @NullMarked
 final class WildcardPaths {
@@ -45,8 +37,8 @@ final class WildcardPaths {
         return List.copyOf(result);
     }
 
-    private static boolean hasAsterisk(@Nullable String path) {
-        return path != null && path.contains("*");
+    private static boolean hasAsterisk(String path) {
+        return path.contains("*");
     }
 
     static MatchConfig resolveAll(MatchConfig match) {
@@ -79,42 +71,5 @@ final class WildcardPaths {
         return MatchChecks.places(match).stream()
                 .map(place -> MatchChecks.identity(place, match))
                 .toList();
-    }
-
-    /** Warns of each prefix in the routes of one listener that keeps an asterisk as a literal character. */
-    static void warn(List<Located<Values>> routes, boolean fileOrder, Reading reading) {
-        if (routes.stream()
-                .map(route -> route.value().of(RouteSpec.MATCH))
-                .filter(Objects::nonNull)
-                .flatMap(match -> match.items(MatchSpec.PATH).stream())
-                .noneMatch(path -> hasAsterisk(path.value()))) {
-            return;
-        }
-        List<Values> readable = routes.stream()
-                .map(route -> route.value().of(RouteSpec.MATCH))
-                .filter(MatchSpec::isReadable)
-                .toList();
-        List<MatchConfig> resolved = resolveMatches(
-                readable.stream()
-                        .map(match -> MatchSpec.build(match, PathForm.NORMALIZED))
-                        .toList(),
-                fileOrder);
-        for (int route = 0; route < resolved.size(); route++) {
-            List<Located<String>> written = readable.get(route).items(MatchSpec.PATH);
-            for (int i = 0; i < written.size(); i++) {
-                warn(resolved.get(route).paths().get(i), written.get(i).spot(), reading);
-            }
-        }
-    }
-
-    private static void warn(String path, Spot spot, Reading reading) {
-        if (path.startsWith("=") || !path.contains("*")) {
-            return;
-        }
-        Matcher wildcard = WILDCARD.matcher(path);
-        String reason = wildcard.matches()
-                ? "another route already has the prefix " + wildcard.group(1) + "; remove one of the two"
-                : "only a final /* is a wildcard";
-        reading.warn(spot, "* in " + Refused.quoted(path) + " matches only a literal asterisk: " + reason);
     }
 }

@@ -44,6 +44,11 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
         }
 
         @Override
+        public boolean decidesByPath() {
+            return true;
+        }
+
+        @Override
         public boolean withholds(String header) {
             return mayEditAnyHeader || editedHeaders.stream().anyMatch(header::equalsIgnoreCase);
         }

@@ -143,8 +143,7 @@ final class RouteForecast {
             this.table = RouteTables.of(listener, FilePresence.BLOCKING, route -> route, this::condition);
         }
 
-        private @Nullable Predicate<RouteRequest> condition(RouteConfig route) {
-            MatchConfig match = route.match();
+        private @Nullable Predicate<RouteRequest> condition(RouteConfig route, MatchConfig match) {
             Predicate<RouteRequest> known =
                     RequestConditions.of(match.ofRequestLine(), listener.routeOrder(), FilePresence.BLOCKING);
             if (!match.needsMoreThanRequestLine()) {

@@ -36,6 +36,7 @@ import io.millrace.proxy.traffic.policy.SubrequestResponse;
 import io.millrace.proxy.traffic.route.OtherReadings;
 import io.millrace.proxy.traffic.route.OwnPath;
 import io.millrace.proxy.traffic.route.Preflight;
+import io.millrace.proxy.traffic.route.Route;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.EntityTags;
@@ -178,10 +179,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         boolean erased = logins.eraseBeforeRouting(requestHead);
         RouteRequest routed = http.routeRequest()
                 .set(requestHead, client, trusted ? current.forwarded().trusted() : null);
-        RoutePlan route = Preflight.route(current.routes(), routed, RoutePlan::preflightRule);
-        OtherReadings<RoutePlan> readings = current.routes().otherReadingsOrNull(routed);
+        Route<RoutePlan> matched = current.routes().route(routed);
+        RoutePlan route = Preflight.route(current.routes(), routed, matched, RoutePlan::preflightRule);
+        OtherReadings<RoutePlan> readings = current.routes().otherReadingsOrNull(routed, matched);
         if (readings != null && !readings.refused()) {
-            route = route.withRateLimitsOf(readings.targets());
+            route = route.with(readings);
         }
         if (route != null) {
             logins.eraseAfterRouting(requestHead, route);

@@ -1,10 +1,13 @@
 package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.config.Priority;
+import io.millrace.proxy.config.policy.PolicyKey;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,7 @@ public final class PlanBuilder {
     private final List<RequestEdit> requestEdits = new ArrayList<>();
     private final List<ResponseFilter> responseFilters = new ArrayList<>();
     private final List<RequestBodyStage.Factory> bodyStages = new ArrayList<>();
+    private final Map<RequestFilter, PolicyKey<?, ?>> guardTypes = new HashMap<>();
     private int rateLimitsEnd = -1;
     private boolean keepsBackendHead;
     private @Nullable Action action;
@@ -94,6 +98,13 @@ public final class PlanBuilder {
         responseFilters.addAll(shared.responseFilters);
     }
 
+    /** Notes the filters that {@code compile} appends as guards of this type, which other routes may have to run. */
+    public void addGuards(PolicyKey<?, ?> type, Runnable compile) {
+        int before = requestFilters.size();
+        compile.run();
+        requestFilters.subList(before, requestFilters.size()).forEach(filter -> guardTypes.put(filter, type));
+    }
+
     /** Marks the place for the rate limits of other routes. The first call counts. */
     public void endRateLimits() {
         if (rateLimitsEnd < 0) {
@@ -116,7 +127,14 @@ public final class PlanBuilder {
             requestEdits.add(0, RequestEdit.KEEP_BACKEND_HEAD);
         }
         RoutePlan plan = new RoutePlan(
-                label, tally, requestFilters, rateLimitsEnd, action, forwarding(requestEdits), responseFilters);
+                label,
+                tally,
+                requestFilters,
+                rateLimitsEnd,
+                action,
+                forwarding(requestEdits),
+                responseFilters,
+                Map.copyOf(guardTypes));
         if (buffering != null) {
             buffering.latest().set(plan);
         }

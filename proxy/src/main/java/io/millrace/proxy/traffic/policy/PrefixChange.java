@@ -6,6 +6,7 @@ import io.millrace.proxy.traffic.wire.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -27,10 +28,12 @@ public final class PrefixChange implements PathChange {
 
     public PrefixChange(MatchConfig match, String replacement) {
         this.prefixes = match.paths().stream()
+                .flatMap(PrefixChange::andBeforeAsterisk)
                 .map(PrefixChange::segments)
                 .sorted(Comparator.comparingInt(segments -> -segments.length))
                 .toArray(byte[][][]::new);
         this.texts = match.pathPrefixes().stream()
+                .flatMap(PrefixChange::andBeforeAsterisk)
                 .map(text -> text.getBytes(StandardCharsets.US_ASCII))
                 .toArray(byte[][]::new);
         this.form = TargetConditions.view(match);
@@ -41,6 +44,11 @@ public final class PrefixChange implements PathChange {
     @Override
     public PathView form() {
         return form;
+    }
+
+    /** If an asterisk stands for any text, the prefix ends before it. */
+    private static Stream<String> andBeforeAsterisk(String path) {
+        return path.contains("*") ? Stream.of(path, path.substring(0, path.indexOf('*'))) : Stream.of(path);
     }
 
     private static byte[][] segments(String path) {

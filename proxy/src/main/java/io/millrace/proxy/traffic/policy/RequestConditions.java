@@ -39,14 +39,23 @@ public final class RequestConditions {
         List<Predicate<RouteRequest>> all =
                 new ArrayList<>(order == RouteOrder.FILE ? TargetConditions.of(match) : List.of());
         addOthers(match, files, all);
-        match.not().forEach(excluded -> all.add(whole(excluded, files).negate()));
         return all.isEmpty() ? null : allOf(all);
+    }
+
+    /** All conditions of a match, those on the host and path included. */
+    public static Predicate<RouteRequest> all(MatchConfig match, FilePresence files) {
+        List<Predicate<RouteRequest>> all = new ArrayList<>(TargetConditions.of(match));
+        if (!match.hosts().isEmpty()) {
+            all.add(0, RouteTable.hostIn(match.hosts()));
+        }
+        addOthers(match, files, all);
+        return allOf(all);
     }
 
     /** Whether a request meets any of these matches, which have no {@code not}. An ambiguous path does. */
     public static Predicate<Request> anyOf(List<MatchConfig> matches, FilePresence files) {
         List<Predicate<RouteRequest>> tests =
-                matches.stream().map(match -> whole(match, files)).toList();
+                matches.stream().map(match -> all(match, files)).toList();
         return request -> {
             RouteRequest routed = request.owner().routeRequest();
             for (int i = 0; i < tests.size(); i++) {
@@ -69,16 +78,6 @@ public final class RequestConditions {
             }
         }
         return false;
-    }
-
-    /** All conditions of a match, those on the host and path included. */
-    private static Predicate<RouteRequest> whole(MatchConfig match, FilePresence files) {
-        List<Predicate<RouteRequest>> all = new ArrayList<>(TargetConditions.of(match));
-        if (!match.hosts().isEmpty()) {
-            all.add(0, RouteTable.hostIn(match.hosts()));
-        }
-        addOthers(match, files, all);
-        return allOf(all);
     }
 
     private static void addOthers(MatchConfig match, FilePresence files, List<Predicate<RouteRequest>> all) {
@@ -111,6 +110,7 @@ public final class RequestConditions {
             BooleanSupplier file = files.of(match.file());
             all.add(0, request -> request.decideOnce(file));
         }
+        match.not().forEach(excluded -> all.add(all(excluded, files).negate()));
     }
 
     /** A missing query is empty, and an empty one is not present. */

@@ -1,10 +1,15 @@
 package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.config.policy.PolicyKey;
 import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.route.GuardDemand;
+import io.millrace.proxy.traffic.route.OtherGuard;
+import io.millrace.proxy.traffic.route.OtherReadings;
 import io.millrace.proxy.traffic.route.PreflightRule;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +29,7 @@ public final class RoutePlan {
     private final Forwarding forwarding;
     private final ResponseFilter[] responseFilters;
     private final boolean needsRecord;
+    private final Map<RequestFilter, PolicyKey<?, ?>> guardTypes;
 
     /** A plan without policies on the way to the backend. */
     public RoutePlan(
@@ -48,6 +54,20 @@ public final class RoutePlan {
             @Nullable Action action,
             Forwarding forwarding,
             List<ResponseFilter> responseFilters) {
+        this(label, tally, requestFilters, rateLimitsEnd, action, forwarding, responseFilters, Map.of());
+    }
+
+    /** {@code guardTypes} has the policy of each filter that is a guard. */
+    RoutePlan(
+            String label,
+            Tally tally,
+            List<RequestFilter> requestFilters,
+            int rateLimitsEnd,
+            @Nullable Action action,
+            Forwarding forwarding,
+            List<ResponseFilter> responseFilters,
+            Map<RequestFilter, PolicyKey<?, ?>> guardTypes) {
+        this.guardTypes = guardTypes;
         List<RequestFilter> steps = new ArrayList<>(requestFilters);
         if (action instanceof LocalAction local) {
             steps.add(local);
@@ -64,9 +84,44 @@ public final class RoutePlan {
                 || responseFilters.stream().anyMatch(ResponseFilter::needsRecord);
     }
 
-    /** A plan for one request that also counts against the rate limits of {@code others}, each limit once. */
-    public RoutePlan withRateLimitsOf(List<RoutePlan> others) {
+    /** A plan for one request that also passes the guards and counts against the limits of other routes, each once. */
+    public RoutePlan with(OtherReadings<RoutePlan> others) {
         List<RequestFilter> filters = new ArrayList<>(List.of(requestFilters));
+        addGuards(others.guards(), filters);
+        int end = addRateLimits(others.targets(), filters);
+        // A local action is among the filters already.
+        return new RoutePlan(label, tally, filters, end, proxyAction, forwarding, List.of(responseFilters));
+    }
+
+    /** They follow the route's own guards, except for those that need the user. */
+    private void addGuards(List<OtherGuard<RoutePlan>> guards, List<RequestFilter> filters) {
+        int at = rateLimitsEnd;
+        for (int i = at; i < requestFilters.length; i++) {
+            if (guardTypes.containsKey(requestFilters[i]) && !requestFilters[i].needsUser()) {
+                at = i + 1;
+            }
+        }
+        for (OtherGuard<RoutePlan> other : guards) {
+            GuardDemand demand = other.demand();
+            for (RequestFilter filter : other.target().requestFilters) {
+                PolicyKey<?, ?> type = other.target().guardTypes.get(filter);
+                boolean wanted = type == null
+                        ? demand.refuses() && filter instanceof LocalAction
+                        : demand.types().contains(type);
+                if (!wanted || filters.stream().anyMatch(own -> own.covers(filter))) {
+                    continue;
+                }
+                if (filters.stream().anyMatch(filter::covers)) {
+                    filters.replaceAll(own -> filter.covers(own) ? filter : own);
+                } else {
+                    filters.add(at++, filter);
+                }
+            }
+        }
+    }
+
+    /** Returns the new end of the rate limits. */
+    private int addRateLimits(List<RoutePlan> others, List<RequestFilter> filters) {
         int end = rateLimitsEnd;
         for (RoutePlan other : others) {
             for (RequestFilter filter : other.requestFilters) {
@@ -76,16 +131,16 @@ public final class RoutePlan {
                 if (filters.stream().anyMatch(filter::covers)) {
                     filters.replaceAll(own -> filter.covers(own) ? filter : own);
                 } else {
-                    int last = filters.size()
-                            - (int) filters.stream()
-                                    .filter(LocalAction.class::isInstance)
-                                    .count();
+                    int last = filters.size() - (hasLocalAction() ? 1 : 0);
                     filters.add(filter.needsUser() ? last : end++, filter);
                 }
             }
         }
-        // A local action is among the filters already.
-        return new RoutePlan(label, tally, filters, end, proxyAction, forwarding, List.of(responseFilters));
+        return end;
+    }
+
+    private boolean hasLocalAction() {
+        return requestFilters.length > 0 && requestFilters[requestFilters.length - 1] instanceof LocalAction;
     }
 
     /** Whether its requests need a log record even without an access log. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -17,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds requests that could get around a guarded route because a backend reads their host or path differently.
  *
- * <p>Immutable. A request with a regular host and a plain path costs one more pass over both and no allocation.
+ * <p>Threading: any thread. A request with a regular host and a plain path costs a lookup in the {@link GuardCover}.
  */
 @NullMarked
 final class Ambiguity<T> {
-    private final OtherReadings<T> refused = new OtherReadings<>(true, List.of());
+    private final OtherReadings<T> refused = OtherReadings.refusal();
 
     /** The routes with IPv6 hosts in one spelling. */
     private final Hosts<T> withoutAliases;
@@ -29,6 +30,7 @@ final class Ambiguity<T> {
     /** The same, but guarded ones also take each reading of their own path, and open ones none that they exclude. */
     private final Hosts<T> withAliases;
 
+    private final GuardCover<T> cover;
     private final RouteRules rules;
     private final PathView form;
     private final boolean hasHosts;
@@ -37,6 +39,7 @@ final class Ambiguity<T> {
     Ambiguity(List<Route<T>> routes, RouteRules rules, Hosts<T> asWritten) {
         this.rules = rules;
         this.form = rules.form();
+        this.cover = new GuardCover<>(rules);
         boolean anyIpv6 = routes.stream()
                 .anyMatch(route -> route.host() != null && route.host().startsWith("["));
         this.withoutAliases = !anyIpv6
@@ -69,6 +72,7 @@ final class Ambiguity<T> {
     Ambiguity(Ambiguity<T> before, List<Route<T>> removed, List<Route<T>> added) {
         rules = before.rules;
         form = before.form;
+        cover = new GuardCover<>(rules);
         hasHosts = before.hasHosts || !added.isEmpty();
         hasAliases = before.hasAliases;
         withoutAliases = new Hosts<>(before.withoutAliases, removed, added);
@@ -104,27 +108,64 @@ final class Ambiguity<T> {
                 route.guarded(),
                 route.checks(),
                 route.pageChecks(),
+                route.scope(),
                 route.target());
     }
 
-    /** False if {@link #of} is certainly null. */
-    boolean mayApplyTo(RequestHead request) {
-        return hasAliases
-                || !PathReadings.isPlain(request.bytes(), request.pathStart(), request.pathEnd())
-                || hasIrregularHost(request);
-    }
-
     /**
-     * Null if no reading leads to or from a guarded route.
+     * Null if no other route's guard covers the request, and no reading leads to or from a guarded route.
      *
      * @param chosen the route that the request matches as it is written
      */
     @Nullable
     OtherReadings<T> of(RouteRequest routed, @Nullable Route<T> chosen) {
         RequestHead request = routed.head();
-        if (hasIrregularHost(request) && request.bytes()[request.hostStart()] != '[') {
+        boolean irregularHost = hasIrregularHost(request);
+        if (irregularHost && request.bytes()[request.hostStart()] != '[') {
             return refused;
         }
+        List<GuardClaim<T>> claims = claims(routed, chosen);
+        boolean oneReading = !hasAliases && !irregularHost && routed.isPlain();
+        if (chosen == null || claims.isEmpty()) {
+            return oneReading ? null : ofReadings(routed, chosen);
+        }
+        OtherReadings<T> readings = oneReading ? null : ofReadings(routed, passing(chosen, claims));
+        if ((readings != null && readings.refused())
+                || claims.stream().anyMatch(claim -> claim.demand().ambiguous())) {
+            return refused;
+        }
+        List<T> targets = new ArrayList<>(readings == null ? List.of() : readings.targets());
+        claims.forEach(claim -> targets.remove(claim.guarded().target()));
+        return new OtherReadings<>(
+                false,
+                targets,
+                claims.stream()
+                        .map(claim -> new OtherGuard<>(claim.guarded().target(), claim.demand()))
+                        .distinct()
+                        .toList());
+    }
+
+    /** The claims on the request as it is written. */
+    private List<GuardClaim<T>> claims(RouteRequest routed, @Nullable Route<T> chosen) {
+        HostRoutes<T> routes = chosen == null ? null : routesOfHost(withoutAliases, routed.head());
+        return routes != null && routes.anyGuarded() && routed.lookAt(form)
+                ? cover.claims(routes, routed, chosen)
+                : List.of();
+    }
+
+    /** The route with all the checks that its request passes. */
+    private static <T> Route<T> passing(Route<T> chosen, List<GuardClaim<T>> claims) {
+        Set<Object> checks = new HashSet<>(chosen.checks());
+        Set<Object> pageChecks = new HashSet<>(chosen.pageChecks());
+        for (GuardClaim<T> claim : claims) {
+            checks.addAll(claim.guarded().checks());
+            pageChecks.addAll(claim.guarded().pageChecks());
+        }
+        return chosen.withChecks(checks, pageChecks);
+    }
+
+    private @Nullable OtherReadings<T> ofReadings(RouteRequest routed, @Nullable Route<T> chosen) {
+        RequestHead request = routed.head();
         HostRoutes<T> routes = routesOfHost(withAliases, request);
         if (routes == null || !routes.anyGuarded()) {
             return null;
@@ -155,16 +196,18 @@ final class Ambiguity<T> {
             }
             targets.add(other.target());
         }
-        return new OtherReadings<>(false, List.copyOf(targets));
+        return new OtherReadings<>(false, List.copyOf(targets), List.of());
     }
 
     /** Whether the file's path, under a reading of the request's, belongs to a route with a check that the chosen one lacks. */
-    boolean isGuarded(OwnPath file, RouteRequest routed, @Nullable Route<T> chosen) {
+    boolean isGuarded(OwnPath file, RouteRequest routed, @Nullable Route<T> matched) {
         RequestHead request = routed.head();
         HostRoutes<T> routes = routesOfHost(withAliases, request);
         if (routes == null || !routes.anyGuarded()) {
             return false;
         }
+        List<GuardClaim<T>> claims = claims(routed, matched);
+        Route<T> chosen = matched == null || claims.isEmpty() ? matched : passing(matched, claims);
         int start = request.pathStart();
         String path = new String(request.bytes(), start, request.pathEnd() - start, ISO_8859_1);
         if (file.kind() == OwnPath.Kind.TARGET) {
@@ -227,6 +270,7 @@ final class Ambiguity<T> {
             if (conflict(chosen, other)) {
                 found.add(other);
             }
+            addClaims(routes, request, chosen, other, found);
             // RFC 3986 makes /%61 and /a the same path. The undecoded one counts only if it is the guarded one.
             Route<T> undecoded = decoded.equals(reading) ? null : match(routes, reading, request);
             if (undecoded != null && undecoded.guarded() && conflict(chosen, undecoded)) {
@@ -236,18 +280,34 @@ final class Ambiguity<T> {
         return found;
     }
 
+    /** Adds the guards that cover the reading which the request looks at, and which {@code other} matches. */
+    private void addClaims(
+            HostRoutes<T> routes,
+            RouteRequest request,
+            @Nullable Route<T> chosen,
+            @Nullable Route<T> other,
+            List<@Nullable Route<T>> found) {
+        if (chosen == null || chosen.scope() == null || other == null) {
+            return;
+        }
+        // A route with other backends says nothing about what the chosen one's do with this reading.
+        boolean decides = request.ownPath() != null
+                || other.scope() == chosen.scope()
+                || other.scope().sharesBackends(chosen.scope());
+        List<GuardClaim<T>> claims = cover.claims(routes, request, decides ? other : chosen);
+        for (int i = 0; i < claims.size(); i++) {
+            if (conflict(chosen, claims.get(i).guarded())) {
+                found.add(claims.get(i).guarded());
+            }
+        }
+    }
+
     private boolean hasIrregularHost(RequestHead request) {
         return hasHosts && !HostSpelling.isRegular(request.bytes(), request.hostStart(), request.hostEnd());
     }
 
     private @Nullable Route<T> match(HostRoutes<T> routes, String reading, RouteRequest request) {
-        // Decoded routes know no escapes. Those that a backend may keep are left to the readings. A line feed
-        // stays escaped, because it changes what a dot and $ match in an expression.
-        String path = form == PathView.DECODED
-                ? PathReadings.decode(
-                        reading, octet -> octet != '/' && octet != '\n' && !NormalPath.isUnreserved(octet))
-                : reading;
-        request.lookAt(path.getBytes(ISO_8859_1), 0, path.length());
+        request.lookAtReading(reading, form);
         return routes.match(request);
     }
 

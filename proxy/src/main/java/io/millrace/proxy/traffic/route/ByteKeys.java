@@ -79,6 +79,11 @@ final class ByteKeys<V> {
         return build(entries, SAME, false);
     }
 
+    /** The same without regard to the case of ASCII letters. The keys are in lower case. */
+    static <V> ByteKeys<V> forwardIgnoringCase(Map<String, V> entries) {
+        return build(entries, LOWER, false);
+    }
+
     /** Keys that are hashed from the last byte to the first, without regard to the case of ASCII letters. */
     static <V> ByteKeys<V> backwardIgnoringCase(Map<String, V> entries) {
         return build(entries, LOWER, true);

@@ -36,11 +36,11 @@ record Candidates<T>(List<Route<T>> conditional, @Nullable Route<T> otherwise) {
                 return candidates.conditional.get(i);
             }
         }
-        return candidates.otherwise == null ? fallback : candidates.otherwise;
+        return candidates.otherwise == null || request.skips(candidates.otherwise) ? fallback : candidates.otherwise;
     }
 
     static boolean accepts(Route<?> route, RouteRequest request) {
         Predicate<RouteRequest> condition = route.condition();
-        return condition == null || condition.test(request);
+        return !request.skips(route) && (condition == null || condition.test(request));
     }
 }

@@ -71,7 +71,7 @@ final class Hosts<T> {
         HostRoutes<T> found = find(name.getBytes(StandardCharsets.ISO_8859_1), 0, name.length());
         return found == lessSpecific(name, suffixes)
                 ? new ArrayList<>()
-                : new ArrayList<>(((OrderedRoutes<T>) found.group()).routes());
+                : new ArrayList<>(found.group().inOrder());
     }
 
     /** Whether {@code host} is written as {@link Route} describes it. */
@@ -142,13 +142,13 @@ final class Hosts<T> {
 
     private HostRoutes<T> chain(List<Route<T>> routes, HostRoutes<T> lessSpecific) {
         if (rules.fileOrder()) {
-            return new HostRoutes<>(new OrderedRoutes<>(routes), lessSpecific);
+            return new HostRoutes<>(new OrderedRoutes<>(routes, rules), lessSpecific);
         }
         TreeMap<Integer, List<Route<T>>> byRank =
                 routes.stream().collect(Collectors.groupingBy(Route::rank, TreeMap::new, Collectors.toList()));
         HostRoutes<T> chain = lessSpecific;
         for (List<Route<T>> ofRank : byRank.descendingMap().values()) {
-            chain = new HostRoutes<>(new Paths<>(ofRank, rules.form()), chain);
+            chain = new HostRoutes<>(new Paths<>(ofRank, rules), chain);
         }
         return chain;
     }

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 final class OrderedRoutes<T> implements RouteGroup<T> {
     private final List<Route<T>> routes;
     private final boolean anyGuarded;
+    private final @Nullable GuardIndex<T> guards;
 
-    OrderedRoutes(List<Route<T>> routes) {
+    OrderedRoutes(List<Route<T>> routes, RouteRules rules) {
         if (routes.size() == 1) {
             this.routes = List.of(routes.get(0));
             this.anyGuarded = routes.get(0).guarded();
@@ -20,9 +21,16 @@ final class OrderedRoutes<T> implements RouteGroup<T> {
                     routes.stream().sorted(Comparator.comparingInt(Route::rank)).toList();
             this.anyGuarded = routes.stream().anyMatch(Route::guarded);
         }
+        this.guards = GuardIndex.of(this.routes, rules);
     }
 
-    List<Route<T>> routes() {
+    @Override
+    public @Nullable GuardIndex<T> guards() {
+        return guards;
+    }
+
+    @Override
+    public List<Route<T>> inOrder() {
         return routes;
     }
 

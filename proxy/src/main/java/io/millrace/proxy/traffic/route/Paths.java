@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The index from a path to the target of the most specific route among those of one host pattern and rank: the exact one, else the
@@ -26,8 +27,10 @@ final class Paths<T> implements RouteGroup<T> {
     private final boolean anyGuarded;
     private final int rank;
     private final List<Route<T>> routes;
+    private final GuardIndex<T> guards;
 
-    Paths(List<Route<T>> routes, PathView form) {
+    Paths(List<Route<T>> routes, RouteRules rules) {
+        PathView form = rules.form();
         this.routes = routes;
         this.rank = routes.get(0).rank();
         Map<String, List<Route<T>>> byPath = new HashMap<>();
@@ -47,6 +50,19 @@ final class Paths<T> implements RouteGroup<T> {
         this.known = ByteKeys.forward(targets);
         this.regexes = RegexRoutes.of(routes);
         this.anyGuarded = routes.stream().anyMatch(Route::guarded);
+        this.guards = GuardIndex.of(routes, rules);
+    }
+
+    @Override
+    public GuardIndex<T> guards() {
+        return guards;
+    }
+
+    @Override
+    public List<Route<T>> inOrder() {
+        return regexes == null
+                ? routes
+                : Stream.concat(regexes.routes().stream(), routes.stream()).toList();
     }
 
     boolean isMadeOf(List<Route<T>> others) {

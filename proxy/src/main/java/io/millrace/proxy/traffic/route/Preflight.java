@@ -48,10 +48,15 @@ public final class Preflight {
     /**
      * Like {@link RouteTable#match}, but a preflight goes to a route that may take its request and permits it, unless a
      * route for OPTIONS takes it. A route without a rule never gets a request that it does not match.
+     *
+     * @param matched the request's {@link RouteTable#route}
      */
     public static <T> @Nullable T route(
-            RouteTable<T> routes, RouteRequest request, Function<T, @Nullable PreflightRule> rules) {
-        T own = routes.match(request);
+            RouteTable<T> routes,
+            RouteRequest request,
+            @Nullable Route<T> matched,
+            Function<T, @Nullable PreflightRule> rules) {
+        T own = matched == null ? null : matched.target();
         RequestHead head = request.head();
         // A route is for OPTIONS if it does not take a method that no route lists.
         if (!is(head)

@@ -21,6 +21,7 @@ import java.util.function.Predicate;
  * @param guarded whether the route is protected, so that no other spelling of a path may lead around it
  * @param checks what can deny a request on this route. Equal ones deny the same requests
  * @param pageChecks those that also hold for a file of this route that another one serves as an index or fallback
+ * @param scope what its guards cover, and what it is exempt from; {@code null} if all routes of its table have none
  * @param target what a match answers, not {@code null}
  */
 public record Route<T>(
@@ -33,17 +34,43 @@ public record Route<T>(
         boolean guarded,
         Set<?> checks,
         Set<?> pageChecks,
+        RouteScope scope,
         T target) {
 
     public Route(String host, String path, T target) {
-        this(host, path, null, null, null, 0, false, Set.of(), Set.of(), target);
+        this(host, path, null, null, null, 0, false, Set.of(), Set.of(), null, target);
     }
 
     public Route<T> withRank(int next) {
         return next == rank
                 ? this
                 : new Route<>(
-                        host, path, pathRegex, condition, aliasCondition, next, guarded, checks, pageChecks, target);
+                        host,
+                        path,
+                        pathRegex,
+                        condition,
+                        aliasCondition,
+                        next,
+                        guarded,
+                        checks,
+                        pageChecks,
+                        scope,
+                        target);
+    }
+
+    Route<T> withChecks(Set<?> others, Set<?> otherPageChecks) {
+        return new Route<>(
+                host,
+                path,
+                pathRegex,
+                condition,
+                aliasCondition,
+                rank,
+                guarded,
+                others,
+                otherPageChecks,
+                scope,
+                target);
     }
 
     public Route {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.route;
 
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -12,4 +13,10 @@ interface RouteGroup<T> {
     Route<T> match(RouteRequest request, @Nullable Route<T> best);
 
     boolean anyGuarded();
+
+    @Nullable
+    GuardIndex<T> guards();
+
+    /** Of two routes with equal {@link Precedence}, the one that comes first here is tried first. */
+    List<Route<T>> inOrder();
 }

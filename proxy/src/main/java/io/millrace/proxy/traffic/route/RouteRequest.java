@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.re2j.Pattern;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -22,8 +23,8 @@ public class RouteRequest {
     private static final byte[] ROOT = {'/'};
 
     private @Nullable RequestHead head;
-    private int sentStart;
-    private int sentEnd;
+    private boolean plain;
+    private boolean plainKnown;
     private byte[] path = ROOT;
     private int pathStart;
     private int pathEnd;
@@ -40,11 +41,17 @@ public class RouteRequest {
     @Nullable
     Preflight announced;
 
+    /** The routes that a lookup passes over; null for none. */
+    @Nullable
+    List<RouteScope> skipped;
+
     /** Holds the host, and the path as it was sent. */
     byte[] bytes = ROOT;
 
     int hostStart;
     int hostEnd;
+    int sentStart;
+    int sentEnd;
 
     /** Points this at a complete head, and returns it. */
     public final RouteRequest set(RequestHead request) {
@@ -67,6 +74,7 @@ public class RouteRequest {
         hostEnd = hostTo;
         sentStart = pathFrom;
         sentEnd = pathTo;
+        plainKnown = false;
         return this;
     }
 
@@ -97,18 +105,58 @@ public class RouteRequest {
     public final boolean lookAt(PathView form) {
         if (sentStart == sentEnd) {
             lookAt(ROOT, 0, ROOT.length);
-        } else if (bytes[sentStart] != '/' || form.isUnchanged(bytes, sentStart, sentEnd)) {
+        } else if (bytes[sentStart] != '/' || isPlain() || form.isUnchanged(bytes, sentStart, sentEnd)) {
             lookAt(bytes, sentStart, sentEnd);
         } else {
-            if (scratch.length < sentEnd - sentStart) {
-                scratch = new byte[Math.max(sentEnd - sentStart, 2 * scratch.length)];
-            }
-            lookAt(scratch, 0, form.write(bytes, sentStart, sentEnd, scratch));
+            lookAt(scratch(), 0, form.write(bytes, sentStart, sentEnd, scratch));
         }
         return pathEnd >= 0;
     }
 
-    final void lookAt(byte[] text, int start, int end) {
+    /** Whether the path that was sent has one reading only. */
+    final boolean isPlain() {
+        if (!plainKnown) {
+            plain = PathReadings.isPlain(bytes, sentStart, sentEnd);
+            plainKnown = true;
+        }
+        return plain;
+    }
+
+    /** A buffer with room for the path that was sent. {@link #lookAt(PathView)} uses it too. */
+    final byte[] scratch() {
+        if (scratch.length < sentEnd - sentStart) {
+            scratch = new byte[Math.max(sentEnd - sentStart, 2 * scratch.length)];
+        }
+        return scratch;
+    }
+
+    /** Looks at one of the {@link PathReadings}, as the routes of this form write it. */
+    final void lookAtReading(String reading, PathView form) {
+        // Decoded routes know no escapes. Those that a backend may keep are left to the readings. A line feed
+        // stays escaped, because it changes what a dot and $ match in an expression.
+        String text = form == PathView.DECODED
+                ? PathReadings.decode(
+                        reading, octet -> octet != '/' && octet != '\n' && !NormalPath.isUnreserved(octet))
+                : reading;
+        lookAt(text.getBytes(ISO_8859_1), 0, text.length());
+    }
+
+    final boolean skips(Route<?> route) {
+        return skipped != null && skipped.contains(route.scope());
+    }
+
+    final boolean pathStartsWith(String text) {
+        int same = 0;
+        while (same < text.length()
+                && pathStart + same < pathEnd
+                && path[pathStart + same] == (byte) text.charAt(same)) {
+            same++;
+        }
+        return same == text.length();
+    }
+
+    /** Looks at another path than the one that was sent. */
+    public final void lookAt(byte[] text, int start, int end) {
         path = text;
         pathStart = start;
         pathEnd = end;

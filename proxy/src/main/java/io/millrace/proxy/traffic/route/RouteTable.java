@@ -37,7 +37,7 @@ public final class RouteTable<T> {
     private final Hosts<T> hosts;
     private final PathView form;
     private final boolean upperCaseMethods;
-    private final OtherReadings<T> refused = new OtherReadings<>(true, List.of());
+    private final OtherReadings<T> refused = OtherReadings.refusal();
 
     /** Null when no route is guarded. */
     private final Ambiguity<T> ambiguity;
@@ -98,14 +98,26 @@ public final class RouteTable<T> {
     }
 
     /**
-     * Null unless a backend could read the host or path of a request as that of another route, with either route guarded.
-     * A path that cannot be decoded and an ambiguous method are refused too.
+     * Null unless the guard of another route covers the request, or a backend could read its host or path as that of
+     * another route, with either route guarded. A path that cannot be decoded, one that climbs out of its pool's routes
+     * and an ambiguous method are refused too.
+     *
+     * @param chosen the request's {@link #route}
      */
-    public OtherReadings<T> otherReadingsOrNull(RouteRequest request) {
-        if (isUndecodable(request) || hasAmbiguousMethod(request)) {
+    public OtherReadings<T> otherReadingsOrNull(RouteRequest request, Route<T> chosen) {
+        if (isUndecodable(request) || hasAmbiguousMethod(request) || leavesPool(request, chosen)) {
             return refused;
         }
-        return ambiguity != null && ambiguity.mayApplyTo(request.head()) ? ambiguity.of(request, route(request)) : null;
+        return ambiguity == null ? null : ambiguity.of(request, chosen);
+    }
+
+    /** Whether the path has {@code ..} in some reading, and not all readings lead to the pools of the chosen route. */
+    public boolean leavesPool(RouteRequest request, Route<T> chosen) {
+        return chosen != null
+                && !request.isPlain()
+                && ClimbingPaths.climbs(request)
+                && ClimbingPaths.leavesPool(
+                        hosts.find(request.bytes, request.hostStart, request.hostEnd), request, chosen, form);
     }
 
     /** Whether the file's path belongs to a route with a check that the request's own route lacks. */
@@ -138,7 +150,8 @@ public final class RouteTable<T> {
         return request -> hosts.find(request.bytes, request.hostStart, request.hostEnd) != null;
     }
 
-    private Route<T> route(RouteRequest request) {
+    /** The route that has the target of {@link #match}. */
+    public Route<T> route(RouteRequest request) {
         HostRoutes<T> routes = hosts.find(request.bytes, request.hostStart, request.hostEnd);
         return routes != null && request.lookAt(form) ? routes.match(request) : null;
     }

@@ -11,13 +11,10 @@ import io.millrace.proxy.testing.RequestHeads;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.route.RouteRequest;
 import io.millrace.proxy.traffic.route.RouteTable;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,17 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Warnings of bypassed and unreachable routes. In the tables, a route is its match, then {@code >}, then its keys. */
+/** Warnings of unreachable routes. In the tables, a route is its match, then {@code >}, then its keys. */
 final class RouteWarningsTest {
-
-    private static final Pattern BYPASS =
-            Pattern.compile("such as \"(?:([A-Z]+) )?([^/]*)(/[^\"]*)\" bypasses .*: routes\\[([0-9]+)]");
 
     private static String file(String routes) {
         return Stream.of(routes.split(" & ", -1))
                 .map(route -> route.replace("DENY", "respond: { status: 403 }")
                         .replace("AUTH", "pool: p, auth: { forward: { pool: q } }")
-                        .replace("ALLOW", "access: { allow: 10.0.0.0/8 }")
                         .split(">", 2))
                 .map(parts -> "    - { match: { " + parts[0] + " }, " + parts[1] + " }\n")
                 .collect(Collectors.joining("", """
@@ -49,31 +42,15 @@ final class RouteWarningsTest {
     }
 
     @Test
-    void nameTheRequestTheOtherRouteAndTheRemedy() {
-        assertThat(Samples.warnings(file("path: /api/secret > DENY & host: b.test > pool: p")))
+    void nameTheOtherRouteAndWhyItWins() {
+        assertThat(Samples.warnings(file("path: /api/v2 > pool: q & path-regex: ^/api > pool: p")))
                 .containsExactly(
-                        "t.yaml:7:7: listeners.routes[0]: a request such as \"b.test/api/secret\" bypasses this"
-                                + " route's respond: routes[1] on line 8 takes it, because the most specific host wins, whatever"
-                                + " the path; protect that route too, or add a route for the requests that match both");
+                        "t.yaml:7:7: listeners.routes[0]: this route can never match: routes[1] on line 8 takes"
+                                + " its requests, because a path-regex wins over a path prefix");
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiterString = " : ", quoteCharacter = '`', textBlock = """
-            path: /admin > AUTH & host: b.test > pool: p                            : "b.test/admin" bypasses this route's auth
-            path: =/a > pool: p, ALLOW & host: '*.test' > split: [ { pool: p } ]    : "*.test/a" bypasses this route's access
-            host: '*.test', path: /a/b > DENY & host: b.c.test, path: /a > static: . : "b.c.test/a/b"
-            path: /login > pool: p, rate-limit: { rate: 1/s } & host: b > pool: p   : route's rate-limit
-            path: /a > pool: p, concurrency-limit: { max: 1 } & host: b > pool: p, rate-limit: { rate: 9/s }   : route's concurrency-limit
-            path: /a > DENY & host: b > pool: p & host: b, path: =/a > DENY         : "b/a/x"
-            path: /a > DENY & host: b > pool: p, access: { deny: 192.0.2.1 }        : "b/a"
-            path: /admin > AUTH & path-regex: '\\.(php|cgi)$' > pool: p              : "/admin/x.php"
-            path: /admin > AUTH & path-regex: '(?i)^/.+\\.png$' > pool: p            : wins over a path prefix
-            path-regex: '\\.php$' > pool: p & path-regex: '^/up/.*\\.php$' > DENY     : "/up/x.php"
-            path-regex: '(^|/)\\.git' > DENY & host: b, path: /app > pool: p         : "b/app/.git"
-            path-regex: '^/v[0-9]{2}/\\d+' > DENY & host: b > pool: p                : "b/v00/1"
-            method: DELETE > DENY & path: /api > pool: p                            : "DELETE /api"
-            headers: { User-Agent: { regex: bot } } > DENY & path: /api > pool: p   : the longest path wins
-            path: /a, query: { b: c } > pool: p & path: /a, method: PUT > AUTH      : it comes first
             path: / > pool: p & > pool: q                                           : routes[1]: this route can never match
             path: /a > pool: p & path: /%61 > pool: q                               : never match: routes[0] on line 7
             path-regex: ^/api > pool: p & path: /api/v2 > pool: q                   : never match
@@ -94,23 +71,7 @@ final class RouteWarningsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiterString = " : ", quoteCharacter = '`', textBlock = """
-            path: /admin > AUTH & > pool: p
-            path: /admin > AUTH & path: /admin/login > pool: p & path: /admin, method: OPTIONS > pool: p
-            path: /admin > AUTH & path-regex: '^/admin/.*\\.css$' > pool: p & path-regex: '^/v[0-9]+/' > pool: p
-            > DENY & host: a > pool: p & path: /b > pool: p & path-regex: '\\.png$' > pool: p & method: GET > pool: p
-            > AUTH & path-regex: '\\.pdf$' > pool: p & host: b > pool: p
-            path: /admin > AUTH & host: b > pool: q & host: c > static: .
-            path: /admin > DENY & host: b > redirect: { host: c } & host: d > respond: {}
-            path: /metrics > DENY & host: b > pool: p, ALLOW & host: c > AUTH
-            path: /a > DENY & host: b > pool: p & host: b, path: /a > DENY
-            path: /a > DENY & host: b > pool: p & host: b, path: /a > pool: p
-            path: /a > DENY & host: b, path: /ab > pool: p
-            host: a, path: /x > DENY & host: b > pool: p & > pool: p
-            host: '*.test', path: /x > DENY & host: test > pool: p
-            path: /a > pool: p, rate-limit: { rate: 1/s } & host: b > pool: p, rate-limit: { rate: 9/s }
-            method: POST > AUTH & path: /login > pool: p, auth: off & path: =/hook > pool: p
-            method: POST > DENY & path: /a, method: GET > pool: p
-            headers: { A: { present: false } } > DENY & path: /a, headers: { A: b } > pool: p
+            path: /admin > AUTH & host: b.test > pool: p & path-regex: '[.]pdf$' > pool: p & > pool: p
             path-regex: '^/index\\.php(/|$)' > pool: p & path-regex: '\\.php$' > DENY
             path-regex: '^/\\.well-known/' > pool: p & path-regex: '/\\.' > DENY & > pool: p
             path-regex: '\\.php$' > pool: p & path-regex: '/\\.ht' > DENY & > static: .
@@ -128,18 +89,19 @@ final class RouteWarningsTest {
     void examineThousandsOfHostsAndPaths() {
         String hosts = IntStream.range(0, 1000).mapToObj(i -> "h" + i).collect(Collectors.joining(", "));
         String paths = IntStream.range(0, 1000).mapToObj(i -> "/p" + i).collect(Collectors.joining(", "));
-        String routes = "host: [ %s ] > pool: q & host: own, path: [ %s ] > AUTH & path: /a > AUTH & host: z > pool: p";
+        String routes =
+                "host: [ %s ] > pool: q & host: own, path: [ %s ] > AUTH & path: /a > AUTH & path: /%%61 > pool: p";
 
         assertThat(Samples.warnings(file(routes.formatted(hosts, paths))))
                 .singleElement()
                 .asString()
-                .contains("\"z/a\"");
+                .contains("routes[3]: this route can never match");
     }
 
-    /** A route is reported as unreachable only if no request reaches it, and a reported request does go elsewhere. */
+    /** A route is reported as unreachable only if no request reaches it. */
     @Test
     void agreeWithTheRouteTable() {
-        List<String> seen = new ArrayList<>();
+        int warnings = 0;
         for (int seed = 0; seed < 150; seed++) {
             String file = file(randomRoutes(new Random(seed)));
             if (!(ConfigReader.read("t.yaml", file) instanceof ConfigReader.Valid valid)
@@ -149,25 +111,13 @@ final class RouteWarningsTest {
             ListenerConfig listener = valid.config().listeners().get(0);
             RouteTable<Integer> table = RouteTables.of(listener, FilePresence.BLOCKING, listener.routes()::indexOf);
             for (ConfigProblem warning : valid.warnings()) {
-                Matcher bypass = BYPASS.matcher(warning.message());
-                if (bypass.find()) {
-                    String request = (bypass.group(1) == null ? "PATCH" : bypass.group(1)) + " " + bypass.group(3);
-                    String host = bypass.group(2).isEmpty()
-                            ? "other"
-                            : bypass.group(2).replace("*", "other");
-                    assertThat(table.match(new RouteRequest().set(RequestHeads.of(request, host))))
-                            .as("seed %d: %s%n%s", seed, warning, file)
-                            .isEqualTo(Integer.valueOf(bypass.group(4)));
-                    seen.add("bypass");
-                } else {
-                    assertThat(reached(table))
-                            .as("seed %d: %s%n%s", seed, warning, file)
-                            .doesNotContain(warning.line() - 7);
-                    seen.add("unreachable");
-                }
+                assertThat(reached(table))
+                        .as("seed %d: %s%n%s", seed, warning, file)
+                        .doesNotContain(warning.line() - 7);
+                warnings++;
             }
         }
-        assertThat(seen).contains("bypass", "unreachable");
+        assertThat(warnings).isPositive();
     }
 
     private static String randomRoutes(Random random) {

@@ -84,19 +84,6 @@ final class MatchKeysTest {
     }
 
     @Test
-    void warnsOfARouteWithASchemeThatTakesTheRequestsOfAProtectedOne() {
-        String routes = "{ match: { path: /a }, respond: { status: 403 } }, { match: { scheme: https } > }";
-        String repeated = ", { match: { scheme: https, path: /a }, respond: { status: 403 } }";
-
-        assertThat(Samples.warnings(file("protocol: http", routes)))
-                .singleElement()
-                .asString()
-                .contains("https requests bypass this protected route: routes[1]");
-        assertThat(Samples.warnings(file("protocol: http", routes + repeated))).isEmpty();
-        assertThat(Samples.warnings(file("protocol: http, FILE", routes))).isEmpty();
-    }
-
-    @Test
     void doesNotCallARouteUnreachableThatAnotherFormReaches() {
         assertThat(Samples.warnings(file(
                         "protocol: http, path-form: raw", "{ match: { path: /a } > }, { match: { path: /%61 } > }")))

@@ -43,13 +43,10 @@ final class WildcardPathsTest {
 
     @ParameterizedTest
     @CsvSource({"/api", "/api/"})
-    void keepItLiteralAndWarnBesideThatPrefix(String prefix) {
+    void keepItBesideThatPrefix(String prefix) {
         String file = file("path: /api/*", "path: " + prefix);
 
         assertThat(routes(file)).extracting(RouteConfig::path).containsExactly("/api/*", prefix);
-        assertThat(Samples.warnings(file))
-                .containsExactly("t.yaml:7:26: listeners[0].routes[0].match.path: * in \"/api/*\" matches only a"
-                        + " literal asterisk: another route already has the prefix /api/; remove one of the two");
     }
 
     @Test
@@ -61,11 +58,11 @@ final class WildcardPathsTest {
 
     @ParameterizedTest
     @CsvSource({"/api*", "/*.php", "/a/*/b", "/api/.*"})
-    void warnOfOtherAsterisks(String path) {
+    void keepOtherAsterisks(String path) {
         String file = file("path: " + path);
 
         assertThat(routes(file)).extracting(RouteConfig::path).containsExactly(path);
-        assertThat(Samples.warnings(file)).singleElement().asString().endsWith("only a final /* is a wildcard");
+        assertThat(Samples.warnings(file)).isEmpty();
     }
 
     @Test

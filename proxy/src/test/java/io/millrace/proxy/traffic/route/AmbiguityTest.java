@@ -29,7 +29,8 @@ final class AmbiguityTest {
             guarded(null, "/a%40b", "escaped"),
             guarded(null, "/c:d", "unescaped"),
             guarded(null, "/caf%C3%A9", "accent"),
-            new Route<>(null, null, Pattern.compile("\\.php$"), null, null, 0, true, Set.of("php"), Set.of(), "php"),
+            new Route<>(
+                    null, null, Pattern.compile("\\.php$"), null, null, 0, true, Set.of("php"), Set.of(), null, "php"),
             guarded("inner.test", null, "inner"),
             guarded("127.0.0.1", null, "v4"),
             guarded("[::1]", null, "v6"),
@@ -37,16 +38,16 @@ final class AmbiguityTest {
             new Route<>(null, null, "rest")));
 
     private static Route<String> guarded(String host, String path, String target) {
-        return new Route<>(host, path, null, null, null, 0, true, Set.of(target), Set.of(), target);
+        return new Route<>(host, path, null, null, null, 0, true, Set.of(target), Set.of(), null, target);
     }
 
     private static Route<String> rateLimited(String path, String target) {
-        return new Route<>(null, path, null, null, null, 0, true, Set.of(), Set.of(), target);
+        return new Route<>(null, path, null, null, null, 0, true, Set.of(), Set.of(), null, target);
     }
 
     static String outcome(RouteTable<String> table, String host, String path) {
         RouteRequest request = new RouteRequest().set(RequestHeads.of("GET " + path, host));
-        OtherReadings<String> readings = table.otherReadingsOrNull(request);
+        OtherReadings<String> readings = table.otherReadingsOrNull(request, table.route(request));
         if (readings == null) {
             return table.match(request);
         }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Guarded routes in file order: other spellings, the files that a request leads to, and edits of the table. */
 final class FileOrderGuardsTest {
-    private static final RouteRules RULES = new RouteRules(true, PathView.NORMALIZED, false, false);
+    private static final RouteRules RULES = new RouteRules(true, PathView.NORMALIZED, false, false, false);
 
     /** Two routes, named first and rest. One of them has an access list. */
     private static RouteTable<String> table(String form, String match, String guarded) {
@@ -73,7 +73,9 @@ final class FileOrderGuardsTest {
     void refusesALowerCaseMethodIfARouteTestsTheMethod(String method, boolean refused) {
         RouteRequest request = new RouteRequest().set(RequestHeads.of(method + " /", "a"));
 
-        assertThat(table("raw", "method: PATCH", "first").otherReadingsOrNull(request) != null)
+        RouteTable<String> table = table("raw", "method: PATCH", "first");
+
+        assertThat(table.otherReadingsOrNull(request, table.route(request)) != null)
                 .isEqualTo(refused);
     }
 
@@ -138,7 +140,8 @@ final class FileOrderGuardsTest {
 
     @Test
     void onlyAnotherNameOfAFileNeedsMoreThanItsPageChecks() {
-        Route<String> owner = new Route<>(null, "/a", null, null, null, 0, true, Set.of("check"), Set.of(), "owner");
+        Route<String> owner =
+                new Route<>(null, "/a", null, null, null, 0, true, Set.of("check"), Set.of(), null, "owner");
         Route<String> open = new Route<>(null, null, "open");
 
         assertThat(OwnPath.Kind.values())
@@ -174,7 +177,7 @@ final class FileOrderGuardsTest {
         List<Route<String>> added = List.of(new Route<>("a", null, "added").withRank(1));
 
         assertThat(table.editedOrNull(List.of(), added, RULES).match(get("/a"))).isEqualTo("first");
-        assertThat(table.editedOrNull(List.of(), added, new RouteRules(true, PathView.RAW, false, false)))
+        assertThat(table.editedOrNull(List.of(), added, new RouteRules(true, PathView.RAW, false, false, false)))
                 .isNull();
     }
 
@@ -200,7 +203,7 @@ final class FileOrderGuardsTest {
     @ParameterizedTest
     @CsvSource({"path: /a, false, rest", "host-regex: ^a$, true, 400"})
     void anIrregularHostIsRefusedAfterAnEditOnlyIfHostsMatter(String match, boolean hosts, String outcome) {
-        RouteRules rules = new RouteRules(true, PathView.NORMALIZED, hosts, false);
+        RouteRules rules = new RouteRules(true, PathView.NORMALIZED, hosts, false, false);
         RouteTable<String> edited = table("normalized", match, "first").editedOrNull(List.of(), List.of(), rules);
 
         assertThat(AmbiguityTest.outcome(edited, "a..", "/")).isEqualTo(outcome);

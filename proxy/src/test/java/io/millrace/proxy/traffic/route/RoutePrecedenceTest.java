@@ -37,6 +37,7 @@ final class RoutePrecedenceTest {
                 false,
                 Set.of(),
                 Set.of(),
+                null,
                 target);
     }
 

@@ -283,7 +283,7 @@ class RouteTableTest {
 
     @Test
     void aDecodedTableDecodesItsOwnPaths() {
-        RouteRules rules = new RouteRules(false, PathView.DECODED, false, false);
+        RouteRules rules = new RouteRules(false, PathView.DECODED, false, false, false);
         RouteTable<String> table = new RouteTable<>(List.of(route(null, "=/a%40b", "t")), rules);
 
         assertThat(match(table, "h", "/a@b")).isEqualTo("t");

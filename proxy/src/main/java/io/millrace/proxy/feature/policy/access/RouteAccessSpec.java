@@ -17,8 +17,9 @@ public final class RouteAccessSpec extends PolicyType<Values, RouteAccessConfig>
     private static final Key<Values> KEY = Key.optional(
             "access",
             AccessSpec.SECTION,
-            "all clients",
-            "Allow and deny lists for the real client address; denied requests get 403 (http only)");
+            "none",
+            "Allow and deny lists for the real client address; denied requests get 403. off skips the list or the"
+                    + " refusing respond of an overlapping route (http only)");
 
     public RouteAccessSpec() {
         super(KEY, Phase.GUARD, Merge.ROUTE_ONLY);

@@ -70,6 +70,11 @@ sealed interface AuthConfig extends PolicyConfig {
         }
 
         @Override
+        public boolean decidesByPath() {
+            return true;
+        }
+
+        @Override
         public Object pageCheck(MatchConfig route) {
             // The same service has admitted the request to the page's usual address.
             return List.of(pool, path, host == null ? "" : host, headers, listenerEdits);

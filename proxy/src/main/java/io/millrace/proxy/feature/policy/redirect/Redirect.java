@@ -15,6 +15,7 @@ import io.millrace.proxy.traffic.policy.TargetConditions;
 import io.millrace.proxy.traffic.policy.Template;
 import io.millrace.proxy.traffic.policy.TextBuffer;
 import io.millrace.proxy.traffic.route.PathView;
+import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -33,9 +34,11 @@ final class Redirect implements LocalAction {
     private final @Nullable PrefixChange prefix;
     private final PathView form;
     private final PolicyCounter sent;
+    private final int writeStatus;
 
     Redirect(RedirectConfig config, MatchConfig matched, String listener, PolicyScope scope) {
         this.config = config;
+        this.writeStatus = config.writeStatus();
         ValueTemplate url = config.location();
         this.location =
                 url == null ? null : Template.ofUrl(config.regex() == null ? url : GroupLocation.marked(url), listener);
@@ -58,7 +61,8 @@ final class Redirect implements LocalAction {
     @Override
     public Decision apply(Request request) {
         request.record(sent);
-        return LocalResponse.status(config.status())
+        Method method = request.head().method();
+        return LocalResponse.status(method == Method.GET || method == Method.HEAD ? config.readStatus() : writeStatus)
                 .header("Location", url(request))
                 .build();
     }

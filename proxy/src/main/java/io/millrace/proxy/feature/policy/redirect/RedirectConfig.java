@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The action {@code redirect}. Either {@code location} is given, or the parts of the request's URL to replace.
  *
+ * @param status 0 for the default
  * @param host may end in a port
  * @param port 0 to derive it
  * @param regex whose groups {@code location} may use
@@ -26,6 +27,20 @@ record RedirectConfig(
         @Nullable Pattern regex)
         implements ActionConfig {
 
+    private static final Pattern SAME_TARGET =
+            Pattern.compile("(?:[^/?#]*:)?//[^/?#]*(?:%\\{target}|%\\{path}%\\{query_suffix})");
+
+    /** The status for GET and HEAD. */
+    int readStatus() {
+        return status == 0 ? 302 : status;
+    }
+
+    /** The status for other methods. After a 302, clients send a GET in place of a POST and lose its body. */
+    int writeStatus() {
+        boolean sameTarget = location == null ? prefix == null && path == null : SAME_TARGET.matches(location.text());
+        return status == 0 && sameTarget ? 307 : readStatus();
+    }
+
     @Override
     public String sample() {
         return "redirect: { scheme: https, host: other.invalid }";
@@ -33,7 +48,8 @@ record RedirectConfig(
 
     @Override
     public String describe() {
-        StringJoiner parts = new StringJoiner(", ", "redirect: " + status + " to ", "");
+        String forWrites = writeStatus() == readStatus() ? "" : " (" + writeStatus() + " unless GET or HEAD)";
+        StringJoiner parts = new StringJoiner(", ", "redirect: " + readStatus() + forWrites + " to ", "");
         if (location != null) {
             parts.add(location.text());
         }

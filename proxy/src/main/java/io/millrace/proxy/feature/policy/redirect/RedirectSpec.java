@@ -29,7 +29,11 @@ public final class RedirectSpec extends PolicyType<Values, RedirectConfig> {
     private static final List<String> STATUSES = List.of("301", "302", "303", "307", "308");
     private static final String STATUS_EXPECTED = "301, 302, 303, 307 or 308";
 
-    private static final Key<Integer> STATUS = Key.withDefault("status", status(), "302", "Status code");
+    private static final Key<Integer> STATUS = Key.optional(
+            "status",
+            status(),
+            "302, or 307",
+            "Status code. If the path and query stay, the default is 307 for methods other than GET and HEAD");
     private static final Key<Scheme> SCHEME =
             Key.optional("scheme", Scalars.oneOf(Scheme.class), "the request's", "Scheme of the new URL");
     private static final Key<ValueTemplate> HOST =
@@ -80,7 +84,7 @@ public final class RedirectSpec extends PolicyType<Values, RedirectConfig> {
     public RedirectConfig build(Values redirect) {
         Scheme scheme = redirect.of(SCHEME);
         return new RedirectConfig(
-                redirect.of(STATUS),
+                Objects.requireNonNullElse(redirect.of(STATUS), 0),
                 scheme == null ? null : scheme.word(),
                 redirect.of(HOST),
                 Objects.requireNonNullElse(redirect.of(PORT), 0),

@@ -112,7 +112,7 @@ class AnnotationsIT extends IngressFixture {
                   / -> 200, <Location: /inner
                 rewrite-target=/$2?$args; x-forwarded-prefix=/$1 @ ImplementationSpecific /(t.+)/app/(.*) echo
                   /t1/app/x?q X-Forwarded-Prefix: /mine -> echo /x?q, >X-Forwarded-Prefix: /t1, !mine
-                  //b.test/../t1/app/x -> echo /x, !b.test
+                  //b.test/../t1/app/x -> 400
                 rewrite-target=/bucket$uri$is_args$args
                   /a%20b?q -> echo /bucket/a%20b?q
                 rewrite-target=/run.php$request_uri?; modsecurity-snippet=SecRuleEngine Off

@@ -54,7 +54,7 @@ final class StaticNamesIT {
                         routes:
                           - { match: { path: /in/login }, static: &files { root: "%s", suffixes: [ "", .html, /index.html ] } }
                           - { match: { path: [ =/secret.html, =/a@b.html, /in ] }, static: *files, access: { allow: [ 192.0.2.1 ] } }
-                          - { match: { path-prefix: /staff/ }, respond: { status: 403 } }
+                          - { match: { path-prefix: /staff/i }, respond: { status: 403 } }
                           - { static: *files }
                     """.formatted(form, root))) {
                 for (String path : List.of("/secret", "/secret", "//secret", "/%73ecret", "/a%40b", "/staff")) {
