@@ -31,6 +31,11 @@ public final class Mapping {
         return items.size() == 1 ? items.iterator().next() : List.copyOf(items);
     }
 
+    /** The reverse of {@link #oneOrList}; nothing for null. */
+    static Stream<?> items(@Nullable Object value) {
+        return value instanceof List<?> list ? list.stream() : Stream.ofNullable(value);
+    }
+
     /** Sets a key; null removes it. */
     public Mapping put(String key, @Nullable Object value) {
         if (value == null) {
@@ -71,8 +76,7 @@ public final class Mapping {
 
     /** This mapping, and those in its list under a key, such as a listener and its routes. */
     public Stream<Mapping> withParts(String key) {
-        List<?> parts = entries.get(key) instanceof List<?> list ? list : List.of();
-        return Stream.concat(Stream.of(this), parts.stream().map(Mapping.class::cast));
+        return Stream.concat(Stream.of(this), items(get(key)).map(Mapping.class::cast));
     }
 
     public boolean has(String key) {

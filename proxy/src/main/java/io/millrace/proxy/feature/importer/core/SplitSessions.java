@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.importer.core;
 
 import io.millrace.proxy.config.foreign.Directive;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +79,7 @@ public final class SplitSessions {
 
     private static List<String> endpoints(Mapping pool) {
         return pool.withParts("zones")
-                .flatMap(part -> items(part.get("endpoints")))
+                .flatMap(part -> Mapping.items(part.get("endpoints")))
                 .map(endpoint -> String.valueOf(endpoint instanceof Mapping keys ? keys.get("address") : endpoint))
                 .toList();
     }
@@ -91,7 +89,7 @@ public final class SplitSessions {
         SortedSet<Integer> ports = listeners.stream()
                 .filter(listener ->
                         listener.withParts("routes").anyMatch(part -> pools.contains(String.valueOf(part.get("pool")))))
-                .flatMap(listener -> items(listener.get("bind")))
+                .flatMap(listener -> Mapping.items(listener.get("bind")))
                 .map(String::valueOf)
                 .filter(address -> address.matches("(?!unix:).*:[0-9]{1,5}"))
                 .map(address -> Integer.valueOf(address.substring(address.lastIndexOf(':') + 1)))
@@ -107,9 +105,5 @@ public final class SplitSessions {
             }
         }
         return ports.isEmpty() ? "" : (ports.size() == 1 ? " for port " : " for ports ") + String.join(", ", ranges);
-    }
-
-    private static Stream<?> items(@Nullable Object value) {
-        return value instanceof Collection<?> list ? list.stream() : Stream.ofNullable(value);
     }
 }

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record AclPatterns(String method, boolean ignoreCase, List<String> values) {
 
-    private static final String PLAIN_PATH = "[\\w.~!$&'()*+,;=:@/-]*";
+    /** Without the asterisk, which stands for any text on a protected route. */
+    private static final String PLAIN_PATH = "[\\w.~!$&'()+,;=:@/-]*";
+
     private static final String PLAIN_HOST = "[\\w-]+(\\.[\\w-]+)*";
 
     /** Reads the words after the sample expression. */

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.OutputRoutes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -61,9 +62,12 @@ record DraftRoute(List<Criterion> match, Mapping body) {
         return routes;
     }
 
-    /** Whether a key needs file order, or two routes with a match could take the same request. */
+    /**
+     * Whether a key needs file order, or two routes with a match could take the same request. In the default order, the
+     * guard of a catch-all could also apply to the other routes.
+     */
     static boolean needOrder(List<DraftRoute> routes) {
-        if (routes.stream().anyMatch(route -> MatchWriter.needsFileOrder(route.match))) {
+        if (routes.stream().anyMatch(route -> MatchWriter.needsFileOrder(route.match) || (route.match.isEmpty() && OutputRoutes.isProtected(route.body)))) {
             return true;
         }
         List<DraftRoute> conditional =

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.OutputRoutes;
 import io.millrace.proxy.feature.importer.core.ProxyReports;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.ArrayList;
@@ -176,7 +177,7 @@ final class FrontendTranslator {
 
     private void noteStricterTrust(Mapping keys) {
         if (!keys.has("forwarded")) {
-            if (http && keys.withParts("routes").anyMatch(route -> route.has("pool"))) {
+            if (http && keys.withParts("routes").anyMatch(OutputRoutes::forwards)) {
                 ProxyReports.noteDropped(frontend.header(), out);
             }
         } else if (keys.get("access") instanceof Mapping access && access.has("deny")) {

@@ -2,6 +2,8 @@ package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.IdentityHeaders;
+import io.millrace.proxy.feature.importer.core.StricterPaths;
 import io.millrace.proxy.feature.importer.haproxy.Criterion.Subject;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +145,8 @@ final class ListenerRouting {
         FOR_POOLS.forEach(key -> moveToListener(
                 key, routes.stream().filter(route -> route.body().has("pool")).toList()));
         writeRoutes(routes);
+        IdentityHeaders.keepOnOtherRoutes(keys, header, model.out());
+        StricterPaths.note(keys, header, model.out());
     }
 
     private void moveToListener(String key, List<DraftRoute> routes) {

@@ -43,7 +43,7 @@ final class StatsPages {
                     Objects.requireNonNull(page(section)),
                     guarded
                             ? "the page was protected and is left out; for a console and /metrics, add admin with a token-file"
-                            : "replaced by the console and /metrics on 127.0.0.1:9900, where local users can also drain endpoints");
+                            : "replaced by the console and /metrics on 127.0.0.1:9900, which every local user can read");
         }
         if (!pages.isEmpty() && !guarded) {
             out.root().child("admin");

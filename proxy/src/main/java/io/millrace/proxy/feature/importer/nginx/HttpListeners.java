@@ -3,6 +3,9 @@ package io.millrace.proxy.feature.importer.nginx;
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.foreign.NginxParser;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.IdentityHeaders;
+import io.millrace.proxy.feature.importer.core.OutputRoutes;
+import io.millrace.proxy.feature.importer.core.StricterPaths;
 import io.millrace.proxy.feature.importer.core.ProxyReports;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Place;
@@ -66,9 +69,11 @@ final class HttpListeners {
             zones.place(key, listener, routes.routes().toList());
         }
         routes.writeTo(listener, deniedInPaths(socket));
-        if (!listener.has("forwarded") && routes.routes().anyMatch(RouteList::forwards)) {
+        if (!listener.has("forwarded") && routes.routes().anyMatch(OutputRoutes::forwards)) {
             ProxyReports.noteDropped(socket.listen(), out);
         }
+        IdentityHeaders.keepOnOtherRoutes(listener, socket.listen(), out);
+        StricterPaths.note(listener, socket.listen(), out);
         if (routes.protectsPaths()) {
             out.alwaysDiffers(socket.listen());
         }

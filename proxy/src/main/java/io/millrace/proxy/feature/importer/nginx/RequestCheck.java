@@ -86,15 +86,20 @@ record RequestCheck(Subject subject, String name, TextPattern pattern) {
             match.put(
                     "path",
                     Mapping.oneOrList(pattern.values().stream()
-                            .map(path -> "=" + NginxText.encode(path))
+                            .map(path -> "=" + literal(path))
                             .toList()));
         } else if (pattern.kind() == Kind.PREFIX) {
-            match.put("path-prefix", NginxText.encode(pattern.value()));
+            match.put("path-prefix", literal(pattern.value()));
         } else {
             match.put("path-regex", pattern.value());
         }
         if (pattern.ignoreCase()) {
             match.put("ignore-case", true);
         }
+    }
+
+    /** On a protected route, a plain asterisk would stand for any text. */
+    private static String literal(String path) {
+        return NginxText.encode(path).replace("*", "%2A");
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.importer.nginx;
 
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.OutputRoutes;
 import io.millrace.proxy.feature.importer.nginx.RequestCheck.Subject;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Place;
 import java.util.ArrayList;
@@ -85,8 +86,8 @@ final class RouteList {
         listener.put("route-order", "file").put("path-form", usesPath ? "decoded" : null);
         share(listener, "max-body", route -> route.has("max-body"));
         share(listener, "compression", route -> !route.has("redirect") && !route.has("respond"));
-        share(listener, "buffering", RouteList::forwards);
-        shareIfEqual(listener, "request-headers", RouteList::forwards);
+        share(listener, "buffering", OutputRoutes::forwards);
+        shareIfEqual(listener, "request-headers", OutputRoutes::forwards);
         shareIfEqual(listener, "error-pages", NginxErrorPages::canShowOn);
         shareResponseHeaders(listener);
         List<Mapping> routes = new ArrayList<>();
@@ -135,11 +136,11 @@ final class RouteList {
     private void shareResponseHeaders(Mapping listener) {
         String key = "response-headers";
         List<Object> all = new ArrayList<>();
-        if (routes().anyMatch(RouteList::forwards)
-                && routes().filter(RouteList::forwards)
+        if (routes().anyMatch(OutputRoutes::forwards)
+                && routes().filter(OutputRoutes::forwards)
                         .allMatch(route -> edits(route).indexOf(ResponseEdits.hidingServer()) == 0)) {
             all.add(ResponseEdits.hidingServer());
-            routes().filter(RouteList::forwards)
+            routes().filter(OutputRoutes::forwards)
                     .forEach(route ->
                             route.put(key, edits(route).subList(1, edits(route).size())));
         }
@@ -168,18 +169,9 @@ final class RouteList {
         return edits instanceof List<?> list ? list : edits == null ? List.of() : List.of(edits);
     }
 
-    static boolean forwards(Mapping route) {
-        return route.has("pool") || (route.get("static") instanceof Mapping files && files.has("else"));
-    }
-
     /** Whether Millrace refuses ambiguous paths for these routes. */
     boolean protectsPaths() {
-        return entries.size() > 1
-                && routes().anyMatch(route -> Stream.of("access", "auth", "rate-limit", "concurrency-limit")
-                                .anyMatch(route::has)
-                        || (route.get("respond") instanceof Mapping respond
-                                && respond.get("status") instanceof Integer status
-                                && status >= 400));
+        return entries.size() > 1 && routes().anyMatch(OutputRoutes::isProtected);
     }
 
     Stream<Mapping> routes() {

@@ -229,6 +229,48 @@ class HaproxyComparisonIT {
 
     @Test
     @Tag("import")
+    void anAsteriskInADeniedPathIsLiteral(@TempDir Path directory) throws Exception {
+        compare(
+                directory,
+                FRONTEND + """
+                http-request deny if { path /a* } || { path_beg /b*c } || { path_end *.bak }
+                default_backend a
+                """ + BACKENDS,
+                Stream.of("/a*", "/a", "/ab", "/b*c/d", "/bxc", "/x*.bak", "/x.bak")
+                        .map(SampleRequest::get)
+                        .toList());
+    }
+
+    @Test
+    @Tag("import")
+    void aRuleBeforeADenialOfEverythingElseStaysOpen(@TempDir Path directory) throws Exception {
+        compare(
+                directory,
+                FRONTEND + """
+                http-request allow if { path_reg [.]pdf$ }
+                http-request deny
+                default_backend a
+                """ + BACKENDS,
+                List.of(get("/admin/a.pdf"), get("/admin/a.txt")));
+    }
+
+    @Test
+    @Tag("import")
+    void backendsThatShareACookieKeepAClientOnOneServer(@TempDir Path directory) throws Exception {
+        String backend = "cookie LB insert\nserver one @A@ cookie one\nserver two @B@ cookie two\n";
+        assertBoth(
+                directory,
+                FRONTEND + "use_backend api if { path /api }\ndefault_backend site\nbackend api\n" + backend
+                        + "backend site\n" + backend,
+                List.of("LB=", "B", "B"),
+                site -> List.of(
+                        site.observe(get("/api")).get("response set-cookie").substring(0, 3),
+                        site.observe(get("/api").withHeader("Cookie: LB=two")).get("backend"),
+                        site.observe(get("/").withHeader("Cookie: LB=two")).get("backend")));
+    }
+
+    @Test
+    @Tag("import")
     void aConnectionRuleAlsoStopsClientsBehindATrustedProxy(@TempDir Path directory) throws Exception {
         compare(
                 directory,

@@ -269,6 +269,48 @@ class NginxComparisonIT {
 
     @Test
     @Tag("import")
+    void anAsteriskInAGuardedLocationIsLiteralAndAnExpressionBesideOneStaysOpen(@TempDir Path directory)
+            throws Exception {
+        compareServer(
+                directory,
+                """
+                location / { proxy_pass http://a; }
+                location = /a* { deny all; }
+                location /b*c/ { allow 127.0.0.2; deny all; proxy_pass http://a/new/; }
+                location /d/* { return 403; }
+                location /admin { allow 127.0.0.2; deny all; proxy_pass http://a; }
+                location ~ [.]pdf$ { proxy_set_header X-Pdf 1; proxy_pass http://a; }
+                """,
+                Stream.of("/a*", "/a%2A", "/ab", "/b*c/d", "/bxc/d", "/d/*", "/d/e", "/admin/a.pdf", "/admin/a")
+                        .flatMap(path -> Stream.of(get(path), get(path).from("127.0.0.2")))
+                        .toList());
+    }
+
+    @Test
+    @Tag("import")
+    void aLocationWithoutALoginStillPassesOnAnIdentityHeader(@TempDir Path directory) throws Exception {
+        compareServer(
+                directory,
+                """
+                location = /check { internal; proxy_pass http://b/verify; proxy_set_header X-Who ""; }
+                location /account {
+                    auth_request /check;
+                    auth_request_set $who $upstream_http_x_who;
+                    proxy_set_header X-Who $who;
+                    proxy_pass http://a;
+                }
+                location /named { proxy_set_header X-Who $http_x_who; proxy_pass http://c; }
+                location /cleared { proxy_set_header X-Who ""; proxy_pass http://c; }
+                location / { proxy_pass http://c; }
+                """,
+                Stream.of("/account", "/named", "/cleared", "/")
+                        .flatMap(path -> Stream.of(get(path), get(path).withHeader("X-Who: own")))
+                        .toList(),
+                new Reported("X-Original-*", it -> it.aspect().matches("request x-(original-.*|real-ip)")));
+    }
+
+    @Test
+    @Tag("import")
     void anAuthenticationServiceDecidesAndNamesTheUser(@TempDir Path directory) throws Exception {
         compareServer(
                 directory,
