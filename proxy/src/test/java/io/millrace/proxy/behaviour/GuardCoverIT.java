@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.EachVersion;
+import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Guards hold for other spellings of their paths, and on routes that overlap theirs. */
 @ExtendWith(CleanState.class)
@@ -95,6 +97,36 @@ final class GuardCoverIT {
             assertThat(HTTP.get(node, "/admin/a.pdf").status()).isEqualTo(first);
             assertThat(HTTP.get(node, "/ADMIN").status()).isEqualTo(second);
             assertThat(HTTP.get(node, "/a.pdf").status()).isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"path: /admin, method: GET", "method: GET"})
+    void aGuardForGetAlsoCoversHead(String match) throws Exception {
+        try (TestNode node = node("{ match: { " + match + " }, pool: app, " + OFFICE + " }", "{ pool: app }");
+                RawClient client = node.connect()) {
+            assertThat(node.exchange("DELETE /admin HTTP/1.1\r\nHost: a\r\n\r\n")
+                            .status())
+                    .isEqualTo(200);
+            assertThat(client.exchange("HEAD /admin HTTP/1.1\r\nHost: a\r\n\r\n")
+                            .status())
+                    .isEqualTo(403);
+        }
+    }
+
+    @Test
+    void accessOffDoesNotSkipTheListenersDenial() throws Exception {
+        try (TestNode node = TestNode.start("""
+                listeners:
+                  - name: web
+                    bind: 127.0.0.1:0
+                    protocol: http
+                    forwarded: { trusted-proxies: [ 127.0.0.1 ] }
+                    access: { deny: [ 203.0.113.0/24 ] }
+                    routes: [ { access: off, respond: { body: open } } ]
+                """)) {
+            assertThat(HTTP.get(node, "/", CLIENT, "203.0.113.9").status()).isEqualTo(403);
+            assertThat(HTTP.get(node, "/", CLIENT, INSIDER).body()).contains("open");
         }
     }
 

@@ -138,6 +138,34 @@ public record MatchConfig(
         return with(List.of(), paths, pathPrefixes, pathSuffixes, pathRegexes, not);
     }
 
+    /** Whether it takes GET but not HEAD. */
+    public boolean omitsHead() {
+        return methods.contains("GET") && !methods.contains("HEAD");
+    }
+
+    /** With HEAD wherever it has GET. */
+    public MatchConfig withHead() {
+        List<String> all =
+                omitsHead() ? Stream.concat(methods.stream(), Stream.of("HEAD")).toList() : methods;
+        return new MatchConfig(
+                hosts,
+                hostRegexes,
+                paths,
+                pathPrefixes,
+                pathSuffixes,
+                pathRegexes,
+                ignoreCase,
+                pathForm,
+                all,
+                headers,
+                query,
+                raw,
+                file,
+                scheme,
+                sources,
+                not);
+    }
+
     /** Whether some path does not match. */
     public boolean testsPath() {
         return !(paths.isEmpty() || paths.contains("/"))

@@ -59,9 +59,10 @@ public final class ConfiguredScope implements RouteScope {
     private Test test() {
         Test known = test;
         if (known == null) {
-            // The table has found the host.
+            // The table has found the host. Backends run the handler of GET for HEAD.
             known = new Test(
-                    new LoosePath(match), compiler.apply(match.withoutPaths().withoutHosts()));
+                    new LoosePath(match),
+                    compiler.apply(match.withoutPaths().withoutHosts().withHead()));
             test = known;
         }
         return known;
@@ -77,8 +78,8 @@ public final class ConfiguredScope implements RouteScope {
     }
 
     @Override
-    public boolean hasPath() {
-        return match.testsPath();
+    public boolean hasOtherSpellings() {
+        return match.testsPath() || match.omitsHead();
     }
 
     @Override
@@ -173,7 +174,7 @@ public final class ConfiguredScope implements RouteScope {
         if (!RouteConditions.of(match).imply(RouteConditions.of(other.match))) {
             return false;
         }
-        if (!other.hasPath()) {
+        if (!other.match.testsPath()) {
             return true;
         }
         List<String> samples = samples();

@@ -46,8 +46,8 @@ final class GuardIndex<T> {
         if (scope == null || !(route.guarded() || rules.exemptRoutes())) {
             return false;
         }
-        // Without a path it has no other spellings, and whatever wins over a whole host is a part of it.
-        return scope.hasPath()
+        // Whatever wins over a whole host is a part of it.
+        return scope.hasOtherSpellings()
                 || (route.guarded() && !rules.fileOrder() && (route.rank() > 0 || scope.hasConditions()));
     }
 

@@ -13,7 +13,8 @@ public interface RouteScope {
     /** Whole segments in lower case, without a final slash. Every path that it covers starts with one of these. */
     List<String> stems();
 
-    boolean hasPath();
+    /** Whether it covers requests that it does not match: other spellings of a path, or HEAD for GET. */
+    boolean hasOtherSpellings();
 
     boolean hasConditions();
 

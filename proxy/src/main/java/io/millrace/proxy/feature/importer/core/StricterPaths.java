@@ -17,7 +17,8 @@ public final class StricterPaths {
             return;
         }
         out.differs(line, "a path with .. gets 400 unless every reading of it leads to the same pool");
-        if (listener.withParts("routes").anyMatch(route -> OutputRoutes.isProtected(route) && testsPath(route.get("match")))) {
+        if (listener.withParts("routes")
+                .anyMatch(route -> OutputRoutes.isProtected(route) && testsPath(route.get("match")))) {
             out.differs(
                     line,
                     "a guard also covers its path in another case, and with or without a final slash;"

@@ -67,7 +67,9 @@ record DraftRoute(List<Criterion> match, Mapping body) {
      * guard of a catch-all could also apply to the other routes.
      */
     static boolean needOrder(List<DraftRoute> routes) {
-        if (routes.stream().anyMatch(route -> MatchWriter.needsFileOrder(route.match) || (route.match.isEmpty() && OutputRoutes.isProtected(route.body)))) {
+        if (routes.stream()
+                .anyMatch(route -> MatchWriter.needsFileOrder(route.match)
+                        || (route.match.isEmpty() && OutputRoutes.isProtected(route.body)))) {
             return true;
         }
         List<DraftRoute> conditional =

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.foreign.Directive;
-import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.IdentityHeaders;
+import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.StricterPaths;
 import io.millrace.proxy.feature.importer.haproxy.Criterion.Subject;
 import java.util.ArrayList;

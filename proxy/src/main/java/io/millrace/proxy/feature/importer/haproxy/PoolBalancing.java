@@ -101,7 +101,9 @@ final class PoolBalancing {
         }
         if (servers.stream().anyMatch(server -> server.cookie() == null && !server.has("backup"))) {
             out.needsAction(
-                    line, pool, "servers without a plain cookie value get signed ones; unless the nodes form a cluster, give all one secret-file");
+                    line,
+                    pool,
+                    "servers without a plain cookie value get signed ones; unless the nodes form a cluster, give all one secret-file");
             out.sessions().stored(line, List.of(backend, line), pool);
         }
         if (servers.stream().anyMatch(server -> server.has("backup") && server.has("cookie"))) {
@@ -146,7 +148,8 @@ final class PoolBalancing {
                                         (options.contains("nocache") || options.contains("postonly")) ? true : null)));
         out.differs(line, pool, "the cookie has SameSite, is set only if it changes, and does not reach the backends");
         if (model.backends().values().stream()
-                .anyMatch(other -> !other.equals(backend) && other.value("cookie").equals(line.arg(0)))) {
+                .anyMatch(
+                        other -> !other.equals(backend) && other.value("cookie").equals(line.arg(0)))) {
             out.differs(line, pool, "pools of one host that have no cookie value in common add a suffix to the name");
         }
     }

@@ -2,11 +2,11 @@ package io.millrace.proxy.feature.importer.nginx;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.foreign.NginxParser;
-import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.IdentityHeaders;
+import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.OutputRoutes;
-import io.millrace.proxy.feature.importer.core.StricterPaths;
 import io.millrace.proxy.feature.importer.core.ProxyReports;
+import io.millrace.proxy.feature.importer.core.StricterPaths;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Place;
 import io.millrace.proxy.feature.importer.nginx.ServerNameOrder.Named;

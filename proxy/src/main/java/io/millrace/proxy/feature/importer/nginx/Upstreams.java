@@ -276,7 +276,10 @@ final class Upstreams {
                             : NginxValues.option(method, "name", "route");
                     if (method.arg(0).matches("|cookie|\\w+=.*") && cookie.matches("[\\w-]+")) {
                         pool.child("affinity").put("cookie", cookie);
-                        out.differs(method, pool, "the cookie has Millrace's own value and attributes, and a suffix where several pools of a host use its name");
+                        out.differs(
+                                method,
+                                pool,
+                                "the cookie has Millrace's own value and attributes, and a suffix where several pools of a host use its name");
                     } else {
                         out.refused(method, "only sticky cookie is translated; set the pool's affinity by hand");
                     }

@@ -244,14 +244,11 @@ class HaproxyComparisonIT {
     @Test
     @Tag("import")
     void aRuleBeforeADenialOfEverythingElseStaysOpen(@TempDir Path directory) throws Exception {
-        compare(
-                directory,
-                FRONTEND + """
+        compare(directory, FRONTEND + """
                 http-request allow if { path_reg [.]pdf$ }
                 http-request deny
                 default_backend a
-                """ + BACKENDS,
-                List.of(get("/admin/a.pdf"), get("/admin/a.txt")));
+                """ + BACKENDS, List.of(get("/admin/a.pdf"), get("/admin/a.txt")));
     }
 
     @Test
