@@ -25,9 +25,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class PrivateIndex {
 
-    /** What log rotation, compression, editors and package managers append to the name of a copy. */
-    private static final Pattern COPY_SUFFIX = Pattern.compile(
-            "(?<=[^/])(?:~|[.-][0-9]+|\\.(?:gz|br|zst|xz|bz2|bak|old|new|orig|save|tmp|(?:dpkg|ucf)-[a-z]+|rpm[a-z]+))\\z");
+    /** What log rotation, compression, editors and deployment tools append to the name of a copy. */
+    private static final Pattern COPY_SUFFIX = Pattern.compile("(?<=[^/])(?:~|[._-](?:~?[0-9][0-9@:TZ]*"
+            + "|(?:bak|backup|old|new|orig|save|tmp|swp)[0-9]*|gz|br|zst|xz|bz2|(?:dpkg|ucf)-[a-z]+|rpm[a-z]+))\\z");
+
+    /** The URI of {@code #name#}, in which Emacs keeps unsaved changes. */
+    private static final Pattern AUTO_SAVE = Pattern.compile("/%23([^/]+)%23\\z");
 
     private final Map<String, Set<Path>> parentsByName = new HashMap<>();
     private final Map<Object, Path> byInode = new HashMap<>();
@@ -94,11 +97,16 @@ final class PrivateIndex {
         if (isNamedOrIncluded(file)) {
             return true;
         }
-        if (!COPY_SUFFIX.matcher(file.getFileName().toString()).find()) {
+        String name = file.getFileName().toString();
+        if (!name.endsWith("#") && !COPY_SUFFIX.matcher(name).find()) {
             return false;
         }
         // A URI keeps the bytes of a name that the locale cannot decode.
         String uri = file.toUri().toString();
+        Matcher autoSave = AUTO_SAVE.matcher(uri);
+        if (autoSave.find()) {
+            return isNamedOrIncluded(Path.of(URI.create(autoSave.replaceFirst("/$1"))));
+        }
         Matcher suffix = COPY_SUFFIX.matcher(uri);
         while (suffix.find()) {
             if (isNamedOrIncluded(Path.of(URI.create(uri.substring(0, suffix.start()))))) {

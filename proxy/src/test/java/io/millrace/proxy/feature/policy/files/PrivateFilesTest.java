@@ -51,6 +51,29 @@ final class PrivateFilesTest {
     }
 
     @Test
+    void theCopiesOfEditorsAndDeploymentToolsAreHidden() throws IOException {
+        hide(create("lb.yaml"), create("users"));
+        for (String copy : List.of(
+                "#lb.yaml#",
+                "lb.yaml.4711.2027-01-08@02:17:48~",
+                "lb.yaml.~2~",
+                "lb.yaml.20270108_021748",
+                "lb.yaml.2027-01-08T02:17:48Z",
+                "lb.yaml.backup",
+                "lb.yaml.bak2",
+                "lb.yaml.swp",
+                "lb.yaml-old",
+                "lb.yaml_bak")) {
+            create(copy);
+            assertThat(isServed(copy)).as(copy).isFalse();
+        }
+        for (String other : List.of("#notes#", "#", "users.html", "users2", "users-2027.csv", "users-newsletter")) {
+            create(other);
+            assertThat(isServed(other)).as(other).isTrue();
+        }
+    }
+
+    @Test
     void aNameThatIsNoTextIsComparedByItsBytes() throws IOException {
         Path log = Path.of(URI.create(root.toUri() + "%FF.log"));
         Path copy = Files.createFile(Path.of(URI.create(log.toUri() + ".2.gz")));
