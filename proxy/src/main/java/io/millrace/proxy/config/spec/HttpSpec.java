@@ -45,8 +45,8 @@ final class HttpSpec {
             "tunnel-drain",
             Scalars.duration("0s", MAX_WAIT),
             "5m",
-            "Grace period for upgraded connections (WebSocket) when their listener or address is removed. Shutdown uses"
-                    + " node.shutdown-grace");
+            "Grace period for upgraded connections (WebSocket) when their listener or address is removed, or their"
+                    + " client is no longer admitted. Shutdown uses node.shutdown-grace");
     private static final Key<Duration> ABORT_ON_CLOSE = Key.withDefault(
             "abort-on-close",
             Scalars.onOffOrDuration("500ms", "250ms", MAX_WAIT),

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the access log knows of a tunnel's request, as named texts that do not depend on the log's format. Headers have their own
@@ -82,7 +83,7 @@ public final class LoggedRequest {
             record.keep(value, 0, value.length);
         }
         record.pathEnd = record.start(AccessRecord.TARGET) + Integer.parseInt(texts.getOrDefault(PATH_BYTES, "0"));
-        InetAddress real = IpLiteral.parseOrNull(texts.getOrDefault(REAL_CLIENT, ""));
+        InetAddress real = realClient(texts);
         if (real != null) {
             record.realClient(Client.of(new InetSocketAddress(real, 0), record.client.localAddress()));
         }
@@ -105,6 +106,11 @@ public final class LoggedRequest {
         if (traceparent != null) {
             record.traceparent(bytes(traceparent));
         }
+    }
+
+    /** Null without an access log. It is the proxy's own address if the format did not show the real client. */
+    public static @Nullable InetAddress realClient(Map<String, String> texts) {
+        return IpLiteral.parseOrNull(texts.getOrDefault(REAL_CLIENT, ""));
     }
 
     private static List<String> slotNames(LineFormat format) {

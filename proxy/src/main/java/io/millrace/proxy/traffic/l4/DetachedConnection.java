@@ -73,7 +73,7 @@ public sealed interface DetachedConnection {
      *
      * @param drainNanos the listener's {@code tunnel-drain}
      * @param logged as {@link io.millrace.proxy.traffic.accesslog.LoggedRequest} names it
-     * @param realClient the client behind trusted proxies; null from a release that does not send it
+     * @param realClient the client behind trusted proxies; null from a release that has it only in the access log, if that is off
      */
     record TunnelRequest(
             long drainNanos,

@@ -9,6 +9,7 @@ import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
 import io.millrace.proxy.net.socket.DetachedSocket;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.traffic.accesslog.LoggedRequest;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
@@ -242,7 +243,7 @@ final class ConnectionCodec {
         for (int left = in.readInt(); left > 0; left--) {
             logged.put(readText(in), readText(in));
         }
-        return new TunnelRequest(drainNanos, logged, null);
+        return new TunnelRequest(drainNanos, logged, LoggedRequest.realClient(logged));
     }
 
     private static void writeSocket(DataOutputStream out, DetachedSocket socket) throws IOException {

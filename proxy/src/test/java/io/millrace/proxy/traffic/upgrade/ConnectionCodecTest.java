@@ -145,6 +145,19 @@ class ConnectionCodecTest {
     }
 
     @Test
+    void aTunnelOfAnOlderReleaseTakesItsRealClientFromItsLogRecord() throws IOException {
+        List<DetachedConnection> batch = batch(new Random(3));
+        Relayed relayed = (Relayed) batch.get(0);
+        TunnelRequest tunnel = new TunnelRequest(5, Map.of(":real-client", "203.0.113.9"), null);
+        Relayed sent = new Relayed(relayed.accepted(), relayed.target(), tunnel, relayed.state());
+
+        Relayed read = (Relayed) decode(encode(List.of(sent, batch.get(1)))).get(0);
+
+        assertThat(read.tunnel())
+                .isEqualTo(new TunnelRequest(5, tunnel.logged(), InetAddress.getByName("203.0.113.9")));
+    }
+
+    @Test
     void theMessageOfTheFirstReleaseIsStillRead() throws IOException {
         assertThat(encode(decode(Base64.getMimeDecoder().decode(RELEASED)))).isEqualTo(encode(batch(new Random(0))));
     }
