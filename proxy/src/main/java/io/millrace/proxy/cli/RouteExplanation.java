@@ -108,7 +108,7 @@ final class RouteExplanation {
             if (peer != null && client != null && isDeniedBehind(peer, client)) {
                 line("action", "respond 403, because the listener's access list denies the client");
             } else {
-                explainRoute(client, scheme(peer));
+                explainRoute(client, peer);
             }
         }
     }
@@ -136,15 +136,17 @@ final class RouteExplanation {
         return client.address().getAddress();
     }
 
-    private Scheme scheme(@Nullable InetAddress peer) {
+    private void explainRoute(@Nullable InetAddress client, @Nullable InetAddress peer) {
+        ForwardedPolicy forwarded = new ForwardedPolicy(listener.forwarded());
+        boolean trusted = peer != null && forwarded.trusted().contains(peer);
         Scheme own = Scheme.of(listener.protocol() == Protocol.HTTPS);
-        boolean trusted = peer != null
-                && new ForwardedPolicy(listener.forwarded()).trusted().contains(peer);
-        return trusted ? ForwardedProto.reported(head, own) : own;
-    }
-
-    private void explainRoute(@Nullable InetAddress client, Scheme scheme) {
+        Scheme scheme = trusted ? ForwardedProto.reported(head, own) : own;
         RouteRequest request = new RouteRequest() {
+            @Override
+            public boolean believes(int field) {
+                return trusted || forwarded.matchesUntrusted(head, field);
+            }
+
             @Override
             public byte @Nullable [] source() {
                 if (client == null && !lines.contains(NO_CLIENT)) {

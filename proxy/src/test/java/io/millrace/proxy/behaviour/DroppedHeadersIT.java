@@ -51,7 +51,8 @@ final class DroppedHeadersIT {
             X-Original-URL          | cache: on                                     | trusted-proxies
             X-Rewrite-URL           | ''                                            | trusted-proxies
             X-Forwarded-Client-Cert | ''                                            | trusted-proxies
-            Proxy                   | ''                                            | trusted-proxies
+            Proxy                   | ''                                            | httpoxy
+            proxy                   | forwarded: { trusted-proxies: [ 127.0.0.1 ] } | httpoxy
             X-Real-IP               | forwarded: { trusted-proxies: [ 127.0.0.1 ] } |
             X-Original-URL          | forwarded: { trusted-proxies: [ 127.0.0.1 ] } |
             X_Real_IP               | underscore-names: allow                       | alias
@@ -72,6 +73,35 @@ final class DroppedHeadersIT {
         }
         assertThat(received.all(name).contains("sent")).isEqualTo(reason == null);
         assertThat(Files.readString(log).strip()).isEqualToIgnoringCase(reason == null ? "-" : name + ":" + reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "X-Real-IP, 192.0.2.1, 403",
+        "X-Forwarded-For, 192.0.2.1, 403",
+        "X-SSL-Client-Verify, 192.0.2.1, 403",
+        "X-Real-IP, 127.0.0.1, 200",
+        "X-Real-IP, '', 200",
+        "X-Forwarded-Proto, 192.0.2.1, 200",
+        "X-Beta, 192.0.2.1, 200"
+    })
+    void aMatchIgnoresTheReportOfAClientThatBypassesTheProxies(String name, String proxies, int status)
+            throws Exception {
+        String config = """
+                listeners:
+                  - name: web
+                    bind: 127.0.0.1:0
+                    protocol: http
+                    forwarded: { trusted-proxies: [ %s ] }
+                    routes:
+                      - { match: { headers: { %s: sent } }, respond: { status: 200 } }
+                      - { respond: { status: 403 } }
+                """.formatted(proxies, name);
+        try (TestNode node = TestNode.start(1, config)) {
+            assertThat(node.exchange("GET / HTTP/1.1\r\nHost: a\r\n" + name + ": sent\r\n\r\n")
+                            .status())
+                    .isEqualTo(status);
+        }
     }
 
     @Test

@@ -70,6 +70,6 @@ final class GrpcMetadataIT {
         assertThat(received).hasSize(2).noneMatch(fields -> fields.has("Remote_User"));
         assertThat(received.get(1).has("own_name")).isTrue();
         assertThat(received.get(1).has("X-Amz-Meta-a_b")).isTrue();
-        assertThat(Files.readString(log).strip()).isEqualTo("proxy:trusted-proxies,remote_user:underscore-names");
+        assertThat(Files.readString(log).strip()).isEqualTo("proxy:httpoxy,remote_user:underscore-names");
     }
 }

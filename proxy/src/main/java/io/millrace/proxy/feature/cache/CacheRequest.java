@@ -57,22 +57,9 @@ record CacheRequest(
     private static final HeaderName X_FORWARDED = HeaderName.of("X-Forwarded-");
     private static final HeaderName[] CREDENTIALS = names("X-Api-Key", "X-Auth-Token");
 
-    /** Frameworks build links or choose a handler from these, and from X-Forwarded-*, without naming them in Vary. */
-    private static final HeaderName[] FORWARDING = names(
-            "X-Host",
-            "X-Original-Host",
-            "X-Original-URL",
-            "X-Original-URI",
-            "X-Rewrite-URL",
-            "X-Script-Name",
-            "X-Scheme",
-            "X-Url-Scheme",
-            "Front-End-Https",
-            "X-HTTP-Host-Override",
-            "X-HTTP-Method",
-            "X-HTTP-Method-Override",
-            "X-Method-Override",
-            "Surrogate-Capability");
+    /** Frameworks choose a handler or a format by these, without naming them in Vary. */
+    private static final HeaderName[] OVERRIDES =
+            names("X-HTTP-Method", "X-HTTP-Method-Override", "X-Method-Override", "Surrogate-Capability");
 
     private static final Pattern FORWARDED_ADDRESS = Pattern.compile("(?i)\\b(for|by)=\"?[\\w.:\\[\\]-]+\"?");
 
@@ -116,7 +103,9 @@ record CacheRequest(
                         identifying |= bit(field);
                     }
                     authenticated |= isAny(CREDENTIALS, head, field);
-                    if (X_FORWARDED.isPrefixOf(head, field) || isAny(FORWARDING, head, field)) {
+                    if (X_FORWARDED.isPrefixOf(head, field)
+                            || HeaderFamilies.describesUrl(head.bytes(), head.nameStart(field), head.nameEnd(field))
+                            || isAny(OVERRIDES, head, field)) {
                         forwarding += line(head, field);
                     }
                 }

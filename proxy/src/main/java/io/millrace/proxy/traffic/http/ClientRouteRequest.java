@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ClientRouteRequest extends RouteRequest {
     private @Nullable Client client;
+    private @Nullable ForwardedPolicy forwarded;
     private @Nullable Networks proxies;
     private byte @Nullable [] source;
 
-    /** {@code trustedProxies} is null unless the client is one of them. */
-    RouteRequest set(RequestHead head, Client sender, @Nullable Networks trustedProxies) {
+    RouteRequest set(RequestHead head, Client sender, ForwardedPolicy policy, boolean trusted) {
         client = sender;
-        proxies = trustedProxies;
+        forwarded = policy;
+        proxies = trusted ? policy.trusted() : null;
         source = null;
         return set(head);
     }
@@ -36,6 +37,11 @@ final class ClientRouteRequest extends RouteRequest {
                     .getAddress();
         }
         return source;
+    }
+
+    @Override
+    public boolean believes(int field) {
+        return proxies != null || requireNonNull(forwarded).matchesUntrusted(head(), field);
     }
 
     @Override

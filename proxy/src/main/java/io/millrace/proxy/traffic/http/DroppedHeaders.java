@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.traffic.wire.DropReason;
 import io.millrace.proxy.traffic.wire.FieldName;
-import io.millrace.proxy.traffic.wire.HeaderFamilies;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -62,9 +61,10 @@ final class DroppedHeaders {
             DropReason ofName = head.nameFaultOrNull(field);
             return ofName == null && kind.isFromClient() && kind != FieldName.HOST ? DropReason.CONNECTION : ofName;
         }
-        boolean needsTrust = ForwardedPolicy.needsTrust(kind)
-                || HeaderFamilies.isProxyReport(head.bytes(), head.nameStart(field), head.nameEnd(field));
-        return needsTrust && !trusted ? DropReason.TRUSTED_PROXIES : null;
+        if (ForwardedPolicy.PROXY.matches(head, field)) {
+            return DropReason.HTTPOXY;
+        }
+        return !trusted && ForwardedPolicy.needsTrust(head, field) ? DropReason.TRUSTED_PROXIES : null;
     }
 
     private static String name(RequestHead head, int field) {

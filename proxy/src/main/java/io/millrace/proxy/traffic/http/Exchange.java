@@ -177,8 +177,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     public void begin(RequestHead requestHead, HttpSettings current, boolean trusted, Client client) {
         LoginHeaders logins = current.forwarded().logins();
         boolean erased = logins.eraseBeforeRouting(requestHead);
-        RouteRequest routed = http.routeRequest()
-                .set(requestHead, client, trusted ? current.forwarded().trusted() : null);
+        RouteRequest routed = http.routeRequest().set(requestHead, client, current.forwarded(), trusted);
         Route<RoutePlan> matched = current.routes().route(routed);
         RoutePlan route = Preflight.route(current.routes(), routed, matched, RoutePlan::preflightRule);
         OtherReadings<RoutePlan> readings = current.routes().otherReadingsOrNull(routed, matched);
@@ -194,7 +193,9 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (erased) {
             LoginHeaders.revealPassedOn(head, request.plan());
         }
-        if (!trusted) {
+        if (trusted) {
+            ForwardedPolicy.dropProxyHeader(head);
+        } else {
             ForwardedPolicy.dropProxyReports(head);
         }
         // On every route, because a client may read through one that compresses and write through another.
@@ -485,7 +486,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
 
     @Override
     public RouteRequest routeRequest() {
-        return http.routeRequest().set(head, request.client(), request.trusted() ? trustedProxies() : null);
+        return http.routeRequest().set(head, request.client(), settings.forwarded(), request.trusted());
     }
 
     @Override

@@ -17,6 +17,9 @@ import java.util.List;
  */
 public record ForwardedPolicy(ForwardedConfig config, Networks trusted, LoginHeaders logins) {
 
+    /** No proxy sends it for itself, so it is a client's even on a trusted connection. */
+    public static final HeaderName PROXY = HeaderName.of("Proxy");
+
     public ForwardedPolicy(ForwardedConfig config) {
         this(config, LoginHeaders.NONE);
     }
@@ -73,6 +76,33 @@ public record ForwardedPolicy(ForwardedConfig config, Networks trusted, LoginHea
                 head.drop(field);
             }
         }
+    }
+
+    /** Drops {@link #PROXY} from the request of a trusted proxy. */
+    static void dropProxyHeader(RequestHead head) {
+        if (head.mayHaveNameOfLength(PROXY.toString().length())) {
+            for (int field = 0; field < head.fieldCount(); field++) {
+                if (PROXY.matches(head, field)) {
+                    head.drop(field);
+                }
+            }
+        }
+    }
+
+    /**
+     * Whether a match may use this header of an untrusted client. Without trusted proxies, a match on X-Real-IP can only
+     * mean that of any client. X-Forwarded-Proto always counts, or a redirect to HTTPS could loop.
+     */
+    public boolean matchesUntrusted(RequestHead head, int field) {
+        return config.trustedProxies().isEmpty()
+                || !head.received(field)
+                || head.kind(field) == FieldName.X_FORWARDED_PROTO
+                || !needsTrust(head, field);
+    }
+
+    static boolean needsTrust(RequestHead head, int field) {
+        return needsTrust(head.kind(field))
+                || HeaderFamilies.isProxyReport(head.bytes(), head.nameStart(field), head.nameEnd(field));
     }
 
     /** Whether only a trusted proxy may send this header. */

@@ -178,6 +178,7 @@ public final class RequestConditions {
             }
             for (int field = 0; field < head.fieldCount(); field++) {
                 if (name.matches(head, field)
+                        && request.believes(field)
                         && test.passes(head.bytes(), head.valueStart(field), head.valueEnd(field))) {
                     return match.present();
                 }

@@ -101,6 +101,11 @@ public class RouteRequest {
         return false;
     }
 
+    /** Whether a match may use header number {@code field} of {@link #head()}, given who sent it. */
+    public boolean believes(int field) {
+        return true;
+    }
+
     /** Looks at the path that was sent, in this form. Returns false if it has no such form. */
     public final boolean lookAt(PathView form) {
         if (sentStart == sentEnd) {

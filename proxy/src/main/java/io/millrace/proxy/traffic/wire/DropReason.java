@@ -13,7 +13,9 @@ public enum DropReason {
     /** The client has listed it in Connection. */
     CONNECTION,
     /** The listener fills it from a login. */
-    LOGIN;
+    LOGIN,
+    /** It is Proxy, which CGI turns into HTTP_PROXY. */
+    HTTPOXY;
 
     /** The name in the access log and the tap. */
     public String word() {

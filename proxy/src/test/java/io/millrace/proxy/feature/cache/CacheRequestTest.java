@@ -120,6 +120,9 @@ final class CacheRequestTest {
             ''     | / | rewritten-host | false
             ''     | / | rewritten-path | false
             ''     | / | X-Original-URL:b | false
+            ''     | / | trusted X-Original-Prefix:b | false
+            ''     | trusted CF-Visitor:http | trusted CF-Visitor:https | false
+            ''     | trusted X-Real-IP:a | trusted X-Real-IP:b | true
             ''     | X-Forwarded-Port:1 | X-Forwarded-Prefix:1 | false
             ''     | / | X-Forwarded-Host:b Forwarded:host=b | true
             ''     | / | +X-Forwarded-Host | false

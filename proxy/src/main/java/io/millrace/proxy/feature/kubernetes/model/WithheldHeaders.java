@@ -36,6 +36,7 @@ public final class WithheldHeaders {
         boolean needsTrust = ForwardedPolicy.needsTrust(kind)
                 || HeaderFamilies.isProxyReport(canonical.getBytes(StandardCharsets.US_ASCII), 0, header.length());
         return kind == FieldName.PROXY_AUTHORIZATION
+                || header.equalsIgnoreCase(ForwardedPolicy.PROXY.toString())
                 || (needsTrust && listener.forwarded().trustedProxies().isEmpty())
                 || listener.policies().all().stream()
                         .anyMatch(policy -> policy.withholds(header) || policy.withholds(canonical));
