@@ -16,6 +16,8 @@ public interface PlainPeers {
     PlainPeers ANY = (connection, accepted) -> true;
 
     /**
+     * Whether the peer of this connection may be a member.
+     *
      * @param accepted whether the peer opened the connection
      * @throws IOException if the peer cannot be identified, as when it has gone; that closes the connection too
      */
