@@ -144,11 +144,32 @@ public final class PeerComparison implements AutoCloseable {
                 }
             }
         }
+        if (!unreported.isEmpty() && report.contains("a guard also covers its path in another case")) {
+            unreported.removeAll(withPeer(() -> refusalsOfOtherSpellings(unreported)));
+        }
         if (!unreported.isEmpty()) {
             throw new AssertionError(unreported.size() + " unreported differences:\n"
                     + unreported.stream().limit(12).map(each -> each + "\n").collect(Collectors.joining()) + source
                     + Imports.describe(result));
         }
+    }
+
+    /** The refusals of a path with capitals, and those that the peer gives too with or without a final slash. */
+    private List<Difference> refusalsOfOtherSpellings(List<Difference> differences) throws IOException {
+        List<Difference> refusals = new ArrayList<>();
+        for (Difference difference : differences) {
+            SampleRequest request = difference.request();
+            if (difference.aspect().equals("status")
+                    && difference.millrace().matches("[45]..")
+                    && (request.target().matches("[^?%]*[A-Z].*")
+                            || difference
+                                    .millrace()
+                                    .equals(observe(request.withOtherFinalSlash())
+                                            .get("status")))) {
+                refusals.add(difference);
+            }
+        }
+        return refusals;
     }
 
     /** Sends one request to whichever balancer serves, and returns the value of each aspect. */

@@ -43,6 +43,14 @@ public record SampleRequest(
                 "/%" + Integer.toHexString(bare.charAt(1)) + bare.substring(2) + "/x");
     }
 
+    /** Adds a final slash to the path, or removes it. */
+    SampleRequest withOtherFinalSlash() {
+        String path = target.replaceFirst("\\?.*", "");
+        String other = path.endsWith("/") ? path.substring(0, path.length() - 1) : path + "/";
+        return new SampleRequest(
+                method, other + target.substring(path.length()), host, headers, bodyLength, source, port);
+    }
+
     public SampleRequest withMethod(String other) {
         return new SampleRequest(other, target, host, headers, bodyLength, source, port);
     }
