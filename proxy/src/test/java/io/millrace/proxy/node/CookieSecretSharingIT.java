@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -113,8 +114,8 @@ final class CookieSecretSharingIT {
     /** Round robin cannot give the same backend twice in a row. */
     private static boolean keeps(Node node, Map<String, String> sessions) {
         return sessions.entrySet().stream()
-                .allMatch(session -> get(node, session.getKey()).text().equals(session.getValue())
-                        && get(node, session.getKey()).text().equals(session.getValue()));
+                .allMatch(session -> IntStream.range(0, 2)
+                        .allMatch(request -> get(node, session.getKey()).text().equals(session.getValue())));
     }
 
     private static NodeReports reports(Node node) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class RequiredTexts {
+    @SuppressWarnings("UnnecessaryLambda") // One instance, so that it can be left out of a sequence.
     private static final Predicate<RouteRequest> ANY = request -> true;
 
     private RequiredTexts() {}

@@ -58,11 +58,11 @@ final class WildcardPathsTest {
 
     @ParameterizedTest
     @CsvSource({"/api*", "/*.php", "/a/*/b", "/api/.*"})
-    void keepOtherAsterisks(String path) {
+    void warnOfOtherAsterisksInAnOpenRoute(String path) {
         String file = file("path: " + path);
 
         assertThat(routes(file)).extracting(RouteConfig::path).containsExactly(path);
-        assertThat(Samples.warnings(file)).isEmpty();
+        assertThat(Samples.warnings(file)).singleElement().asString().contains("matches only a literal asterisk");
     }
 
     @Test

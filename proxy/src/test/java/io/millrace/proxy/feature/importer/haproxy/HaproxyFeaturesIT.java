@@ -145,8 +145,8 @@ final class HaproxyFeaturesIT {
                         .containsEntry("backend", "B")
                         .containsEntry("request cookie", "x=1")
                         .doesNotContainKeys("response set-cookie", "response cache-control");
-                Map<String, String> first = site.observe(
-                        wanting("/", "Cache-Control: public, max-age=9").withHeader("Cookie: SRV=gone"));
+                Map<String, String> first =
+                        site.observe(wanting("/", "Cache-Control: max-age=9").withHeader("Cookie: SRV=gone"));
                 assertThat(first.get("response set-cookie"))
                         .startsWith(first.get("backend").equals("A") ? "SRV=one;" : "SRV=two;");
                 assertThat(first).containsEntry("response cache-control", "max-age=9, private");
