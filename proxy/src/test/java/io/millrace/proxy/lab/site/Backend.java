@@ -62,7 +62,9 @@ record Backend(String name, Outages outages) {
                     exchange,
                     "public, max-age=0",
                     privateBody(
-                            Objects.toString(headers.getFirst("X-User"), ANONYMOUS),
+                            Objects.toString(
+                                    headers.getFirst(headers.containsKey("X-Account") ? "X-Account" : "X-User"),
+                                    ANONYMOUS),
                             headers.getFirst(StampFilter.NONCE),
                             upload));
         }

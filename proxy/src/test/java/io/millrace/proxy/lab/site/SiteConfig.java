@@ -57,7 +57,7 @@ final class SiteConfig {
                     pool: account
                     cache: on
                     auth: { jwt: { issuer: me, audience: shop, keys: "http://127.0.0.1:9000/keys" } }
-                    request-headers: { set: { X-User: "%{claim.sub}" } }
+                    request-headers: { set: { X-Account: "%{claim.sub}" } }
                   - name: cart
                     match: { path: /cart }
                     pool: cart
