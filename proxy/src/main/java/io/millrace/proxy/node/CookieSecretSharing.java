@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The exchange of generated cookie secrets with the peers, so that a sticky cookie works on every node. Each node
- * reports all that it has, so they outlive the node that made them. Only for a cluster with mTLS.
+ * reports all that it has, so they outlive the node that made them. Only for a cluster that admits no strangers.
  *
  * <p>Threading: any thread but a worker. Changes are applied on a thread of its own, which may wait for the node's lock.
  */

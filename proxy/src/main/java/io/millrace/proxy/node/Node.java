@@ -485,7 +485,7 @@ public final class Node {
         } catch (IOException e) {
             throw new ConfigChangeException(e.getMessage());
         }
-        if (decisions.clusterHasTls()) {
+        if (decisions.clusterIsPrivate()) {
             cookieSharing =
                     CookieSecretSharing.start(decisions.store(), active.cookieSecrets(), this::refreshEndpoints);
         }

@@ -12,7 +12,6 @@ import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.WireResponse;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.millrace.sessionsync.shared.NodeReports;
-import io.millrace.sessionsync.shared.SharedState;
 import io.netty.pkitesting.CertificateBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -168,15 +167,10 @@ final class CookieSecretSharingIT {
     }
 
     @Test
-    void aClusterWithoutTlsGetsNoSecret() throws Exception {
+    void aClusterOnOneMachineNeedsNoTlsForIt() throws Exception {
         tls = "";
         Map<String, String> sessions = sessions(start("one", "one"));
-        Node two = start("two", "one");
-        await(
-                "the reports of the first node",
-                () -> !reports(two).current(SharedState.APPLIED_TOPIC).isEmpty());
 
-        assertThat(reportOf("one", two)).isEmpty();
-        assertThat(keeps(two, sessions)).isFalse();
+        assertThat(keeps(start("two", "one"), sessions)).isTrue();
     }
 }

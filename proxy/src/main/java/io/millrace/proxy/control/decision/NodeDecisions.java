@@ -7,6 +7,7 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.Clocks;
+import io.millrace.proxy.net.socket.TrustedUsers;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
@@ -65,9 +66,14 @@ public final class NodeDecisions {
         return inCluster;
     }
 
-    /** Whether the node was started in a cluster with mTLS. No secret may be sent to the peers otherwise. */
+    /** Whether the node was started in a cluster with mTLS. No key of TLS may be sent to the peers otherwise. */
     public boolean clusterHasTls() {
         return clusterHasTls;
+    }
+
+    /** Whether it was started in a cluster that admits no strangers: by mTLS, or by their user on one machine. */
+    public boolean clusterIsPrivate() {
+        return clusterHasTls || (inCluster && TrustedUsers.ENFORCED);
     }
 
     public NodeConditions peers() {
