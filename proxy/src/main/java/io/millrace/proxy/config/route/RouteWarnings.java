@@ -6,10 +6,8 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.PathForm;
-import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
-import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import java.util.ArrayList;
@@ -59,26 +57,11 @@ public final class RouteWarnings {
             if (routes.isEmpty()) {
                 continue;
             }
-            warnOfLiteralAsterisks(built, routes, reading);
             if (listeners.get(i).routeOrder() == RouteOrder.FILE) {
                 new RouteRankWarnings(built, routes, budget, reading).warnOfUnreachable();
             } else if (built.stream().map(RouteConfig::match).noneMatch(RouteWarnings::isComparedDecoded)) {
                 new RouteWarnings(built, true, routes, budget, reading).warn();
                 new RouteWarnings(built, false, routes, budget, reading).warn();
-            }
-        }
-    }
-
-    private static void warnOfLiteralAsterisks(
-            List<RouteConfig> built, List<Located<Values>> written, Reading reading) {
-        for (int i = 0; i < built.size(); i++) {
-            for (String path : built.get(i).match().paths()) {
-                if (path.contains("*") && !path.startsWith("=") && !built.get(i).isProtected(Policies.NONE)) {
-                    reading.warn(
-                            written.get(i).spot(),
-                            "* in " + Refused.quoted(path) + " matches only a literal asterisk"
-                                    + " (expected: a final /* that repeats no other route's prefix, or a path-regex)");
-                }
             }
         }
     }

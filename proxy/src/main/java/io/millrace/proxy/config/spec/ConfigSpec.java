@@ -181,12 +181,13 @@ public final class ConfigSpec {
         List<ListenerConfig> listeners = root.items(LISTENERS).stream()
                 .map(l -> ListenerSpec.build(root, l.value()))
                 .toList();
-        RouteWarnings.check(
-                listeners,
-                root.items(LISTENERS).stream()
-                        .map(l -> l.value().items(ListenerSpec.ROUTES))
-                        .toList(),
-                reading);
+        List<List<Located<Values>>> routes = root.items(LISTENERS).stream()
+                .map(l -> l.value().items(ListenerSpec.ROUTES))
+                .toList();
+        RouteWarnings.check(listeners, routes, reading);
+        for (int i = 0; i < listeners.size(); i++) {
+            WildcardPaths.warn(listeners.get(i).routes(), routes.get(i), reading);
+        }
         Set<String> forRequests = listeners.stream()
                 .filter(listener -> listener.protocol().speaksHttp())
                 .flatMap(listener -> listener.pools().stream())

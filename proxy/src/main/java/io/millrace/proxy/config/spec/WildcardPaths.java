@@ -2,6 +2,11 @@ package io.millrace.proxy.config.spec;
 
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.MatchConfig;
+import io.millrace.proxy.config.policy.Policies;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Refused;
+import io.millrace.proxy.config.schema.Values;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -71,5 +76,28 @@ final class WildcardPaths {
         return MatchChecks.places(match).stream()
                 .map(place -> MatchChecks.identity(place, match))
                 .toList();
+    }
+
+    /** Warns of each asterisk that stays literal, as it does in an open route. The routes were built from {@code written}. */
+    static void warn(List<RouteConfig> routes, List<Located<Values>> written, Reading reading) {
+        for (int route = 0; route < written.size(); route++) {
+            List<String> paths = routes.get(route).match().paths();
+            for (int i = 0; i < paths.size(); i++) {
+                String path = paths.get(i);
+                if (hasAsterisk(path)
+                        && !path.startsWith("=")
+                        && !routes.get(route).isProtected(Policies.NONE)) {
+                    reading.warn(
+                            written.get(route)
+                                    .value()
+                                    .of(RouteSpec.MATCH)
+                                    .items(MatchSpec.PATH)
+                                    .get(i)
+                                    .spot(),
+                            "* in " + Refused.quoted(path) + " matches only a literal asterisk"
+                                    + " (expected: a final /* that repeats no other route's prefix, or a path-regex)");
+                }
+            }
+        }
     }
 }
