@@ -104,6 +104,24 @@ final class DroppedHeadersIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"192.0.2.1, []", "127.0.0.1, [/admin]", "'', [/admin]"})
+    void aReportThatAMatchIgnoresIsNotPassedOn(String proxies, String value) throws Exception {
+        String config = """
+                listeners:
+                  - name: web
+                    bind: 127.0.0.1:0
+                    protocol: http
+                    forwarded: { trusted-proxies: [ %s ] }
+                    respond: { body: "[%%{header.X-Original-URL}]", content-type: text/plain }
+                """.formatted(proxies);
+        try (TestNode node = TestNode.start(1, config)) {
+            assertThat(node.exchange("GET / HTTP/1.1\r\nHost: a\r\nX-Original-URL: /admin\r\n\r\n")
+                            .text())
+                    .startsWith(value);
+        }
+    }
+
     @Test
     void theFileCanSetSuchAHeaderOrPassTheClientsOn() throws Exception {
         List<String> keys =

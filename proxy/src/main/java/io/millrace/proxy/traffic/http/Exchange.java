@@ -480,6 +480,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     @Override
+    public boolean hasTrustedProxies() {
+        return !settings.forwarded().config().trustedProxies().isEmpty();
+    }
+
+    @Override
     public boolean isGuarded(OwnPath file) {
         return settings.routes().isGuarded(file, routeRequest());
     }

@@ -49,6 +49,8 @@ public final class Request {
 
         Networks trustedProxies();
 
+        boolean hasTrustedProxies();
+
         /** The request as routes see it. It is valid until the worker routes another one. */
         RouteRequest routeRequest();
 
@@ -202,6 +204,11 @@ public final class Request {
     /** Whether the client is a trusted proxy. */
     public boolean trusted() {
         return trusted;
+    }
+
+    /** Whether the listener has trusted proxies, and the client is none of them. */
+    boolean bypassesProxies() {
+        return !trusted && owner.hasTrustedProxies();
     }
 
     /** The client behind trusted proxies, or else {@link #client}. Use only its address. */

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.value.LogPart;
 import io.millrace.proxy.config.value.ValueTemplate;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.wire.HeaderFamilies;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
@@ -104,7 +105,14 @@ public final class Template {
         }
         if (part instanceof LogPart.RequestField header) {
             HeaderName name = HeaderName.of(header.name());
-            return (request, out) -> writeHeader(name, request, escaping, out);
+            byte[] text = header.name().getBytes(StandardCharsets.ISO_8859_1);
+            // What a match ignores must not be passed on, or it would get past a route that refuses it.
+            boolean proxyReport = HeaderFamilies.isProxyReport(text, 0, text.length);
+            return (request, out) -> {
+                if (!proxyReport || !request.bypassesProxies()) {
+                    writeHeader(name, request, escaping, out);
+                }
+            };
         }
         if (part instanceof LogPart.BackendHeader header) {
             HeaderName name = HeaderName.of(header.name());
