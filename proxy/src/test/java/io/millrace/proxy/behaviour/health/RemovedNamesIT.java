@@ -1,6 +1,7 @@
 package io.millrace.proxy.behaviour.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.name.KnownName;
@@ -137,9 +138,12 @@ class RemovedNamesIT {
             assertThat(client.ask("1")).isEqualTo("one:1");
             names.forgets(NAME);
             backend.close();
-            client.send("2");
 
-            awaitEndpoints(node.node(), 0);
+            // The socket can still take a datagram until its blocked reader has woken up.
+            Await.until("the address is forgotten", () -> {
+                assertThatCode(() -> client.send("2")).doesNotThrowAnyException();
+                return node.node().health().pools().get(0).members().isEmpty();
+            });
         }
     }
 
