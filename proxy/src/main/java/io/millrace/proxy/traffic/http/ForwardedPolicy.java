@@ -71,8 +71,8 @@ public record ForwardedPolicy(ForwardedConfig config, Networks trusted, LoginHea
     /** Drops what an untrusted client says about itself or its URL and the proxy does not replace, such as X-Real-IP. */
     static void dropProxyReports(RequestHead head) {
         for (int field = 0; field < head.fieldCount(); field++) {
-            if (head.kind(field) == FieldName.OTHER
-                    && HeaderFamilies.isProxyReport(head.bytes(), head.nameStart(field), head.nameEnd(field))) {
+            if (HeaderFamilies.isProxyReport(head.bytes(), head.nameStart(field), head.nameEnd(field))
+                    && head.kind(field) == FieldName.OTHER) {
                 head.drop(field);
             }
         }

@@ -12,6 +12,9 @@ public final class HeaderFamilies {
     private static final byte[] META = Octets.ascii("-meta-");
     private static final byte[] FORWARDED = Octets.ascii("forwarded");
 
+    /** The bits of an ASCII letter without its case. */
+    private static final int LETTER = 0x1f;
+
     /** What follows {@code X-Forwarded-}, up to any further hyphen. */
     private static final NameIndex URL_PARTS = new NameIndex(List.of(
             "base context https method path port prefix protocol query scheme script server ssl uri url".split(" ")));
@@ -40,7 +43,18 @@ public final class HeaderFamilies {
     private static final HeaderName[] PROXY_NAMES =
             OF_PROXIES.stream().map(HeaderName::of).toArray(HeaderName[]::new);
 
+    /** For each first letter, a bit for each length of a proxy's report. It spares ordinary headers the lookup. */
+    private static final long[] PROXY_LENGTHS = lengthsByInitial();
+
     private HeaderFamilies() {}
+
+    private static long[] lengthsByInitial() {
+        long[] lengths = new long[LETTER + 1];
+        OF_PROXIES.forEach(name -> lengths[name.charAt(0) & LETTER] |= 1L << name.length());
+        // The X-Forwarded- family has names of any length.
+        lengths['x' & LETTER] = -1;
+        return lengths;
+    }
 
     private static List<String> names(String text) {
         return List.of(text.split("\\s+"));
@@ -59,6 +73,12 @@ public final class HeaderFamilies {
 
     /** What backends believe as a proxy's report on the client or its URL, beyond the headers of {@link FieldName}. */
     public static boolean isProxyReport(byte[] name, int from, int to) {
+        return from < to
+                && (PROXY_LENGTHS[name[from] & LETTER] >>> (to - from) & 1) != 0
+                && isListedReport(name, from, to);
+    }
+
+    private static boolean isListedReport(byte[] name, int from, int to) {
         return PROXY_INDEX.find(name, from, to) >= 0 || isForwardedUrlPart(name, from, to);
     }
 
