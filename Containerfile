@@ -1,11 +1,11 @@
 # A non-root image that works with a read-only root file system. Run "mvn package" first; see docs/start/INSTALL.md.
-ARG BASE=debian:12-slim
+ARG BASE=debian:13-slim
 # Builds skip this stage. It repeats the default for Dependabot, which does not read arguments.
-FROM debian:12-slim AS dependabot
+FROM debian:13-slim AS dependabot
 FROM ${BASE}
 
 RUN apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends default-jre-headless libdeflate0 tini \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-25-jre-headless libdeflate0 tini \
     && rm -rf /var/lib/apt/lists/* \
     && groupadd --gid 10001 millrace \
     && useradd --uid 10001 --gid 10001 --home-dir /nonexistent --shell /usr/sbin/nologin millrace

@@ -26,7 +26,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -35,23 +35,23 @@
     <caffeine.version>3.3.1</caffeine.version>
     <zstd-jni.version>1.6.0-3</zstd-jni.version>
     <brotli4j.version>1.24.0</brotli4j.version>
-    <jna.version>5.19.1</jna.version>
-    <!-- Earlier 5.5 releases starve senders for ever after changes of membership. -->
-    <jgroups.version>5.5.7.Final</jgroups.version>
+    <maxmind-db.version>4.2.0</maxmind-db.version>
+    <!-- Stays on the minor version of the previous release, which shares its cluster wire. -->
+    <jgroups.version>5.5.9.Final</jgroups.version>
     <micrometer.version>1.18.1</micrometer.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <!-- 5.7 closes a connection when a write fails, which loses an early response such as 413. -->
-    <httpclient5.version>5.6.4</httpclient5.version>
+    <httpclient5.version>5.6.6</httpclient5.version>
     <re2j.version>1.9</re2j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <commons-codec.version>1.23.0</commons-codec.version>
-    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <acme4j.version>4.0.0</acme4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
@@ -59,35 +59,39 @@
     <!-- What micrometer brings as well. -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
-    <grpc.version>1.76.0</grpc.version>
+    <jsonschema-generator.version>5.0.0</jsonschema-generator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- The latest releases of these two modules, which the latest gRPC release lacks. -->
+    <grpc-interop-testing.version>1.79.0</grpc-interop-testing.version>
+    <grpc-census.version>1.85.1</grpc-census.version>
     <h2spec.version>0.6</h2spec.version>
     <autobahn.version>0.1.5</autobahn.version>
-    <jython.version>2.7.1</jython.version>
+    <jython.version>2.7.5</jython.version>
     <axe.version>4.6.3</axe.version>
     <jmh.version>1.37</jmh.version>
     <jfr-converter.version>4.5</jfr-converter.version>
 
-    <!-- Plug-ins must run on the Maven 3.8 of Debian 12: Surefire 3.7, Enforcer 3.8 and Source 3.5 do not. -->
+    <resources-plugin.version>3.5.0</resources-plugin.version>
+    <clean-plugin.version>3.5.0</clean-plugin.version>
+    <install-plugin.version>3.2.0</install-plugin.version>
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
-    <surefire.version>3.5.6</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
-    <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
-    <assembly-plugin.version>3.7.1</assembly-plugin.version>
-    <source-plugin.version>3.4.0</source-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+    <assembly-plugin.version>3.8.0</assembly-plugin.version>
+    <source-plugin.version>3.5.0</source-plugin.version>
     <!-- In legacy mode, 3.12 does not find the internal packages of the proxy. -->
-    <javadoc-plugin.version>3.11.2</javadoc-plugin.version>
-    <jdeb.version>1.14</jdeb.version>
+    <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
+    <jdeb.version>1.15</jdeb.version>
     <!-- 3.2 logs a warning for every Maven property when a target exports one. -->
-    <antrun-plugin.version>3.1.0</antrun-plugin.version>
+    <antrun-plugin.version>3.2.0</antrun-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
-    <!-- The newest Error Prone that runs on JDK 17. -->
-    <error-prone.version>2.42.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
@@ -96,7 +100,7 @@
 
     <!-- What bin/millrace passes as well: unsafe and no-cleaner direct buffers for Netty. -->
     <jvm.opens>--add-opens java.base/java.io=ALL-UNNAMED --add-opens java.base/java.net=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true</jvm.opens>
-    <jvm.unsafe></jvm.unsafe>
+    <jvm.unsafe>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Dio.netty.noUnsafe=false</jvm.unsafe>
     <!-- Tests end before it pays to compile them early or well, or to collect garbage on several threads. -->
     <!-- MarkSweepDeadRatio: a full collection leaves no garbage, so that tests can measure the live heap. -->
     <jvm.short>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0</jvm.short>
@@ -134,7 +138,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -242,9 +246,9 @@
         <version>${brotli4j.version}</version>
       </dependency>
       <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
+        <groupId>com.maxmind.db</groupId>
+        <artifactId>maxmind-db</artifactId>
+        <version>${maxmind-db.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jgroups</groupId>
@@ -298,7 +302,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -327,6 +331,16 @@
         <version>${grpc.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-interop-testing</artifactId>
+        <version>${grpc-interop-testing.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-census</artifactId>
+        <version>${grpc-census.version}</version>
       </dependency>
       <dependency>
         <!-- bench/flame.sh fetches it. -->
@@ -364,7 +378,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -372,6 +386,21 @@
   <build>
     <pluginManagement>
       <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-resources-plugin</artifactId>
+          <version>${resources-plugin.version}</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-clean-plugin</artifactId>
+          <version>${clean-plugin.version}</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>${install-plugin.version}</version>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -436,10 +465,12 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
+                  <message>Millrace needs JDK 25 or later, and Maven runs on Java ${java.version}. Install it, and set JAVA_HOME to its directory.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
+                  <message>Millrace needs Maven 3.10 or later, and this is Maven ${maven.version}. Get it from https://maven.apache.org/download.cgi</message>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
@@ -617,15 +648,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <jvm.unsafe>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Dio.netty.noUnsafe=false</jvm.unsafe>
-      </properties>
     </profile>
     <profile>
       <!-- Real clients, servers and processes, for .ci/run. A release tag on a method overrides the tag of its class. -->

@@ -27,21 +27,12 @@ updates:
         versions: ["[5.7,5.8)"]
       # It follows Micrometer.
       - dependency-name: org.hdrhistogram:HdrHistogram
-      # Later versions do not run on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
       # 3.12 fails in the profile library-jars.
       - dependency-name: org.apache.maven.plugins:maven-javadoc-plugin
         versions: ["[3.12,3.13)"]
       # 3.2 logs a warning for every property.
       - dependency-name: org.apache.maven.plugins:maven-antrun-plugin
         versions: ["[3.2,3.3)"]
-      # These versions do not run on Maven 3.8.
-      - dependency-name: org.apache.maven.plugins:maven-surefire-plugin
-        versions: ["[3.7,)"]
-      - dependency-name: org.apache.maven.plugins:maven-enforcer-plugin
-        versions: ["[3.8,)"]
-      - dependency-name: org.apache.maven.plugins:maven-source-plugin
-        versions: ["[3.5,)"]
 
   - package-ecosystem: github-actions
     directory: /

@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
 # Measures a cluster of three nodes, each a process on a host of its own (a network namespace), and prints tables.
 #
-#   bench/cluster.sh                        everything, some twenty minutes
-#   bench/cluster.sh detection heal         a part of it: detection, delay, traffic, join, join-cookies, join-program,
-#                                           join-10m, heal, takeover, takeover-flows, peers, haproxy
+#   bench/cluster.sh                        everything
+#   bench/cluster.sh detection join         a part of it: detection, delay, traffic, join, takeover
 #
-# Needs root, ip and nft, and haproxy for that part. MILLRACE_JAVA names a java command or a JDK folder to use instead of the one in PATH.
+# Needs root, ip and nft. MILLRACE_JAVA names a java command or a JDK folder to use instead of the one in PATH.
 set -euo pipefail
 
 home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the current peers into ~/.cache/millrace-ci, where bench/compare finds them: HAProxy and nginx (for HTTP/3) from
-# Debian 13, and nginx, Caddy, Traefik, etcd and kube-apiserver from conda-forge. Needs Debian 12 or later and micromamba, but not root.
+# Debian 13, and nginx, Traefik (for the Kubernetes study), etcd and kube-apiserver from conda-forge. Needs Debian 12 or later and micromamba, but not root.
 #
 # A peer that is already there is kept. Delete its directory to update it.
 set -euo pipefail
@@ -33,7 +33,7 @@ END
 
 install_from_trixie haproxy haproxy libgcc-s1 libjemalloc2 liblua5.4-0 libopentracing-c-wrapper0t64 libopentracing1 libstdc++6
 install_from_trixie nginx-h3 nginx
-for package in nginx caddy traefik; do
+for package in nginx traefik; do
     install_conda "$package"
 done
 install_conda etcd
@@ -42,5 +42,4 @@ install_conda kubernetes-server kube-apiserver
 "$cache/haproxy/bin/haproxy" -v | sed -n 1p
 "$cache/nginx-h3/bin/nginx" -v
 "$cache/nginx/bin/nginx" -v
-echo "Caddy $("$cache/caddy/bin/caddy" version)"
 echo "Traefik $("$cache/traefik/bin/traefik" version | sed -n 's/^Version: *//p')"

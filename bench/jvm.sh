@@ -11,11 +11,8 @@ choose_java() {
     --add-opens java.base/java.nio=ALL-UNNAMED
     --add-opens java.base/jdk.internal.misc=ALL-UNNAMED
     -Dio.netty.tryReflectionSetAccessible=true
+    --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Dio.netty.noUnsafe=false
   )
-  local feature
-  feature=$("$java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p')
-  ((feature < 24)) ||
-    jvm_options+=(--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -Dio.netty.noUnsafe=false)
 }
 
 # Builds the tree $1 with its tests' classes and the jars that bin/millrace runs, and sets `classpath`.

@@ -10,32 +10,6 @@
   <artifactId>millrace-bench</artifactId>
   <name>Millrace bench</name>
 
-  <properties>
-    <jackson.version>2.22.4</jackson.version>
-    <!-- Peers of the comparison. -->
-    <peers.excluded>io/millrace/bench/peers/**</peers.excluded>
-    <undertow.version>2.4.4.Final</undertow.version>
-    <vertx.version>5.0.10</vertx.version>
-    <reactor-netty.version>1.3.8</reactor-netty.version>
-  </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
-        <artifactId>jackson-bom</artifactId>
-        <version>${jackson.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.jboss.logging</groupId>
-        <artifactId>jboss-logging</artifactId>
-        <version>3.6.2.Final</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -99,7 +73,7 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
   </dependencies>
@@ -110,9 +84,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <excludes>
-            <exclude>${peers.excluded}</exclude>
-          </excludes>
           <!-- javac 23+ runs annotation processors only when told to; JMH's generated code is not linted. -->
           <proc>full</proc>
           <annotationProcessorPaths>
@@ -126,44 +97,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Adds the Java peers, so that other builds do not download their libraries. -->
-      <id>benchmarks</id>
-      <properties>
-        <peers.excluded>none</peers.excluded>
-      </properties>
-      <dependencies>
-        <dependency>
-          <groupId>io.undertow</groupId>
-          <artifactId>undertow-core</artifactId>
-          <version>${undertow.version}</version>
-        </dependency>
-        <dependency>
-          <groupId>io.vertx</groupId>
-          <artifactId>vertx-http-proxy</artifactId>
-          <version>${vertx.version}</version>
-        </dependency>
-        <dependency>
-          <!-- Annotations of Vert.x, which the compiler asks for. -->
-          <groupId>io.vertx</groupId>
-          <artifactId>vertx-codegen-api</artifactId>
-          <version>${vertx.version}</version>
-          <scope>provided</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.vertx</groupId>
-          <artifactId>vertx-codegen-json</artifactId>
-          <version>${vertx.version}</version>
-          <scope>provided</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.projectreactor.netty</groupId>
-          <artifactId>reactor-netty-http</artifactId>
-          <version>${reactor-netty.version}</version>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -36,8 +36,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
+      <groupId>com.maxmind.db</groupId>
+      <artifactId>maxmind-db</artifactId>
     </dependency>
     <dependency>
       <groupId>dnsjava</groupId>

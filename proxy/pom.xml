@@ -204,7 +204,7 @@
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
@@ -254,11 +254,6 @@
       <!-- Managed versions do not reach a program that embeds Millrace, which would get acme4j's older one. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Makes the system calls for large pipes and priorities on Java 17, and calls libdeflate. The last one, so that Java opens it only then. -->
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -474,26 +469,6 @@
               <includes>META-INF/native/*.so</includes>
               <fileMappers>
                 <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
-              </fileMappers>
-              <outputDirectory>${project.build.directory}/lib/native</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- JNA's library has the same name on every platform, so each keeps its directory. -->
-            <id>jna-beside-the-jar</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>unpack-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <includeArtifactIds>jna</includeArtifactIds>
-              <includes>com/sun/jna/linux-x86-64/*.so,com/sun/jna/linux-aarch64/*.so</includes>
-              <fileMappers>
-                <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  <pattern>^com/sun/jna/</pattern>
-                  <replacement>jna-</replacement>
-                </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
               </fileMappers>
               <outputDirectory>${project.build.directory}/lib/native</outputDirectory>
             </configuration>

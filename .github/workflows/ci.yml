@@ -24,10 +24,10 @@ jobs:
       LANG: C.UTF-8
     steps:
       # Without git, the checkout is an archive that lacks the earlier releases.
-      - name: Install git and the default JDK
+      - name: Install git
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git openjdk-17-jdk-headless
+          apt-get install -y -qq --no-install-recommends ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -39,16 +39,11 @@ jobs:
           init-shell: none
           generate-run-shell: false
           post-cleanup: none
-      - name: Install a second JDK
-        uses: actions/setup-java@v5
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
-      - name: Run the gate
-        run: |
-          ln -s "$JAVA_HOME" /opt/second-jdk
-          export JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64
-          PATH="$JAVA_HOME/bin:$PATH" .ci/run
+      - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
@@ -66,8 +61,8 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
-      - run: mvn -B -ntp verify
+          java-version: 25
+      - run: source .ci/download && provide_maven && mvn -B -ntp verify
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

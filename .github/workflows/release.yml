@@ -18,8 +18,8 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
-      - run: packaging/make-release "$GITHUB_REF_NAME"
+          java-version: 25
+      - run: source .ci/download && provide_maven && packaging/make-release "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
           name: release

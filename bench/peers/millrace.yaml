@@ -33,18 +33,18 @@ listeners:
     tls: { certificates: [ { certificate: @WORK@/server.pem, key: @WORK@/server.key } ] }
     forwarded: { for: true, proto: false, host: false, request-id: false }
     pool: backend
-@IF_POLICIES@  - name: policies
-@IF_POLICIES@    bind: 127.0.0.1:@POLICIES@
-@IF_POLICIES@    protocol: http
-@IF_POLICIES@    @MILLRACE_LOG@
-@IF_POLICIES@    forwarded: { for: true, proto: false, host: false, request-id: false }
-@IF_POLICIES@    routes:
-@IF_POLICIES@      - match: { path: /api/ }
-@IF_POLICIES@        pool: backend
-@IF_POLICIES@        rewrite: { prefix: / }
-@IF_POLICIES@        request-headers: { set: { X-Real-IP: "%{client}" }, remove: [ X-Debug ] }
-@IF_POLICIES@        response-headers: { set: { X-Frame-Options: DENY } }
-@IF_POLICIES@        rate-limit: { by: source, rate: 1000000/s, burst: 1000000 }
+  - name: policies
+    bind: 127.0.0.1:@POLICIES@
+    protocol: http
+    @MILLRACE_LOG@
+    forwarded: { for: true, proto: false, host: false, request-id: false }
+    routes:
+      - match: { path: /api/ }
+        pool: backend
+        rewrite: { prefix: / }
+        request-headers: { set: { X-Real-IP: "%{client}" }, remove: [ X-Debug ] }
+        response-headers: { set: { X-Frame-Options: DENY } }
+        rate-limit: { by: source, rate: 1000000/s, burst: 1000000 }
 pools:
   - name: backend
     @POOL@

@@ -83,7 +83,7 @@ public final class IdleConnectionsBench implements AutoCloseable, ConnectionOwne
     private int ended;
 
     IdleConnectionsBench() {
-        onLoop(() -> threadId = Thread.currentThread().getId());
+        onLoop(() -> threadId = Thread.currentThread().threadId());
     }
 
     @Override

@@ -2,13 +2,7 @@ package io.millrace.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.net.loop.DeadlineWheelBenchmark;
-import io.millrace.proxy.traffic.accesslog.AccessLogBenchmark;
 import io.millrace.proxy.traffic.http.BondBenchmark;
-import io.millrace.proxy.traffic.http.ExchangeCountsBenchmark;
-import io.millrace.proxy.traffic.http.ExchangeHeadsBenchmark;
-import io.millrace.proxy.traffic.http.HeadWriterBenchmark;
-import io.millrace.proxy.traffic.http.SessionBondBenchmark;
 import io.millrace.proxy.traffic.listener.RequestBenchmark;
 import java.util.Collection;
 import org.junit.jupiter.api.Tag;
@@ -47,24 +41,13 @@ class BenchmarksRunTest {
         assertThat(results)
                 .extracting(result -> simpleName(result.getParams().getBenchmark()))
                 .contains(
-                        AccessLogBenchmark.class.getSimpleName(),
-                        BalanceBenchmark.class.getSimpleName(),
                         BondBenchmark.class.getSimpleName(),
                         ChunkReaderBenchmark.class.getSimpleName(),
-                        DeadlineWheelBenchmark.class.getSimpleName(),
-                        ExchangeCountsBenchmark.class.getSimpleName(),
-                        ExchangeHeadsBenchmark.class.getSimpleName(),
                         HeadReaderBenchmark.class.getSimpleName(),
-                        HeadWriterBenchmark.class.getSimpleName(),
-                        NetworksBenchmark.class.getSimpleName(),
                         PickBenchmark.class.getSimpleName(),
                         RequestBenchmark.class.getSimpleName(),
                         RouteTableBenchmark.class.getSimpleName(),
-                        SessionBondBenchmark.class.getSimpleName(),
-                        SessionSeatBenchmark.class.getSimpleName(),
-                        SessionSyncBenchmark.class.getSimpleName(),
-                        TallyBenchmark.class.getSimpleName(),
-                        TrafficBenchmark.class.getSimpleName());
+                        SessionSyncBenchmark.class.getSimpleName());
     }
 
     private static String simpleName(String method) {

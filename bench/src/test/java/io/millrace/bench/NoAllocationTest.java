@@ -3,13 +3,7 @@ package io.millrace.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.millrace.proxy.net.loop.DeadlineWheelBenchmark;
-import io.millrace.proxy.traffic.accesslog.AccessLogBenchmark;
 import io.millrace.proxy.traffic.http.BondBenchmark;
-import io.millrace.proxy.traffic.http.ExchangeCountsBenchmark;
-import io.millrace.proxy.traffic.http.ExchangeHeadsBenchmark;
-import io.millrace.proxy.traffic.http.HeadWriterBenchmark;
-import io.millrace.proxy.traffic.http.SessionBondBenchmark;
 import java.lang.management.ManagementFactory;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -46,22 +40,9 @@ class NoAllocationTest {
 
     static Stream<Named<Runnable>> operations() {
         HeadReaderBenchmark read = new HeadReaderBenchmark();
-        HeadWriterBenchmark write = new HeadWriterBenchmark();
-        ExchangeHeadsBenchmark exchange = new ExchangeHeadsBenchmark();
         ChunkReaderBenchmark chunks = new ChunkReaderBenchmark();
         RouteTableBenchmark routes = new RouteTableBenchmark();
         routes.build();
-        BalanceBenchmark balance = new BalanceBenchmark();
-        TrafficBenchmark traffic = new TrafficBenchmark();
-        traffic.begin();
-        ExchangeCountsBenchmark counts = new ExchangeCountsBenchmark();
-        counts.begin();
-        DeadlineWheelBenchmark deadlines = new DeadlineWheelBenchmark();
-        deadlines.fill();
-        SessionBondBenchmark known = new SessionBondBenchmark();
-        known.open();
-        AccessLogBenchmark logs = new AccessLogBenchmark();
-        logs.setUp();
         SessionSyncBenchmark sessions = new SessionSyncBenchmark();
         sessions.size = 1 << 10;
         sessions.fill();
@@ -71,18 +52,11 @@ class NoAllocationTest {
                 Named.of("a browser's request is read in pieces", read::browserRequestInPieces),
                 Named.of("an upload's head is read", read::uploadRequest),
                 Named.of("an answer is read", read::fileResponse),
-                Named.of("a request is written", write::browserRequestWithEveryAddition),
-                Named.of("an upload's head is written", write::uploadRequest),
-                Named.of("an answer is written", write::fileResponse),
-                Named.of("the heads of an exchange pass", exchange::browser),
                 Named.of("a chunked body is read", chunks::eightChunks),
                 Named.of("a chunked body with trailers is read", chunks::eightChunksAndTrailers),
                 Named.of("a host is routed", routes::exactHost),
                 Named.of("a wildcard host is routed", routes::wildcardHost),
                 Named.of("the rest is routed", routes::otherHost),
-                Named.of("a round robin takes a turn", balance::roundRobinOfManyWeights),
-                Named.of("a round robin passes over", balance::roundRobinWithHalfOfThemPassedOver),
-                Named.of("a lane is chosen", balance::shareOfALane),
                 Named.of("an endpoint is picked", PICK::twoHundredDifferentWeights),
                 Named.of("an endpoint of two tiers is picked", PICK::twoTiersSharing70To30),
                 Named.of("another endpoint is picked", PICK::oneTried),
@@ -94,20 +68,11 @@ class NoAllocationTest {
                 Named.of("the first one is picked", PICK::firstAvailable),
                 Named.of("a client goes where it is bound", BOND::bound),
                 Named.of("a forged cookie is ignored", BOND::forged),
-                Named.of("a client is known by its address", known::byAddress),
-                Named.of("a client is known by its session", known::byCookie),
-                Named.of("an answer is counted", traffic::passageOfManyEndpoints),
-                Named.of("an exchange is counted, reported and added up", counts::bothWithOneEndpoint),
-                Named.of("a line is written for the access log", logs::line),
                 Named.of("a session is looked up", sessions::lookUp),
                 Named.of("a session is published", sessions::publish),
                 Named.of("a session is assigned", sessions::assign),
                 Named.of("a cookie is hashed", sessions::hashOfACookie),
-                Named.of("sessions are read", sessions::decode),
-                Named.of("a deadline moves later", deadlines::moveLater),
-                Named.of("a deadline moves earlier", deadlines::moveEarlierAndBack),
-                Named.of("a deadline fires", deadlines::setAndFire),
-                Named.of("the wheel ticks", deadlines::tickOverDeadlinesThatMoved));
+                Named.of("sessions are read", sessions::decode));
     }
 
     @ParameterizedTest
@@ -124,7 +89,7 @@ class NoAllocationTest {
     }
 
     private static long allocatedBytes(Runnable operation) {
-        long thread = Thread.currentThread().getId();
+        long thread = Thread.currentThread().threadId();
         long before = THREADS.getThreadAllocatedBytes(thread);
         for (int i = 0; i < OPERATIONS; i++) {
             operation.run();

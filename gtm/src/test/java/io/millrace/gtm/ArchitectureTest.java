@@ -48,7 +48,7 @@ class ArchitectureTest {
             .resideOutsideOfPackage(ROOT + ".server")
             .should()
             .onlyDependOnClassesThat()
-            .resideOutsideOfPackages("com.sun.jna..", "io.netty.channel.epoll..");
+            .resideOutsideOfPackages("java.lang.foreign..", "io.netty.channel.epoll..");
 
     @ArchTest
     static final ArchRule answersArePure = noClasses()

@@ -79,6 +79,7 @@ class ArchitectureTest {
                     "org.slf4j..",
                     "io.netty..",
                     "org.apache.hc..",
+                    "tools.jackson.core..",
                     ROOT + "..");
 
     @ArchTest

@@ -46,7 +46,7 @@ class ArchitectureTest {
      * The features are not listed: {@code node.Features} gives their order.
      */
     private static final List<String> ORDER = List.of("""
-            cli cli.upgrade cli.demo cli.rehearsal cli.warmup
+            cli cli.upgrade cli.demo cli.warmup
             node.admin node.reload node node.problems node.metrics node.cluster
             feature
             control control.client control.admin control.report control.decision control.store

@@ -36,7 +36,7 @@ final class LibraryExamplesIT {
     /** Each distinct program once: those of today's pages, and those that a release's pages showed. */
     static Collection<Arguments> pages() throws IOException {
         List<Path> manuals = new ArrayList<>(List.of(PAGES));
-        manuals.addAll(Baselines.ofEveryRelease("manual"));
+        manuals.add(Baselines.ofLatestRelease("manual"));
         Map<String, Arguments> distinct = new LinkedHashMap<>();
         for (Path manual : manuals) {
             for (Map.Entry<String, String> program : PROGRAMS.entrySet()) {

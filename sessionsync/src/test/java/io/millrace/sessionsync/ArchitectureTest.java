@@ -67,7 +67,7 @@ class ArchitectureTest {
             .resideOutsideOfPackage(ENGINE)
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "org.jspecify..", "io.millrace.sessionsync..");
+            .resideInAnyPackage("java..", "com.sun.management..", "org.jspecify..", "io.millrace.sessionsync..");
 
     @ArchTest
     static final ArchRule startsNoThreads = noClasses()

@@ -1,7 +1,6 @@
 package io.millrace.bench.cluster;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +17,6 @@ import java.util.stream.IntStream;
 public final class ClusterFigures {
     private static final int MILLION = 1_000_000;
     private static final int ROUNDS = 3;
-    private static final int PROGRAM_ROUNDS = 6;
     private static final int LIVE = 50_000;
     private static final int TOLD_PER_SECOND = 1_000;
     private static final int TOLD_SECONDS = 5;
@@ -32,14 +30,7 @@ public final class ClusterFigures {
         DELAY,
         TRAFFIC,
         JOIN,
-        JOIN_COOKIES,
-        JOIN_PROGRAM,
-        JOIN_10M,
-        HEAL,
-        TAKEOVER,
-        TAKEOVER_FLOWS,
-        PEERS,
-        HAPROXY
+        TAKEOVER
     }
 
     private final LabCluster cluster;
@@ -80,14 +71,7 @@ public final class ClusterFigures {
             case DELAY -> delay();
             case TRAFFIC -> traffic();
             case JOIN -> join(SessionKeys.SOURCES, MILLION, "2 s");
-            case JOIN_COOKIES -> join(SessionKeys.COOKIES, MILLION, "2 s");
-            case JOIN_PROGRAM -> joinProgram();
-            case JOIN_10M -> join(SessionKeys.SOURCES, 10 * MILLION, "15 s");
-            case HEAL -> heal();
             case TAKEOVER -> takeover("web");
-            case TAKEOVER_FLOWS -> takeover("game");
-            case PEERS -> new PeerTroubles(cluster).print();
-            case HAPROXY -> SideBySide.print(cluster);
         }
     }
 
@@ -215,42 +199,6 @@ public final class ClusterFigures {
         }
         row(String.format(Locale.ROOT, "a node that joins is ready with %,d sessions", sessions), seconds(times), goal);
         row("its process took before, to start", seconds(started), "");
-    }
-
-    /* Millrace itself, from the start of its process on. The first one may have to make its archive of classes, and does not count. */
-    private void joinProgram() throws IOException {
-        List<NodeProcess> nodes = cluster.startAll(1, 2);
-        nodes.get(0).ask("assign", SessionKeys.COOKIES, 1, MILLION, 7);
-        LabCluster.awaitEqual(nodes, MILLION);
-        List<Duration> times = new ArrayList<>();
-        for (int round = 0; round <= PROGRAM_ROUNDS; round++) {
-            long startNanos = System.nanoTime();
-            NodeProcess late = cluster.startProgram(3, Takeover.HOSTS, "now");
-            cluster.awaitLine(late.name(), "listener web");
-            times.add(Duration.ofNanos(System.nanoTime() - startNanos));
-            cluster.awaitLine(late.name(), "with " + MILLION + " sessions: has what");
-            late.kill();
-            Files.delete(cluster.file(late.name() + ".log"));
-            LabCluster.awaitTogether(nodes);
-        }
-        row("Millrace takes clients, with 1,000,000 sessions, after", seconds(times.subList(1, times.size())), "");
-    }
-
-    private void heal() {
-        List<NodeProcess> nodes = cluster.startAll(1, 2, 3);
-        List<Duration> times = new ArrayList<>();
-        for (int from :
-                IntStream.range(0, ROUNDS).map(round -> 1 + round * MILLION).toArray()) {
-            cluster.lan().part(3);
-            LabCluster.awaitTogether(nodes.subList(0, 2));
-            LabCluster.awaitTogether(nodes.subList(2, 3));
-            nodes.get(0).ask("assign", SessionKeys.SOURCES, from, MILLION / 2, 7);
-            nodes.get(2).ask("assign", SessionKeys.SOURCES, from + MILLION / 2, MILLION / 2, 8);
-            LabCluster.awaitEqual(nodes.subList(0, 2), from - 1 + MILLION / 2);
-            cluster.lan().mend();
-            times.add(LabCluster.awaitEqual(nodes, from - 1 + MILLION));
-        }
-        row("a partition is over: 1,000,000 differences are gone after", seconds(times), "5 s");
     }
 
     private void takeover(String kind) throws IOException {

@@ -1,7 +1,6 @@
 package io.millrace.bench.compare;
 
 import io.millrace.bench.compare.events.EventsStudy;
-import io.millrace.bench.compare.forwarding.FlowsStudy;
 import io.millrace.bench.compare.forwarding.ForwardingStudy;
 import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.compare.host.Commands;
@@ -30,21 +29,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench/compare",
         description = "Measures Millrace beside its peers, in turns on one machine, and prints a table.",
-        subcommands = {ForwardingStudy.class, FlowsStudy.class, KubernetesStudy.class, EventsStudy.class},
+        subcommands = {ForwardingStudy.class, KubernetesStudy.class, EventsStudy.class},
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
 public final class CompareMain implements Callable<Integer> {
     private static final String CONTENDERS =
-            "millrace, previous, copier, haproxy, nginx, current, haproxy-current, nginx-current, nginx-h3, "
-                    + "caddy, traefik, varnish, undertow, vertx, reactor-netty";
+            "millrace, previous, copier, haproxy, nginx, current, haproxy-current, nginx-current, nginx-h3";
 
     @Option(
             names = "--studies",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "What to measure or report; --list shows all. Sets: production, production-latency, content, buffering,"
-                            + " minimal, peak, goodput, recovery.")
+            description = "What to measure or report; --list shows all. Sets: production, production-latency, content,"
+                    + " minimal, peak, goodput, recovery.")
     private List<String> studies = Studies.names();
 
     @Option(
@@ -149,7 +146,6 @@ public final class CompareMain implements Callable<Integer> {
         List<Study> chosen = Studies.named(studies);
         Settings chosenSettings = settings.settings();
         List<Contender> wanted = contenders();
-        requireLogs(chosenSettings, wanted);
         Tools.requireFor(wanted);
         List<Integer> allowedCores = Cores.allowed();
         pinThisProcess();
@@ -173,17 +169,6 @@ public final class CompareMain implements Callable<Integer> {
         return runs;
     }
 
-    /** Java peers write no access log, and would seem quicker for it. */
-    private static void requireLogs(Settings settings, List<Contender> wanted) {
-        wanted.stream()
-                .filter(each -> settings.accessLogs() && each.side() == Contender.Side.JAVA_PEER)
-                .findFirst()
-                .ifPresent(silent -> {
-                    throw new CannotCompare(
-                            "--logs on: " + silent.name() + " writes none (expected: --contenders without Java peers)");
-                });
-    }
-
     /** Keeps this process off the processor of the proxies. */
     private void pinThisProcess() {
         String pid = Long.toString(ProcessHandle.current().pid());
@@ -204,10 +189,6 @@ public final class CompareMain implements Callable<Integer> {
                 case "haproxy" -> all.add(Peer.HAPROXY);
                 case "nginx" -> all.add(Peer.NGINX);
                 case "current" -> all.addAll(installed(current, byPath));
-                case "varnish" -> all.add(new Varnish());
-                case "undertow" -> all.add(JavaPeer.UNDERTOW);
-                case "vertx" -> all.add(JavaPeer.VERTX);
-                case "reactor-netty" -> all.add(JavaPeer.REACTOR_NETTY);
                 default -> {
                     if (!CurrentPeers.NAMES.contains(name)) {
                         throw new CannotCompare("--contenders: \"" + name + "\" (expected: " + CONTENDERS + ")");

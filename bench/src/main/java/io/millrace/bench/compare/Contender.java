@@ -5,11 +5,10 @@ import java.util.Set;
 /** A proxy that takes part: what it is called and how it is started. */
 interface Contender {
 
-    /** Where a contender stands: ours is compared with the best peer; Java peers are shown beside them. */
+    /** Where a contender stands: ours is compared with the best peer. */
     enum Side {
         OURS,
         PEER,
-        JAVA_PEER,
         /** Not a proxy, but the least work that one could do. */
         LIMIT
     }
@@ -44,6 +43,6 @@ interface Contender {
 
     /** True when it runs on a JVM, which wants a longer warm-up and another way of counting memory. */
     default boolean runsOnJvm() {
-        return side() == Side.OURS || side() == Side.JAVA_PEER;
+        return side() == Side.OURS;
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /** The peers that {@code bench/install-peers.sh} installs into {@code directory}. */
 @NullMarked
 public record CurrentPeers(Path directory) {
-    static final List<String> NAMES = List.of("haproxy-current", "nginx-current", "nginx-h3", "caddy", "traefik");
+    static final List<String> NAMES = List.of("haproxy-current", "nginx-current", "nginx-h3");
 
     public static CurrentPeers ofThisUser() {
         String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
@@ -27,8 +27,6 @@ public record CurrentPeers(Path directory) {
             case "haproxy-current" -> new Peer(name, Peer.Kind.HAPROXY, program);
             case "nginx-current" -> new Peer(name, Peer.Kind.NGINX, program);
             case "nginx-h3" -> new Peer(name, Peer.Kind.NGINX_FOR_HTTP3, program);
-            case "caddy" -> new Caddy(name, program);
-            case "traefik" -> new Traefik(name, program);
             default -> throw new IllegalArgumentException("name: " + name + " (expected: one of " + NAMES + ")");
         };
     }

@@ -29,15 +29,11 @@ enum Door {
     TCP_CHECKS,
     HTTP_CHECKS,
     SITES,
-    API,
     SCRAPE,
     GOODPUT,
     GOODPUT_TUNED,
     RECOVERY,
-    RECOVERY_TUNED,
-    BUFFERING,
-    FILTER,
-    FILTER_BLOCKING;
+    RECOVERY_TUNED;
 
     /** The doors that one process of a proxy serves together. */
     enum Group {
@@ -48,14 +44,10 @@ enum Door {
         TCP_CHECKS("checks-"),
         HTTP_CHECKS("checks-"),
         SITES("sites-"),
-        API("api-"),
-        SCRAPE("scrape-"),
         GOODPUT("goodput-"),
         GOODPUT_TUNED("goodput-"),
         RECOVERY("recovery-"),
-        RECOVERY_TUNED("recovery-"),
-        BUFFERING("buffering-"),
-        FILTER("filter-");
+        RECOVERY_TUNED("recovery-");
 
         private final String templatePrefix;
 
@@ -77,11 +69,7 @@ enum Door {
             case HTTP3 -> Group.HTTP3;
             case TCP_CHECKS -> Group.TCP_CHECKS;
             case HTTP_CHECKS -> Group.HTTP_CHECKS;
-            case SITES -> Group.SITES;
-            case BUFFERING -> Group.BUFFERING;
-            case FILTER, FILTER_BLOCKING -> Group.FILTER;
-            case API -> Group.API;
-            case SCRAPE -> Group.SCRAPE;
+            case SITES, SCRAPE -> Group.SITES;
             case RECOVERY -> Group.RECOVERY;
             case RECOVERY_TUNED -> Group.RECOVERY_TUNED;
             case GOODPUT -> Group.GOODPUT;

@@ -17,8 +17,6 @@ import org.jspecify.annotations.NullMarked;
 public record Fleet(int size) {
     static final Fleet CHECKED = new Fleet(4000);
     static final Fleet SITES = new Fleet(1000);
-    static final Fleet SCRAPED = new Fleet(5000);
-
     private static final int PER_BLOCK = 250;
     private static final Pattern STATUS = Pattern.compile("accepts handled requests\\s+(\\d+) \\d+ (\\d+)");
 
@@ -34,9 +32,8 @@ public record Fleet(int size) {
         return switch (group) {
             case TCP_CHECKS, HTTP_CHECKS -> CHECKED;
             case SITES -> SITES;
-            case SCRAPE -> SCRAPED;
             case RECOVERY, RECOVERY_TUNED -> new Fleet(Situation.THRASHING.pools());
-            case MINIMAL, BUFFERING, FILTER, PRODUCTION, CONTENT, HTTP3, API, GOODPUT, GOODPUT_TUNED -> new Fleet(0);
+            case MINIMAL, PRODUCTION, CONTENT, HTTP3, GOODPUT, GOODPUT_TUNED -> new Fleet(0);
         };
     }
 

@@ -1,8 +1,5 @@
 package io.millrace.bench.compare;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.compare.host.Commands;
 import io.millrace.bench.load.LoadMain;
@@ -11,6 +8,9 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The load generator of this module, in a process of its own: at a fixed rate, or in a closed loop. */
 record Generator(int core) {
@@ -28,13 +28,11 @@ record Generator(int core) {
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
             "-Dio.netty.tryReflectionSetAccessible=true");
 
-    private static final List<String> FLAGS_FROM_24 = List.of(
+    private static final List<String> NATIVE_FLAGS = List.of(
             "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED", "-Dio.netty.noUnsafe=false");
 
     /** The optimizing compiler would take the generator's core for tens of milliseconds, which would count as latency. */
     private static final List<String> STEADY_FLAGS = List.of("-XX:TieredStopAtLevel=1");
-
-    private static final int FEATURE_OF_MORE_FLAGS = 24;
 
     private static final Map<String, Figure> FIGURES = Map.of(
             "p50Micros", Figure.P50_MICROS,
@@ -75,9 +73,7 @@ record Generator(int core) {
         List<String> command = new ArrayList<>(List.of(java));
         command.addAll(FLAGS);
         command.addAll(flags);
-        if (Runtime.version().feature() >= FEATURE_OF_MORE_FLAGS) {
-            command.addAll(FLAGS_FROM_24);
-        }
+        command.addAll(NATIVE_FLAGS);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), PROGRAM));
         command.addAll(traffic.options());
         command.addAll(List.of("--target", "127.0.0.1:" + port, "--seconds", Integer.toString(seconds), "--json"));
@@ -95,25 +91,25 @@ record Generator(int core) {
             Map<Figure, Double> figures = new EnumMap<>(Figure.class);
             FIGURES.forEach((key, figure) -> {
                 if (result.hasNonNull(key)) {
-                    figures.put(figure, result.get(key).asDouble());
+                    figures.put(figure, result.get(key).asDouble(0));
                 }
             });
             if (result.hasNonNull("heldRate")) {
-                figures.put(Figure.HELD, result.get("heldRate").asBoolean() ? 1.0 : 0.0);
+                figures.put(Figure.HELD, result.get("heldRate").asBoolean(false) ? 1.0 : 0.0);
             }
             Map<String, Long> errors = new LinkedHashMap<>();
             result.path("errors")
                     .properties()
                     .forEach(
-                            error -> errors.put(error.getKey(), error.getValue().asLong()));
-            long completed = result.path("completed").asLong();
+                            error -> errors.put(error.getKey(), error.getValue().asLong(0)));
+            long completed = result.path("completed").asLong(0);
             return new Load(
                     completed,
                     result.path("answeredInAll").asLong(completed),
-                    result.path("seconds").asDouble(),
+                    result.path("seconds").asDouble(0),
                     errors,
                     figures);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new CannotCompare("the load generator printed what is no JSON: " + line);
         }
     }

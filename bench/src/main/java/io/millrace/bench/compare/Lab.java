@@ -257,9 +257,9 @@ final class Lab implements AutoCloseable {
 
     private int backendPort(Door.Group group) {
         return switch (group) {
-            case MINIMAL, BUFFERING, FILTER, CONTENT, API -> backendPort();
+            case MINIMAL, CONTENT -> backendPort();
             case PRODUCTION, HTTP3 -> productionPort();
-            case TCP_CHECKS, HTTP_CHECKS, SITES, SCRAPE -> firstPort + FLEET_OFFSET;
+            case TCP_CHECKS, HTTP_CHECKS, SITES -> firstPort + FLEET_OFFSET;
             case GOODPUT, GOODPUT_TUNED, RECOVERY, RECOVERY_TUNED ->
                 throw new IllegalArgumentException(group + " has no shared backend");
         };
@@ -318,15 +318,6 @@ final class Lab implements AutoCloseable {
     /** The java and the flags of a contender that has run, null for one without. */
     Jvm jvmOrNull(Contender contender) {
         return jvms.get(contender.name());
-    }
-
-    /** The java and the flags that the Java peers take over. Errors: {@link CannotCompare} when no Millrace ran before. */
-    Jvm jvmOfMillrace() {
-        return jvms.values().stream()
-                .findFirst()
-                .orElseThrow(() -> new CannotCompare(
-                        "the Java peers take Java and flags from Millrace (expected: millrace among the"
-                                + " contenders, before them)"));
     }
 
     /** Synchronized, because a signal makes both the shutdown hook and the main thread call it. */

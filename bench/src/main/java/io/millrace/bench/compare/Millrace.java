@@ -1,10 +1,7 @@
 package io.millrace.bench.compare;
 
-import io.millrace.bench.compare.fixture.Template;
 import io.millrace.bench.compare.host.Commands;
 import io.millrace.proxy.net.loop.Transport;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -13,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.zip.ZipFile;
 
 /**
  * A Millrace that takes part: a source tree with its build, the Java to run it on, further flags, and the transport.
@@ -62,54 +58,7 @@ record Millrace(String name, Path tree, String java, String flags, String transp
 
     @Override
     public Set<Door> doors() {
-        Set<Door> doors = EnumSet.of(
-                Door.HTTP,
-                Door.TCP,
-                Door.TCP_HALF_CLOSE,
-                Door.H2,
-                Door.TLS,
-                Door.PRODUCTION,
-                Door.PRODUCTION_TLS,
-                Door.TCP_CHECKS,
-                Door.HTTP_CHECKS,
-                Door.SITES,
-                Door.SCRAPE);
-        if (hasPolicies()) {
-            doors.add(Door.POLICIES);
-        }
-        if (jarHas("feature/cache/")) {
-            doors.addAll(Door.select(EnumSet.allOf(Door.class), Door.Group.CONTENT));
-        }
-        if (jarHas("traffic/h3/")) {
-            doors.add(Door.HTTP3);
-        }
-        if (jarHas("feature/policy/auth/JwtAuth.class")) {
-            doors.add(Door.API);
-        }
-        if (jarHas("backend/overload/")) {
-            doors.addAll(Set.of(Door.GOODPUT, Door.GOODPUT_TUNED, Door.RECOVERY, Door.RECOVERY_TUNED));
-        }
-        if (jarHas("feature/policy/buffering/")) {
-            doors.add(Door.BUFFERING);
-        }
-        if (jarHas("feature/plugin/")) {
-            doors.addAll(Set.of(Door.FILTER, Door.FILTER_BLOCKING));
-        }
-        return doors;
-    }
-
-    /** An older checkout that takes part would refuse the keys of route policies. */
-    private boolean hasPolicies() {
-        return jarHas("feature/policy/") || jarHas("policy/");
-    }
-
-    /** The build of a release has no sources, so its jar shows which features it has. */
-    private boolean jarHas(String entry) {
-        try (ZipFile jar = new ZipFile(tree + "/proxy/target/millrace-proxy.jar")) {
-            return jar.getEntry("io/millrace/proxy/" + entry) != null;
-        } catch (IOException e) {
-            throw new UncheckedIOException(name + " is not built", e);
-        }
+        return EnumSet.complementOf(EnumSet.of(Door.HTTP_BULK, Door.TCP_BULK));
     }
 
     @Override
@@ -144,15 +93,7 @@ record Millrace(String name, Path tree, String java, String flags, String transp
         if (!java.isEmpty()) {
             environment.put("MILLRACE_JAVA", java);
         }
-        Map<String, String> own = Map.of(
-                "NODE",
-                "transport: " + transportAndNode(),
-                "POOL",
-                pool,
-                "PLUGIN",
-                group == Door.Group.FILTER ? TenantPlugin.writeJar(lab.file(name + "-plugin.jar")) : "",
-                "IF_POLICIES",
-                Template.onlyIf(hasPolicies()));
+        Map<String, String> own = Map.of("NODE", "transport: " + transportAndNode(), "POOL", pool);
         Path file = lab.fill(group, "millrace.yaml", name, backendPort, own);
         List<String> command = List.of(tree.resolve("bin/millrace").toString(), "run", file.toString());
         return lab.launchProxy(name, command, environment, Door.select(doors(), group));

@@ -31,9 +31,9 @@ record Peer(String name, Kind kind, String program) implements Contender {
 
     @Override
     public Set<Door> doors() {
-        Set<Door> doors = EnumSet.complementOf(EnumSet.of(Door.API, Door.SCRAPE, Door.FILTER, Door.FILTER_BLOCKING));
+        Set<Door> doors = EnumSet.complementOf(EnumSet.of(Door.SCRAPE));
         doors.removeIf(door -> switch (kind) {
-            case HAPROXY -> door.group() == Door.Group.CONTENT || door == Door.BUFFERING;
+            case HAPROXY -> door.group() == Door.Group.CONTENT;
             case NGINX -> door == Door.TCP_CHECKS || door == Door.HTTP_CHECKS;
             case NGINX_FOR_HTTP3 -> door != Door.HTTP3;
         });

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Option;
 
-/** The options that add builds of HAProxy, nginx, Caddy and Traefik by path. */
+/** The options that add builds of HAProxy and nginx by path. */
 @NullMarked
 final class PeerOptions {
     @Option(names = "--haproxy", paramLabel = "NAME=PATH", description = "Another HAProxy program; may be repeated.")
@@ -19,18 +19,10 @@ final class PeerOptions {
     @Option(names = "--nginx", paramLabel = "NAME=PATH", description = "Another nginx program; may be repeated.")
     private Map<String, Path> nginxes = new LinkedHashMap<>();
 
-    @Option(names = "--caddy", paramLabel = "NAME=PATH", description = "Another Caddy program; may be repeated.")
-    private Map<String, Path> caddies = new LinkedHashMap<>();
-
-    @Option(names = "--traefik", paramLabel = "NAME=PATH", description = "Another Traefik program; may be repeated.")
-    private Map<String, Path> traefiks = new LinkedHashMap<>();
-
     List<Contender> contenders() {
         List<Contender> peers = new ArrayList<>();
         haproxies.forEach((name, path) -> peers.add(new Peer(name, Peer.Kind.HAPROXY, program("--haproxy", path))));
         nginxes.forEach((name, path) -> peers.add(new Peer(name, Peer.Kind.NGINX, program("--nginx", path))));
-        caddies.forEach((name, path) -> peers.add(new Caddy(name, program("--caddy", path))));
-        traefiks.forEach((name, path) -> peers.add(new Traefik(name, program("--traefik", path))));
         return peers;
     }
 

@@ -17,13 +17,8 @@ record PreviousRelease(Millrace build) implements Contender {
     private static final int BUILD_SECONDS = 1800;
 
     /** Not goodput and recovery, where all contenders share a core at once, nor sizes that a release may not reach. */
-    private static final Set<Door.Group> GROUPS = Set.of(
-            Door.Group.MINIMAL,
-            Door.Group.PRODUCTION,
-            Door.Group.HTTP3,
-            Door.Group.CONTENT,
-            Door.Group.BUFFERING,
-            Door.Group.FILTER);
+    private static final Set<Door.Group> GROUPS =
+            Set.of(Door.Group.MINIMAL, Door.Group.PRODUCTION, Door.Group.HTTP3, Door.Group.CONTENT);
 
     /** Builds the release unless the cache has it. Empty if the tree's history lacks it. */
     static Optional<PreviousRelease> find(Path tree, Consumer<String> progress) {

@@ -1,7 +1,5 @@
 package io.millrace.bench.compare;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.bench.compare.host.CannotCompare;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /** A file of runs, one JSON line each, written as they end. */
 record ResultFile(Path path) {
@@ -36,7 +36,7 @@ record ResultFile(Path path) {
     private Run run(String line) {
         try {
             return JSON.readValue(line, Run.class);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new CannotCompare(path + ": this line is no run: " + line);
         }
     }

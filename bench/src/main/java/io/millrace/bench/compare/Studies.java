@@ -7,15 +7,12 @@ import java.util.Map;
 
 /** Everything that can be measured, in the order of the tables. Another workload is one entry more. */
 final class Studies {
-    private static final ProductionStudy PRODUCTION_H2 =
-            new ProductionStudy("production-h2", "Production, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, false);
-
     private static final PeakRate PRODUCTION_PEAK = new PeakRate(Door.PRODUCTION);
 
     private static final List<Study> ALL = List.of(
             new ProductionStudy("production-http1", "Production, HTTP/1.1", ProductionStudy.HTTP1, false),
             new ProductionStudy("production-tls", "Production, HTTP/1.1 over TLS", ProductionStudy.HTTP1_TLS, false),
-            PRODUCTION_H2,
+            new ProductionStudy("production-h2", "Production, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, false),
             new ProductionStudy("varied-http1", "Varied requests, HTTP/1.1", ProductionStudy.HTTP1, true),
             new ProductionStudy("varied-tls", "Varied requests, HTTP/1.1 over TLS", ProductionStudy.HTTP1_TLS, true),
             new ProductionStudy("varied-h2", "Varied requests, HTTP/2 over TLS", ProductionStudy.HTTP2_TLS, true),
@@ -39,18 +36,6 @@ final class Studies {
                     ContentStudy.BROWSER),
             new ContentStudy("cache-http1", "Cache hit of 8 KB, HTTP/1.1", Door.CACHE, "8k"),
             new ContentStudy("cache-h2", "Cache hit of 8 KB, HTTP/2 over TLS", Door.CACHE_TLS, "8k"),
-            new RouteCostStudy(
-                    "buffering-1k",
-                    "Buffered POST of 1 KB",
-                    Door.BUFFERING,
-                    lab -> List.of("-s", UploadStudy.postScript(lab, 1000))),
-            new RouteCostStudy("filter", "Non-blocking filter", Door.FILTER, lab -> List.of("-H", "X-Tenant: acme")),
-            new RouteCostStudy(
-                    "filter-blocking",
-                    "Filter on its own threads",
-                    Door.FILTER_BLOCKING,
-                    lab -> List.of("-H", "X-Tenant: acme")),
-            new UploadStudy("buffering-1m", "Buffered upload of 1 MB", Door.BUFFERING),
             new Throughput("http-keep-alive", "HTTP/1.1, keep-alive", Door.HTTP, "/", false, 1),
             new Throughput(
                     "http-policies",
@@ -81,10 +66,7 @@ final class Studies {
             new ChecksStudy("checks-http", "4,000 HTTP health checks every 2 s", Door.HTTP_CHECKS),
             new ManySitesStudy("many-sites", "1,000 sites, start and memory", Fleet.SITES),
             new ManySitesStudy("many-sites-10000", "10,000 sites, start and memory", new Fleet(10_000)),
-            new ScrapeStudy("endpoints", "5,000 checked endpoints, memory and scrapes", Door.SCRAPE),
-            new ApiStudy("api", "cached token and cluster rate limit", Door.API),
             new FirstByte("start", "start to first byte"),
-            new WarmUpStudy("warm-up", "start to full speed, HTTP/2 over TLS", PRODUCTION_H2),
             new Pauses("pauses", "pauses at 20,000 req/s"),
             new WorkersStudy(1),
             new WorkersStudy(2),
@@ -131,8 +113,6 @@ final class Studies {
             ALL.stream().filter(WorkersStudy.class::isInstance).map(Study::name).toList(),
             "content",
             namesOf(Door.Group.CONTENT),
-            "buffering",
-            List.of("buffering-1k", "buffering-1m"),
             "minimal",
             namesOf(Door.Group.MINIMAL));
 

@@ -23,8 +23,6 @@ final class Tools {
             "nginx-light",
             "haproxy",
             "haproxy",
-            "varnishd",
-            "varnish",
             "curl",
             "curl",
             "taskset",
@@ -40,9 +38,6 @@ final class Tools {
         Set<String> programs = new LinkedHashSet<>(List.of("taskset", "wrk", "h2load", "curl", "nginx"));
         if (contenders.contains(Peer.HAPROXY)) {
             programs.add("haproxy");
-        }
-        if (contenders.contains(new Varnish())) {
-            programs.add("varnishd");
         }
         List<String> missing = new ArrayList<>();
         programs.stream()

@@ -45,8 +45,6 @@ abstract class Lane {
 
     abstract boolean hasRoom();
 
-    abstract boolean isIdle();
-
     /** Gives up on requests that were sent, and openings that began, before an instant. */
     abstract void expire(long beforeNanos);
 

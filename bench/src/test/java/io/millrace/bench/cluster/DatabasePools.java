@@ -4,12 +4,12 @@ import static io.millrace.bench.cluster.VirtualAddressSite.BACKENDS;
 import static io.millrace.bench.cluster.VirtualAddressSite.LEADERS;
 import static io.millrace.bench.cluster.VirtualAddressSite.NODES;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /** The {@code tcp} pools of a {@link VirtualAddressSite}, each with a leader, a standby and manual failback. */
 final class DatabasePools {
@@ -68,7 +68,7 @@ final class DatabasePools {
                 "all pools are held",
                 count,
                 pool -> leaderShare(pool) == 0
-                        && pool.findValuesAsText("mayFailBack").contains("true"));
+                        && pool.findValuesAsString("mayFailBack").contains("true"));
     }
 
     private static double leaderShare(JsonNode pool) {

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The program as of an earlier commit, with the libraries that it was released with. */
+/** The program as of the latest release, with the libraries that it was released with. */
 record EarlierRelease(Path home) {
 
     /** Builds the release from the repository's history, unless an earlier run has. */
-    static EarlierRelease build(String commit) throws IOException, InterruptedException {
+    static EarlierRelease latest() throws IOException, InterruptedException {
+        String commit =
+                Files.readString(ProgramLab.HOME.resolve(".ci/last-release")).strip();
         assumeThat(command("git", "cat-file", "-e", commit + "^{commit}")
                         .start()
                         .waitFor())

@@ -151,7 +151,7 @@ abstract class ForwardingLosses {
             site.await(
                     "node " + host + " has lost its databases",
                     () -> !site.isReady(host)
-                            && site.get(host, "/pools/db").findValuesAsText("health").stream()
+                            && site.get(host, "/pools/db").findValuesAsString("health").stream()
                                             .filter("down"::equalsIgnoreCase)
                                             .count()
                                     == 2);

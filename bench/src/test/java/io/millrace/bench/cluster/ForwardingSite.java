@@ -2,7 +2,6 @@ package io.millrace.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** Two nodes that forward to two backends, each with PostgreSQL and with nginx serving a slow download. */
 final class ForwardingSite extends LabSite {
@@ -30,8 +30,7 @@ final class ForwardingSite extends LabSite {
             """;
 
     /*
-     * The backend that gets no new connections is drained in one pool, and absent from the other. The order is fixed,
-     * because release 0.4.0 misses a reload in which endpoints swap their positions. ForwardingIT covers that case.
+     * The backend that gets no new connections is drained in one pool, and absent from the other.
      */
     private static final String POOLS = """
             pools:

@@ -14,8 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,71 +44,9 @@ final class ForwardingUpgradeIT {
     private ForwardingSite site;
 
     @Test
-    void anEarlierReleaseSharesTheClusterAndUpgradesIntoForwarding() throws Exception {
+    void flowsMoveToAndFromTheLatestReleaseAndSurviveAnUpgradeAndADowngrade() throws Exception {
         assumeThat(Lan.obstacleOrNull()).as("why there are no namespaces").isNull();
-        String release = EarlierRelease.build("0c889612").classPath();
-        site = new ForwardingSite();
-        site.startServers(FRONTS);
-        NODES.forEach(host -> site.shell(host, "sysctl -w net.ipv4.ip_forward=1"));
-        site.configure(
-                1,
-                FRONTS.stream()
-                        .map(front -> new Front(front.address(), "relay"))
-                        .toList(),
-                OLD,
-                HA);
-        site.configure(2, FRONTS, OLD, HA);
-        site.startNode(1, release);
-        site.startNode(2);
-        NODES.forEach(site::awaitReady);
-
-        VrrpGroup.startKeepalived(site, 2);
-        site.awaitNewConnectionsAt(OLD, FRONTS);
-        // These stay silent while the earlier release has the addresses.
-        List<PsqlTransaction> forwarded = begin("forwarded");
-        Set<String> flows = KernelFlows.ofClients(site, CLIENTS);
-        KernelFlows.awaitCopies(site, CLIENTS, List.of(2));
-        VrrpGroup.startKeepalived(site, 1);
-        site.awaitLog(1, "keepalived", "Entering BACKUP STATE");
-        // A build in the background starts its processes with SIGINT ignored.
-        assertThat(site.log(1, "node")).doesNotContainPattern(" WARN (?! *Signals )");
-        site.stop(2, "TERM");
-        site.awaitLog(1, "keepalived", "Entering MASTER STATE");
-        site.startNode(2);
-        NODES.forEach(site::awaitReady);
-
-        List<PsqlTransaction> idle = begin("idle");
-        List<PsqlTransaction> busy = begin("busy");
-        busy.forEach(PsqlTransaction::keepBusy);
-        List<Download> downloads = FRONTS.stream()
-                .map(front -> new Download(site, front.address()))
-                .toList();
-        assertThat(site.shell(1, "nft list tables")).isEmpty();
-
-        site.configure(1, FRONTS, NEW, HA);
-        site.upgrade(1);
-        site.await(
-                "node 1 has the flows of node 2",
-                () -> KernelFlows.open(site, 1).equals(flows));
-        for (Front front : FRONTS) {
-            site.await(front + " is forwarded", () -> {
-                site.awaitNewConnectionsAt(NEW, List.of(front));
-                return KernelFlows.all(site, 1).stream().anyMatch(flow -> flow.endsWith(front.address() + ":80"));
-            });
-        }
-
-        for (Download download : downloads) {
-            download.finish();
-        }
-        Stream.of(forwarded, idle, busy).flatMap(List::stream).forEach(PsqlTransaction::commit);
-        KernelFlows.awaitCopies(site, CLIENTS, NODES);
-        site.assertNoErrorsLogged();
-    }
-
-    @Test
-    void flowsMoveToAndFromTheFirstReleaseWithForwardingAndSurviveAnUpgradeAndADowngrade() throws Exception {
-        assumeThat(Lan.obstacleOrNull()).as("why there are no namespaces").isNull();
-        EarlierRelease earlier = EarlierRelease.build("7f7c900c");
+        EarlierRelease earlier = EarlierRelease.latest();
         String release = earlier.classPath();
         site = new ForwardingSite();
         site.startServers(FRONTS);
@@ -128,7 +64,7 @@ final class ForwardingUpgradeIT {
         VrrpGroup.startKeepalived(site, 2);
         site.awaitLog(2, "keepalived", "Entering BACKUP STATE");
 
-        assertThat(openFlows(1, 514)).isEqualTo(514);
+        assertThat(openFlows(1, 514)).isGreaterThanOrEqualTo(1024);
         takeOver(1, 2);
         site.startNode(1, release);
         NODES.forEach(site::awaitReady);
@@ -138,9 +74,6 @@ final class ForwardingUpgradeIT {
         NODES.forEach(site::awaitReady);
 
         site.upgrade(1);
-        site.await(
-                "the new rules",
-                () -> site.shell(1, "nft -t list ruleset").lines().noneMatch(line -> line.endsWith("snat to " + NAT)));
         assertFlowsAlive();
         assertThat(openFlows(1, 516)).isGreaterThanOrEqualTo(1024);
         assertThat(site.holders(NAT)).containsExactly(1);
@@ -149,18 +82,14 @@ final class ForwardingUpgradeIT {
         site.shell(CLIENTS, "curl -s --noproxy '*' --local-port 20000 http://" + NAT + "/host");
         awaitHeldPorts(1, "sport=20000 dport=80", 1);
         transactions.forEach(PsqlTransaction::commit);
-        // The connection that began under the release's rules keeps their timeout.
-        awaitHeldPorts(1, "dport=5432", 2);
+        awaitHeldPorts(1, "dport=5432", 3);
         awaitHeldPorts(2, "dport=5432", 3);
 
         transactions.clear();
         openFlows(1, 517);
         site.upgrade(1, earlier.home());
-        site.await(
-                "the release's rules",
-                () -> !site.shell(1, "nft -t list ruleset").contains("goto translate"));
         assertFlowsAlive();
-        assertThat(openFlows(1, 518)).isEqualTo(518);
+        assertThat(openFlows(1, 518)).isGreaterThanOrEqualTo(1024);
         transactions.forEach(PsqlTransaction::commit);
         site.assertNoErrorsLogged();
     }

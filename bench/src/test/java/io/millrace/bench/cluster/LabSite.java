@@ -2,8 +2,6 @@ package io.millrace.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A cluster of the real program on some hosts of a {@link Lan}, and other programs beside it.
@@ -182,11 +182,7 @@ class LabSite implements AutoCloseable {
 
     /** Returns a response of a node's admin API, or a missing node if there is none. */
     JsonNode get(int host, String path) {
-        try {
-            return JSON.readTree(curl(host, path));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.readTree(curl(host, path));
     }
 
     void post(int host, String path, String json) {

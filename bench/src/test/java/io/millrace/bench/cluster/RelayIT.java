@@ -3,10 +3,7 @@ package io.millrace.bench.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -17,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Four Millrace processes whose links nftables cuts. Each has one seed.
@@ -193,19 +192,15 @@ final class RelayIT {
 
     /** For example {@code n1 direct}, or {@code n2 relayed n1}. */
     private static List<String> links(int host) {
-        try {
-            JsonNode cluster = new ObjectMapper().readTree(lab.admin(host, "/cluster"));
-            List<String> links = new ArrayList<>();
-            for (JsonNode peer : cluster.path("peers")) {
-                List<String> words = new ArrayList<>(
-                        List.of(peer.path("name").asText(), peer.path("link").asText()));
-                peer.path("via").forEach(relay -> words.add(relay.asText()));
-                links.add(String.join(" ", words));
-            }
-            cluster.path("unreachable").forEach(name -> links.add(name.asText() + " unreachable"));
-            return links.stream().sorted().toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        JsonNode cluster = new ObjectMapper().readTree(lab.admin(host, "/cluster"));
+        List<String> links = new ArrayList<>();
+        for (JsonNode peer : cluster.path("peers")) {
+            List<String> words = new ArrayList<>(
+                    List.of(peer.path("name").asString(), peer.path("link").asString()));
+            peer.path("via").forEach(relay -> words.add(relay.asString()));
+            links.add(String.join(" ", words));
         }
+        cluster.path("unreachable").forEach(name -> links.add(name.asString() + " unreachable"));
+        return links.stream().sorted().toList();
     }
 }

@@ -2,9 +2,8 @@ package io.millrace.bench.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.proxy.node.Versions;
@@ -37,6 +36,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Takes one node from a release to the current build, and back. */
 @Tag("lab")
@@ -95,6 +96,7 @@ final class ReleaseUpgradeIT {
     private HttpServer backend;
     private ServerSocket echo;
     private ProcessHandle serving;
+    private Map<String, String> java = Map.of("MILLRACE_JAVA", System.getProperty("java.home"));
     private int webPort;
     private int adminPort;
     private volatile boolean cachedPagesFail;
@@ -127,17 +129,7 @@ final class ReleaseUpgradeIT {
 
     @Test
     void from050KeepsClientsAndStateAndCanRollBack() throws Exception {
-        assertUpgradeCanRollBack("4351f76f", "0.5.0");
-    }
-
-    @Test
-    @Tag("upgrade")
-    void from040KeepsClientsAndStateAndCanRollBack() throws Exception {
-        assertUpgradeCanRollBack("7f7c900c", "0.4.0");
-    }
-
-    private void assertUpgradeCanRollBack(String commit, String version) throws Exception {
-        Process old = start(EarlierRelease.build(commit), CONFIGURATION);
+        Process old = start(EarlierRelease.latest(), CONFIGURATION);
         String token = "Authorization: Bearer " + issuer.token("id", "api");
         assertThat(List.of(get("/limited"), get("/former/page"), get("/api/", token)))
                 .allMatch(response -> response.startsWith("HTTP/1.1 200"));
@@ -151,7 +143,7 @@ final class ReleaseUpgradeIT {
         post("/reload", "{}");
         backend.removeContext("/jwks");
 
-        assertUpgradeKeepsClientsAndState(old, version);
+        assertUpgradeKeepsClientsAndState(old);
 
         assertThat(get("/limited")).startsWith("HTTP/1.1 429");
         assertThat(get("/api/")).startsWith("HTTP/1.1 200");
@@ -165,31 +157,33 @@ final class ReleaseUpgradeIT {
     }
 
     @Test
-    @Tag("upgrade")
-    void from030KeepsClientsAndStateButNoCacheEntryOfOneUser() throws Exception {
-        Process old = start(EarlierRelease.build("0c889612"), CONFIGURATION);
-        get("/cached/account");
-        get("/cached/download", ALICE);
-        List<String> personal = List.of("/cached/account", "/cached/download");
-        cachedPagesFail = true;
-        assertThat(personal)
-                .as("the release gives them to anybody")
-                .allSatisfy(path -> assertThat(get(path)).endsWith("content of " + path));
-        cachedPagesFail = false;
+    void from050OnJava17KeepsServingUntilTheUpgradeHasJava25() throws Exception {
+        String java17 = System.getenv("MILLRACE_OLD_JAVA");
+        assumeThat(java17)
+                .as("MILLRACE_OLD_JAVA, the java command of a Java 17")
+                .isNotNull();
+        java = Map.of("MILLRACE_JAVA", java17);
+        Process old = start(EarlierRelease.latest(), CONFIGURATION);
+        Path home17 = Path.of(java17).getParent().getParent();
 
-        assertUpgradeKeepsClientsAndState(old, "0.3.0");
+        // The first has no Java 25 at all. The second has one, but the node's own variable still names Java 17.
+        for (String javaHome : List.of(home17.toString(), System.getProperty("java.home"))) {
+            java = Map.of("JAVA_HOME", javaHome);
+            UpgradeResult refusal = underTraffic(() -> upgrade(ProgramLab.HOME));
+            assertThat(refusal.exitCode()).as(refusal.output()).isEqualTo(1);
+            assertThat(refusal.output()).contains("is Java 17", "needs Java 25");
+        }
 
-        cachedPagesFail = true;
-        assertThat(personal)
-                .allSatisfy(
-                        path -> assertThat(get(path)).startsWith("HTTP/1.1 500").endsWith("failed"));
+        java = Map.of("MILLRACE_JAVA", System.getProperty("java.home"));
+        assertUpgradeKeepsClientsAndState(old);
+        assertThat(serving.info().command().orElseThrow()).startsWith(System.getProperty("java.home"));
     }
 
     @ParameterizedTest(name = "live: {0}")
     @ValueSource(booleans = {true, false})
     @Tag("upgrade")
     void backTo050KeepsTheStateOfBothVersions(boolean live) throws Exception {
-        EarlierRelease release = EarlierRelease.build("4351f76f");
+        EarlierRelease release = EarlierRelease.latest();
         start(release, CONFIGURATION.replace("workers: 1", "workers: 1, state-dir: state"));
         String token = "Authorization: Bearer " + issuer.token("id", "api");
         assertThat(List.of(get("/limited"), get("/cached/page"), get("/former/page"), get("/api/", token)))
@@ -221,34 +215,9 @@ final class ReleaseUpgradeIT {
         assertThat(log()).doesNotContain("cannot read the state", ".rejected-", " ERROR ");
     }
 
-    @Test
-    @Tag("upgrade")
-    void backTo040IsRefusedUntilTheFileHasNoNewKey() throws Exception {
-        EarlierRelease release = EarlierRelease.build("7f7c900c");
-        start(release, CONFIGURATION);
-        Path file = directory.resolve("lb.yaml");
-        String earlier = Files.readString(file);
-        try (Socket relay = connect(awaitPort("listener relay (tcp)"))) {
-            assertEchoes(relay, "before");
-            Files.writeString(file, earlier.replace("workers: 1", "workers: 1, warm-up: off"));
-            upgradeUnderTraffic(ProgramLab.HOME);
-
-            UpgradeResult refusal = underTraffic(() -> upgrade(release.home()));
-            assertThat(refusal.exitCode()).as(refusal.output()).isEqualTo(2);
-            assertThat(refusal.output()).contains("unknown key \"warm-up\"");
-            assertThat(version()).isEqualTo(Versions.ofMillrace());
-
-            Files.writeString(file, earlier);
-            upgradeUnderTraffic(release.home());
-            assertEchoes(relay, "after");
-        }
-        assertThat(version()).isEqualTo("0.4.0");
-        assertThat(log()).containsPattern("a rollback to the previous configuration is no longer possible: .*warm-up");
-    }
-
-    /** Covers what every release hands over. It leaves the source of the endpoints unreadable. */
-    private void assertUpgradeKeepsClientsAndState(Process old, String version) throws Exception {
-        assertThat(version()).isEqualTo(version);
+    /** It leaves the source of the endpoints unreadable. */
+    private void assertUpgradeKeepsClientsAndState(Process old) throws Exception {
+        assertThat(version()).isEqualTo("0.5.0");
         post("/pools/app/endpoints/" + endpoint(), "{ \"weight\": 7 }");
         get("/cached/page");
         String cookie = newCookie();
@@ -269,7 +238,7 @@ final class ReleaseUpgradeIT {
     }
 
     private String version() throws IOException {
-        return admin("/status").at("/node/version").asText();
+        return admin("/status").at("/node/version").asString();
     }
 
     private int weight(String pool) throws IOException {
@@ -394,7 +363,8 @@ final class ReleaseUpgradeIT {
                 command,
                 directory.resolve("lb.yaml").toString());
         Map<String, String> environment = builder.environment();
-        environment.put("MILLRACE_JAVA", System.getProperty("java.home"));
+        environment.remove("MILLRACE_JAVA");
+        environment.putAll(java);
         environment.put("MILLRACE_JVM_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1 -Dmillrace.rehearsal.exchanges=0");
         environment.put(
                 "MILLRACE_RUNTIME_DIR",

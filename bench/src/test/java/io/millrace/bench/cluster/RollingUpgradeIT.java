@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replaces the nodes of a cluster one by one, from a release to the current code and back. */
 @Tag("upgrade")
@@ -19,72 +17,35 @@ final class RollingUpgradeIT {
 
     private static final int CLIENTS = 40;
 
-    @ParameterizedTest(name = "release {0}")
-    @CsvSource({
-        "f26268db, false, false",
-        "086bcbee, true, false",
-        "0c889612, true, true",
-        "7f7c900c, true, true",
-        "4351f76f, true, true"
-    })
-    void noSessionOrSharedDecisionIsLost(String commit, boolean sharesDecisions, boolean handsOver) throws Exception {
+    @Test
+    void noSessionOrSharedDecisionIsLost() throws Exception {
         assumeThat(Lan.obstacleOrNull()).as("why there is no lab network").isNull();
-        EarlierRelease earlier = EarlierRelease.build(commit);
+        EarlierRelease earlier = EarlierRelease.latest();
         String release = earlier.classPath();
 
         try (ProgramLab lab = new ProgramLab(3)) {
             SharedDecisions decisions = new SharedDecisions(lab);
-            if (sharesDecisions) {
-                lab.editConfiguration(SharedDecisions::configure);
-            }
+            lab.editConfiguration(SharedDecisions::configure);
             for (int host = 1; host <= 3; host++) {
                 lab.start(host, 1, release, "");
             }
             serveOnAllNodes(lab);
-            if (!handsOver) {
-                assertUpgradeIsRefused(lab);
-            }
-
-            // The coordinator goes first, so both versions take that role in a mixed cluster.
-            if (sharesDecisions) {
-                decisions.makeOn(2);
-            }
+            decisions.makeOn(2);
             replace(lab, 1, 2, ProgramLab.CURRENT);
             ProgramLab.await(() -> lab.metric(1, "millrace_cluster_peers{link=\"direct\"}") == 2, lab::logs);
-            if (sharesDecisions) {
-                decisions.undoOn(1, 2);
-            }
+            decisions.undoOn(1, 2);
             assertThat(lab.metric(2, "millrace_cluster_unread_messages_total")).isZero();
-            if (handsOver) {
-                upgradeInPlace(lab, 2, ProgramLab.HOME);
-            } else {
-                replace(lab, 2, 1, ProgramLab.CURRENT);
-            }
+            upgradeInPlace(lab, 2, ProgramLab.HOME);
             replace(lab, 3, 2, ProgramLab.CURRENT);
 
-            if (sharesDecisions) {
-                decisions.makeOn(3);
-            }
+            decisions.makeOn(3);
             replace(lab, 1, 3, release);
-            if (sharesDecisions) {
-                decisions.undoOn(1, 3);
-            }
-            if (commit.equals(Files.readString(ProgramLab.HOME.resolve(".ci/last-release"))
-                    .strip())) {
-                decisions.makeOn(3);
-                upgradeInPlace(lab, 2, earlier.home());
-                upgradeInPlace(lab, 3, earlier.home());
-                decisions.undoOn(3, 2);
-            }
+            decisions.undoOn(1, 3);
+            decisions.makeOn(3);
+            upgradeInPlace(lab, 2, earlier.home());
+            upgradeInPlace(lab, 3, earlier.home());
+            decisions.undoOn(3, 2);
         }
-    }
-
-    /** A release before 0.3.0 cannot hand over, so the restarts that follow are the only way. */
-    private static void assertUpgradeIsRefused(ProgramLab lab) throws IOException, InterruptedException {
-        UpgradeResult upgrade = lab.upgrade(1);
-        assertThat(upgrade.exitCode()).as(upgrade.output()).isEqualTo(3);
-        assertThat(upgrade.output()).contains("0.3.0").containsIgnoringCase("restart");
-        lab.assertAllClientsKeepTheirBackends(1);
     }
 
     private static void upgradeInPlace(ProgramLab lab, int host, Path installation)

@@ -116,7 +116,7 @@ final class TwoTiersIT {
         for (int host : FORWARDERS) {
             site.await(
                     "forwarder " + host + " has " + count + " healthy proxies",
-                    () -> site.get(host, "/pools/https").findValuesAsText("health").stream()
+                    () -> site.get(host, "/pools/https").findValuesAsString("health").stream()
                                     .filter("up"::equalsIgnoreCase)
                                     .count()
                             == count);

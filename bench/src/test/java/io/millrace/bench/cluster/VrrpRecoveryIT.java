@@ -18,8 +18,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The holder of a Keepalived address loses its network or its backends, and returns, under steady load. */
 @Tag("recovery")
@@ -86,10 +84,9 @@ final class VrrpRecoveryIT {
         assertOnlyRequestsInFlightWereLost("drill", 1, before);
     }
 
-    @ParameterizedTest(name = "release {0}")
-    @ValueSource(strings = {"086bcbee", "0c889612", "7f7c900c", "4351f76f"})
-    void aNodeOfAnEarlierReleaseSharesOnlyRealHolds(String commit) throws Exception {
-        String release = EarlierRelease.build(commit).classPath();
+    @Test
+    void aNodeOfTheLatestReleaseSharesOnlyRealHolds() throws Exception {
+        String release = EarlierRelease.latest().classPath();
         int old = 2;
         start("", host -> {
             if (host == old) {

@@ -34,8 +34,7 @@ class CompareCommandTest {
         assertThat(Studies.named(List.of("production-latency")))
                 .extracting(Study::name)
                 .containsExactly("latency-30", "latency-60", "latency-90");
-        assertThat(Studies.named(List.of("production", "content", "buffering", "workers", "peak", "minimal")))
-                .filteredOn(study -> !(study instanceof RouteCostStudy))
+        assertThat(Studies.named(List.of("production", "content", "workers", "peak", "minimal")))
                 .containsExactlyElementsOf(Studies.all().stream()
                         .filter(RequestsPerCpuSecond.class::isInstance)
                         .toList());
@@ -139,8 +138,7 @@ class CompareCommandTest {
 
     @Test
     void bulkGoesThroughThePlainDoorWhereThereIsNoOther() {
-        assertThat(JavaPeer.UNDERTOW.has(Door.HTTP_BULK)).isTrue();
-        assertThat(JavaPeer.UNDERTOW.has(Door.TCP_BULK)).isFalse();
+        assertThat(List.of(Door.HTTP_BULK.plain(), Door.TCP_BULK.plain())).containsExactly(Door.HTTP, Door.TCP);
     }
 
     private int execute(String... args) {

@@ -54,7 +54,7 @@ class CompareIT {
                 "--tree=..",
                 "--results=" + results,
                 "--studies=" + String.join(",", studies),
-                "--contenders=millrace,copier,haproxy,nginx,current,varnish,undertow",
+                "--contenders=millrace,copier,haproxy,nginx,current",
                 "--port=19400",
                 "--rounds=1",
                 "--seconds=" + seconds,
@@ -74,7 +74,6 @@ class CompareIT {
                 });
         assertThat(out.toString())
                 .contains(Studies.named(studies).stream().map(Study::title).toList());
-        assertThat(JavaPeer.UNDERTOW.version()).startsWith("undertow-core 2.");
         assertThat(Files.readString(folder.resolve("runs.jsonl.svg"))).endsWith("</svg>\n");
     }
 
@@ -125,7 +124,7 @@ class CompareIT {
                 new PrintWriter(output, true),
                 "--tree=..",
                 "--results=" + results,
-                "--studies=checks-tcp,checks-http,many-sites,endpoints,api",
+                "--studies=checks-tcp,checks-http,many-sites",
                 "--pause-seconds=10",
                 "--port=19400",
                 "--rounds=1",
@@ -134,7 +133,7 @@ class CompareIT {
 
         assertThat(exit).as(output.toString()).isZero();
         List<Run> runs = new ResultFile(results).read();
-        assertThat(runs).extracting(Run::study).contains("many-sites", "endpoints", "api");
+        assertThat(runs).extracting(Run::study).contains("many-sites");
         assertThat(runs)
                 .allSatisfy(run -> assertThat(run.errors()).as(run.toString()).isEmpty());
         assertThat(runs)

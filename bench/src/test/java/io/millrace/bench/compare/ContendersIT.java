@@ -42,7 +42,7 @@ class ContendersIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"millrace", "haproxy", "nginx", "haproxy-current", "nginx-current", "caddy", "traefik"})
+    @ValueSource(strings = {"millrace", "haproxy", "nginx", "haproxy-current", "nginx-current"})
     void logsTheRequestsOfTheProductionWorkloadWithoutTheirHeaders(String name) {
         Contender contender = contender(name);
         contender.prepare();

@@ -2,10 +2,10 @@ package io.millrace.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.bench.compare.fixture.OrdersJson;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 class ContentStudyTest {
     private static final ContentStudy HIT = new ContentStudy("hit", "", Door.CACHE, "8k");

@@ -27,12 +27,6 @@ class ForwardingStudiesIT {
         }
     }
 
-    @Test
-    void aJoiningNodeHasAllFlowsInItsKernel() {
-        assertThat(compare("flows --flows=1000 --seconds=1 --rounds=1"))
-                .contains("| Flows in its kernel by then | 1000 | 1000 |");
-    }
-
     private static String compare(String arguments) {
         assumeThat(Lan.obstacleOrNull()).isNull();
         StringWriter output = new StringWriter();

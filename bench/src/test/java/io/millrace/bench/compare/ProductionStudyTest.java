@@ -30,12 +30,6 @@ class ProductionStudyTest {
     }
 
     @Test
-    void warmUpEndsWithTheFirstSecondNearTheFinalSpeed() {
-        assertThat(WarmUpStudy.slowSeconds(new double[] {10, 40, 89, 91, 70, 100, 100, 300, 100}))
-                .isEqualTo(3);
-    }
-
-    @Test
     void thePeakIsTheFirstRateBelowSaturationThatIsHeldTwice() {
         Iterator<Boolean> held = List.of(false, true, false, true, true).iterator();
 

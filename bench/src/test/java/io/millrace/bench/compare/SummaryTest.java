@@ -80,14 +80,6 @@ class SummaryTest {
     }
 
     @Test
-    void aJavaPeerIsNotThePeerToBeat() {
-        runsOf("work", MORE, Map.of("millrace", 120.0, "nginx", 100.0));
-        runs.add(run("work", "vertx", Contender.Side.JAVA_PEER, 1, MORE, 500));
-
-        assertThat(new Summary(runs).bestPeer("work", MORE)).isEqualTo(100);
-    }
-
-    @Test
     void theTableHasARowForEachStudyAndAColumnForEachContender() {
         runsOf("http-keep-alive", MORE, Map.of("millrace", 120_000.0, "haproxy", 80_000.0, "nginx", 100_000.0));
         runsOf("start", LESS, Map.of("millrace", 700.0, "haproxy", 50.0));

@@ -75,11 +75,6 @@ public final class GeoFile {
         return path;
     }
 
-    /** When the data in use was read. */
-    public Instant loadedAt() {
-        return loadedAt;
-    }
-
     /** Why the file's present content is not in use; null if it is. */
     public @Nullable String problem() {
         return problem;

@@ -20,7 +20,6 @@ import io.millrace.healthcheck.pool.AdminOverride;
 import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.schedule.Check;
-import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.healthcheck.thread.ThreadScope;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -282,11 +281,6 @@ public final class TrafficManager implements AutoCloseable {
         return decider.generation().answers.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, entry -> entry.getValue().sum()));
-    }
-
-    /** What the probes have done so far. */
-    public CheckerCounts checkCounts() {
-        return checks.counts();
     }
 
     /**

@@ -1,10 +1,14 @@
 package io.millrace.gtm.server;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +22,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class BatchedUdpSocket implements BoundPort {
+
+    /** The constants and structure layouts are those of these two platforms. */
+    static final boolean AVAILABLE = Set.of("Linux amd64", "Linux aarch64")
+            .contains(System.getProperty("os.name") + " " + System.getProperty("os.arch"));
 
     /** Holds a burst of some thousand queries, or those of a garbage collection. The kernel caps it at rmem_max. */
     static final int BUFFER_BYTES = 2 << 20;
@@ -70,10 +78,9 @@ final class BatchedUdpSocket implements BoundPort {
                     address.getAddress() instanceof Inet6Address,
                     address.getAddress().isAnyLocalAddress());
             Libc.check(setOption(IPPROTO_IP, IP_FREEBIND, freeBind ? 1 : 0));
-            byte[] socketAddress = socketAddress(address);
-            Libc.check(Libc.bind(fd, socketAddress, socketAddress.length));
+            Libc.check(bind(address));
         } catch (IOException e) {
-            Libc.close(fd);
+            Libc.CLOSE.call(fd, 0, 0, 0, 0);
             throw e;
         }
     }
@@ -90,7 +97,7 @@ final class BatchedUdpSocket implements BoundPort {
 
     private static int open(InetSocketAddress address) throws IOException {
         int family = address.getAddress() instanceof Inet6Address ? DatagramBatch.AF_INET6 : DatagramBatch.AF_INET;
-        return Libc.check(Libc.socket(family, SOCK_DGRAM_CLOEXEC, 0));
+        return Libc.check(Libc.SOCKET.call(family, SOCK_DGRAM_CLOEXEC, 0, 0, 0));
     }
 
     int descriptor() {
@@ -104,8 +111,7 @@ final class BatchedUdpSocket implements BoundPort {
 
     private void configure(boolean ipv6, boolean wildcard) throws IOException {
         Libc.check(setOption(SOL_SOCKET, SO_REUSEPORT, 1));
-        Libc.check(
-                Libc.setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, RECEIVE_TIMEOUT, RECEIVE_TIMEOUT.length * Integer.BYTES));
+        Libc.check(setOption(SOL_SOCKET, SO_RCVTIMEO, RECEIVE_TIMEOUT));
         if (ipv6) {
             Libc.check(setOption(IPPROTO_IPV6, IPV6_V6ONLY, 0));
         }
@@ -118,8 +124,18 @@ final class BatchedUdpSocket implements BoundPort {
         setOption(SOL_SOCKET, SO_SNDBUF, BUFFER_BYTES);
     }
 
-    private int setOption(int level, int name, int value) {
-        return Libc.setsockopt(fd, level, name, new int[] {value}, Integer.BYTES);
+    private int setOption(int level, int name, int... value) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment copy = arena.allocateFrom(ValueLayout.JAVA_INT, value);
+            return Libc.SETSOCKOPT.call(fd, level, name, copy.address(), copy.byteSize());
+        }
+    }
+
+    private int bind(InetSocketAddress address) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment copy = arena.allocateFrom(ValueLayout.JAVA_BYTE, socketAddress(address));
+            return Libc.BIND.call(fd, copy.address(), copy.byteSize(), 0, 0);
+        }
     }
 
     /** A {@code sockaddr_in} or {@code sockaddr_in6}. */
@@ -149,11 +165,11 @@ final class BatchedUdpSocket implements BoundPort {
     }
 
     private void serveBatch(int flags) {
-        int received = Libc.recvmmsg(fd, batch.queryHeaders(), DatagramBatch.CAPACITY, flags, 0);
+        int received = Libc.RECVMMSG.call(fd, batch.queryHeaders(), DatagramBatch.CAPACITY, flags, 0);
         if (received < 0) {
-            if (Libc.errno() == EAGAIN) {
+            if (received == -EAGAIN) {
                 // A successor that receives the socket makes it non-blocking, for both processes.
-                Libc.fcntl(fd, F_SETFL, 0);
+                Libc.FCNTL.call(fd, F_SETFL, 0, 0, 0);
             } else {
                 // A signal or a shortage of kernel memory; both pass.
                 LockSupport.parkNanos(ERROR_PAUSE_NANOS);
@@ -180,7 +196,7 @@ final class BatchedUdpSocket implements BoundPort {
     private void send(int responses) {
         int next = 0;
         while (next < responses) {
-            int sent = Libc.sendmmsg(fd, batch.responseHeaders(next), responses - next, MSG_DONTWAIT);
+            int sent = Libc.SENDMMSG.call(fd, batch.responseHeaders(next), responses - next, MSG_DONTWAIT, 0);
             if (sent <= 0) {
                 state.count(DnsCounter.SEND_FAILED);
             }
@@ -196,9 +212,9 @@ final class BatchedUdpSocket implements BoundPort {
         closing = true;
         if (!shared) {
             // On an unconnected socket this fails with ENOTCONN, but wakes the thread all the same.
-            Libc.shutdown(fd, SHUT_RD);
+            Libc.SHUTDOWN.call(fd, SHUT_RD, 0, 0, 0);
         }
-        stopped = stopped.whenComplete((result, failure) -> Libc.close(fd));
+        stopped = stopped.whenComplete((result, failure) -> Libc.CLOSE.call(fd, 0, 0, 0, 0));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.gtm.server;
 
 import io.millrace.gtm.wire.Requester;
 import io.millrace.gtm.wire.Responder;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.NullMarked;
@@ -42,7 +43,7 @@ final class DatagramBatch {
 
     private final ByteBuffer memory =
             ByteBuffer.allocateDirect(SLOTS + CAPACITY * SLOT_SIZE).order(ByteOrder.LITTLE_ENDIAN);
-    private final long base = Libc.addressOf(memory);
+    private final long base = MemorySegment.ofBuffer(memory).address();
 
     /** Of the interface index in {@code in_pktinfo} or {@code in6_pktinfo}, behind the control message's header. */
     private final int interfaceOffset;

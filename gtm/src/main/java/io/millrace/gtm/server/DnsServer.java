@@ -1,7 +1,6 @@
 package io.millrace.gtm.server;
 
 import io.millrace.gtm.zone.Zones;
-import io.millrace.healthcheck.thread.ThreadScope;
 import io.netty.channel.ChannelException;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -124,8 +123,7 @@ public final class DnsServer implements AutoCloseable {
         if (loop == null) {
             loop = new ServerLoop(nativeTransport);
         }
-        // JNA keeps a thread and a file descriptor for the life of the JVM.
-        int batchedThreads = nativeTransport && !ThreadScope.current().embedded() && Libc.AVAILABLE ? udpThreads : 0;
+        int batchedThreads = nativeTransport && BatchedUdpSocket.AVAILABLE ? udpThreads : 0;
         AddressPorts binding = new AddressPorts(
                 address, virtual, new AddressPorts.Serving(loop, connections, batchedThreads, udpThreadFactory));
         added.add(binding);

@@ -1,78 +1,83 @@
 package io.millrace.gtm.server;
 
-import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
-import com.sun.jna.Platform;
-import com.sun.jna.Pointer;
-import java.io.File;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Set;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
 
-/** The socket calls of {@link BatchedUdpSocket}, through JNA. Pointers are {@code long}, so that no call allocates. */
+/**
+ * The socket functions of {@link BatchedUdpSocket}. Each returns its result, or {@code -errno}.
+ *
+ * <p>Limits: x86-64 and AArch64, which pass every integer and pointer in a register. So one signature serves all
+ * functions, Java generates code for only one, and no call allocates.
+ */
 @NullMarked
-final class Libc {
+@SuppressWarnings("restricted")
+enum Libc {
+    SOCKET("socket"),
+    SETSOCKOPT("setsockopt"),
+    BIND("bind"),
+    RECVMMSG("recvmmsg"),
+    SENDMMSG("sendmmsg"),
+    FCNTL("fcntl"),
+    SHUTDOWN("shutdown"),
+    CLOSE("close");
 
-    /** Whether the calls work here. The constants and structure layouts are those of these two platforms. */
-    static final boolean AVAILABLE = Set.of("Linux amd64", "Linux aarch64")
-                    .contains(System.getProperty("os.name") + " " + System.getProperty("os.arch"))
-            && register();
+    private static final MethodHandle CALL = Linker.nativeLinker()
+            .downcallHandle(
+                    FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+                    Linker.Option.captureCallState("errno"));
 
-    private Libc() {}
+    /** On Linux, {@code errno} is the only member. */
+    private static final ThreadLocal<MemorySegment> ERRNO =
+            ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(Linker.Option.captureStateLayout()));
 
-    private static boolean register() {
+    @SuppressWarnings("ImmutableEnumChecker") // An address with no bytes.
+    private final MemorySegment function;
+
+    Libc(String name) {
+        function = find(name);
+    }
+
+    private static MemorySegment find(String name) {
+        return Linker.nativeLinker().defaultLookup().findOrThrow(name);
+    }
+
+    /** Pass 0 for the arguments that the function does not take. */
+    int call(long first, long second, long third, long fourth, long fifth) {
+        MemorySegment errno = ERRNO.get();
         try {
-            // An installation has JNA's library unpacked, since the temp directory may be noexec.
-            for (String entry : System.getProperty("java.library.path", "").split(File.pathSeparator, -1)) {
-                File directory = new File(entry, "jna-" + Platform.RESOURCE_PREFIX);
-                if (!entry.isEmpty() && directory.isDirectory()) {
-                    System.getProperties().putIfAbsent("jna.boot.library.path", directory.getPath());
-                    System.getProperties().putIfAbsent("jna.nounpack", "true");
-                }
-            }
-            Native.register(Libc.class, NativeLibrary.getProcess());
-            return true;
-        } catch (LinkageError e) {
-            LoggerFactory.getLogger(Libc.class)
-                    .info("DNS over UDP uses Java's slower sockets, because JNA cannot be loaded: {}", e.getMessage());
-            return false;
+            int result = (int) CALL.invokeExact(function, errno, first, second, third, fourth, fifth);
+            return result >= 0 ? result : -errno.get(JAVA_INT, 0);
+        } catch (Throwable e) {
+            throw new LinkageError(name(), e);
         }
-    }
-
-    static long addressOf(ByteBuffer direct) {
-        return Pointer.nativeValue(Native.getDirectBufferPointer(direct));
-    }
-
-    /** The error of this thread's last call. */
-    static int errno() {
-        return Native.getLastError();
     }
 
     /** Returns the result of a call, or throws its error. */
     static int check(int result) throws IOException {
         if (result < 0) {
-            throw new IOException(strerror(errno()));
+            throw new IOException(strerror(-result));
         }
         return result;
     }
 
-    static native int socket(int domain, int type, int protocol);
-
-    static native int setsockopt(int fd, int level, int name, int[] value, int length);
-
-    static native int bind(int fd, byte[] address, int length);
-
-    static native int recvmmsg(int fd, long messages, int count, int flags, long timeout);
-
-    static native int sendmmsg(int fd, long messages, int count, int flags);
-
-    static native int fcntl(int fd, int command, int argument);
-
-    static native int shutdown(int fd, int how);
-
-    static native int close(int fd);
-
-    static native String strerror(int errno);
+    private static String strerror(int errno) {
+        MethodHandle strerror = Linker.nativeLinker()
+                .downcallHandle(find("strerror"), FunctionDescriptor.of(ValueLayout.ADDRESS, JAVA_INT));
+        try {
+            return ((MemorySegment) strerror.invokeExact(errno))
+                    .reinterpret(Long.MAX_VALUE)
+                    .getString(0);
+        } catch (Throwable e) {
+            throw new LinkageError("strerror", e);
+        }
+    }
 }

@@ -1,9 +1,9 @@
 package io.millrace.gtm.source;
 
+import com.maxmind.db.MaxMindDbParameter;
 import io.millrace.gtm.model.GeoField;
 import io.millrace.gtm.model.QuerySource.Geo;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,39 +13,22 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record MmdbRecord(
-        @Nullable Object country,
-        @Nullable Object countryCode,
-        @Nullable Object registeredCountry,
-        @Nullable Object continent,
-        @Nullable Object continentCode,
-        @Nullable Object asNumber,
-        @Nullable Object asn,
-        @Nullable Object traits) {
+        @MaxMindDbParameter(name = "country") @Nullable Object country,
+        @MaxMindDbParameter(name = "country_code") @Nullable Object countryCode,
 
-    /** The names that are read, in a record and in the maps directly inside it. */
-    static final Set<String> MEMBERS = Set.of(
-            "country",
-            "country_code",
-            "registered_country",
-            "continent",
-            "continent_code",
-            "autonomous_system_number",
-            "asn",
-            "traits",
-            "iso_code",
-            "code");
+        @MaxMindDbParameter(name = "registered_country") @Nullable
+        Object registeredCountry,
 
-    static MmdbRecord of(Map<?, ?> members) {
-        return new MmdbRecord(
-                members.get("country"),
-                members.get("country_code"),
-                members.get("registered_country"),
-                members.get("continent"),
-                members.get("continent_code"),
-                members.get("autonomous_system_number"),
-                members.get("asn"),
-                members.get("traits"));
-    }
+        @MaxMindDbParameter(name = "continent") @Nullable Object continent,
+
+        @MaxMindDbParameter(name = "continent_code") @Nullable
+        Object continentCode,
+
+        @MaxMindDbParameter(name = "autonomous_system_number") @Nullable
+        Object asNumber,
+
+        @MaxMindDbParameter(name = "asn") @Nullable Object asn,
+        @MaxMindDbParameter(name = "traits") @Nullable Object traits) {
 
     /** The value of a field, as in {@link Geo}; 0 if the record does not have it. */
     int value(GeoField field) {

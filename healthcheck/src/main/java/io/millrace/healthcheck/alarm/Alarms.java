@@ -64,16 +64,6 @@ public final class Alarms implements Journal.Listener {
     private boolean stopped;
 
     /**
-     * Alarms of every format but {@link WebhookFormat#ALERTMANAGER}, which needs the status of the pools.
-     *
-     * @param nanoClock monotonic, like System.nanoTime
-     * @param seed of the chance in retries
-     */
-    public Alarms(LongSupplier nanoClock, long seed) {
-        this(nanoClock, seed, Backoff.USUAL);
-    }
-
-    /**
      * Alarms of every format.
      *
      * @param wallClock for the timestamps in alerts and signatures

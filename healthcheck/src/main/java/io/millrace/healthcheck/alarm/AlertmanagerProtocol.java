@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * API v2 of Prometheus Alertmanager. Labels identify an alert, so they contain nothing that changes while a problem
@@ -48,34 +49,36 @@ record AlertmanagerProtocol(String node, InstantSource wallClock) implements Web
 
     String body(Collection<Message> firing, Collection<Message> resolved) {
         Instant now = wallClock.instant();
-        Json json = new Json().open('[');
-        firing.forEach(alert -> write(json, alert, now, now.plus(LIFETIME)));
-        resolved.forEach(alert -> write(json, alert, now, now));
-        return json.close(']').toString();
+        return AlarmJson.of(json -> {
+            json.writeStartArray();
+            firing.forEach(alert -> write(json, alert, now, now.plus(LIFETIME)));
+            resolved.forEach(alert -> write(json, alert, now, now));
+            json.writeEndArray();
+        });
     }
 
-    private void write(Json json, Message alert, Instant now, Instant endsAt) {
+    private void write(JsonGenerator json, Message alert, Instant now, Instant endsAt) {
         Transition event = alert.transition();
-        json.object().member("labels").open('{');
-        json.member("alertname").string(alertName(alert.event()));
-        json.member("severity").string(severity(event.kind()));
-        json.member("instance").string(node);
-        json.member("alarm").string(alert.alarm());
+        json.writeStartObject().writeObjectPropertyStart("labels");
+        json.writeStringProperty("alertname", alertName(alert.event()));
+        json.writeStringProperty("severity", severity(event.kind()));
+        json.writeStringProperty("instance", node);
+        json.writeStringProperty("alarm", alert.alarm());
         if (!alert.test()) {
-            json.member("pool").string(event.pool());
-            json.member("subject").string(event.subject());
+            json.writeStringProperty("pool", event.pool());
+            json.writeStringProperty("subject", event.subject());
         }
         if (event.drill() != null) {
-            json.member("drill").string(event.drill());
+            json.writeStringProperty("drill", event.drill());
         }
-        json.close('}').member("annotations").open('{');
-        json.member("summary").string(EventText.summary(alert));
-        json.member("description").string(EventText.causes(event));
-        json.close('}');
+        json.writeEndObject().writeObjectPropertyStart("annotations");
+        json.writeStringProperty("summary", EventText.summary(alert));
+        json.writeStringProperty("description", EventText.causes(event));
+        json.writeEndObject();
         // Alertmanager refuses an alert that ends before it starts, as it could after the clock was set back.
-        json.member("startsAt").string((event.at().isAfter(now) ? now : event.at()).toString());
-        json.member("endsAt").string(endsAt.toString());
-        json.close('}');
+        json.writeStringProperty("startsAt", (event.at().isAfter(now) ? now : event.at()).toString());
+        json.writeStringProperty("endsAt", endsAt.toString());
+        json.writeEndObject();
     }
 
     /** {@code MillraceEndpointDown} for {@code ENDPOINT_DOWN}. */

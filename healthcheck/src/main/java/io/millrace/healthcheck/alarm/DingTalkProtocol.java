@@ -40,10 +40,12 @@ final class DingTalkProtocol implements WebhookProtocol {
     /** The type {@code text} has no markup, and mentions nobody without an {@code at} member. */
     @Override
     public String body(Message message) {
-        Json json = new Json().open('{');
-        json.member("msgtype").string("text");
-        json.member("text").open('{').member("content").string(EventText.chat(node, message));
-        return json.close('}').close('}').toString();
+        return AlarmJson.of(json -> {
+            json.writeStartObject();
+            json.writeStringProperty("msgtype", "text");
+            json.writeObjectPropertyStart("text").writeStringProperty("content", EventText.chat(node, message));
+            json.writeEndObject().writeEndObject();
+        });
     }
 
     @Override

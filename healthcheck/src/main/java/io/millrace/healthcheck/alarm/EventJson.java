@@ -5,6 +5,7 @@ import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * A message as JSON:
@@ -34,66 +35,67 @@ final class EventJson {
 
     static String of(Message message) {
         Transition transition = message.transition();
-        Json json = new Json().open('{');
-        json.member("alarm").string(word(message.alarm()));
-        json.member("event").string(message.event());
-        json.member("trouble").truth(transition.kind().trouble());
-        json.member("sequence").number(transition.sequence());
-        json.member("at").string(transition.at().toString());
-        json.member("pool").string(word(transition.pool()));
-        json.member("subject").string(word(transition.subject()));
-        json.member("before").string(word(transition.before()));
-        json.member("after").string(word(transition.after()));
-        if (transition.drill() != null) {
-            json.member("drill").string(word(transition.drill()));
-        }
-        json.member("suppressed").number(message.suppressed());
-        times(json, transition.times());
-        int leftOut = causes(json, transition.causes());
-        json.member("causesLeftOut").number(leftOut);
-        return json.close('}').toString();
+        return AlarmJson.of(json -> {
+            json.writeStartObject();
+            json.writeStringProperty("alarm", word(message.alarm()));
+            json.writeStringProperty("event", message.event());
+            json.writeBooleanProperty("trouble", transition.kind().trouble());
+            json.writeNumberProperty("sequence", transition.sequence());
+            json.writeStringProperty("at", transition.at().toString());
+            json.writeStringProperty("pool", word(transition.pool()));
+            json.writeStringProperty("subject", word(transition.subject()));
+            json.writeStringProperty("before", word(transition.before()));
+            json.writeStringProperty("after", word(transition.after()));
+            if (transition.drill() != null) {
+                json.writeStringProperty("drill", word(transition.drill()));
+            }
+            json.writeNumberProperty("suppressed", message.suppressed());
+            times(json, transition.times());
+            int leftOut = causes(json, transition.causes());
+            json.writeNumberProperty("causesLeftOut", leftOut);
+            json.writeEndObject();
+        });
     }
 
-    private static void times(Json json, Times times) {
-        json.member("times").open('{');
+    private static void times(JsonGenerator json, Times times) {
+        json.writeObjectPropertyStart("times");
         time(json, "verdictNanos", times.verdictNanos());
         time(json, "sharesNanos", times.sharesNanos());
         time(json, "halfMovedNanos", times.halfMovedNanos());
         time(json, "mostMovedNanos", times.mostMovedNanos());
         time(json, "allMovedNanos", times.allMovedNanos());
-        json.close('}');
+        json.writeEndObject();
     }
 
-    private static void time(Json json, String name, long nanos) {
+    private static void time(JsonGenerator json, String name, long nanos) {
         if (nanos != Times.NOT_KNOWN) {
-            json.member(name).number(nanos);
+            json.writeNumberProperty(name, nanos);
         }
     }
 
     /** Returns how many did not fit. */
-    private static int causes(Json json, List<Cause> causes) {
-        json.member("causes").open('[');
+    private static int causes(JsonGenerator json, List<Cause> causes) {
+        json.writeArrayPropertyStart("causes");
         int written = 0;
         for (Cause cause : causes) {
-            int before = json.length();
-            cause(json, cause);
-            if (json.length() > Program.MAX_INPUT_BYTES - TAIL) {
-                json.cutBack(before);
+            String item = AlarmJson.of(alone -> cause(alone, cause));
+            if (AlarmJson.length(json) + Math.min(written, 1) + item.length() > Program.MAX_INPUT_BYTES - TAIL) {
                 break;
             }
+            json.writeRawValue(item);
             written++;
         }
-        json.close(']');
+        json.writeEndArray();
         return causes.size() - written;
     }
 
-    private static void cause(Json json, Cause cause) {
-        json.object();
+    private static void cause(JsonGenerator json, Cause cause) {
+        json.writeStartObject();
         if (cause.sequence() != Cause.NO_TRANSITION) {
-            json.member("sequence").number(cause.sequence());
+            json.writeNumberProperty("sequence", cause.sequence());
         }
-        json.member("words").string(cut(cause.words(), MAX_CAUSE));
-        json.close('}');
+        json.writeStringProperty("words", cut(cause.words(), MAX_CAUSE));
+        json.writeEndObject();
     }
 
     private static String word(String text) {

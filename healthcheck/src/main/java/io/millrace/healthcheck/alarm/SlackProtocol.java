@@ -30,12 +30,14 @@ record SlackProtocol(String node) implements WebhookProtocol {
                 .replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;");
-        Json json = new Json().open('{');
-        json.member("text").string(text);
-        json.member("mrkdwn").truth(false);
-        json.member("unfurl_links").truth(false);
-        json.member("unfurl_media").truth(false);
-        return json.close('}').toString();
+        return AlarmJson.of(json -> {
+            json.writeStartObject();
+            json.writeStringProperty("text", text);
+            json.writeBooleanProperty("mrkdwn", false);
+            json.writeBooleanProperty("unfurl_links", false);
+            json.writeBooleanProperty("unfurl_media", false);
+            json.writeEndObject();
+        });
     }
 
     @Override

@@ -12,8 +12,8 @@ final class StartFailure {
     /** EAGAIN, ENOMEM, ENFILE, EMFILE: no process, no memory, no descriptor now; maybe later. */
     private static final Set<Integer> SCARCE = Set.of(11, 12, 23, 24);
 
-    /** {@code error=2, No such file} up to JDK 23, {@code error: 2 (No such file)} since. */
-    private static final Pattern ERROR = Pattern.compile("error[=:] ?(\\d{1,3})[, (]+([^()]*)");
+    /** Such as {@code error: 2 (No such file)}. */
+    private static final Pattern ERROR = Pattern.compile("error: (\\d{1,3}) \\(([^()]*)");
 
     private StartFailure() {}
 

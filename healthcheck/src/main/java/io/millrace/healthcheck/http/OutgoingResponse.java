@@ -135,11 +135,6 @@ public final class OutgoingResponse extends InputStream {
         return head;
     }
 
-    /** As {@link #retryAfterNanos(HttpHeaders, Instant)}, but a date counts only beside a {@code Date} header. */
-    public static long retryAfterNanos(HttpHeaders headers) {
-        return retryAfterNanos(headers, Instant.MAX);
-    }
-
     /**
      * The wait that {@code Retry-After} asks for, at most 10 minutes; 0 without one. A date counts from the response's
      * {@code Date}, so that the clocks need not agree, or else from {@code now}.

@@ -32,35 +32,4 @@ public record OutlierPolicy(
         Duration baseTime,
         Duration longestTime,
         int maxPercent,
-        boolean adaptive) {
-
-    /** A policy that applies its thresholds as they are. */
-    public OutlierPolicy(
-            int consecutiveGatewayFailures,
-            int consecutiveAppFailures,
-            int failurePercent,
-            int failureMinRequests,
-            double latencyFactor,
-            int latencyMinRequests,
-            int latencyWindows,
-            int minSiblings,
-            Duration window,
-            Duration baseTime,
-            Duration longestTime,
-            int maxPercent) {
-        this(
-                consecutiveGatewayFailures,
-                consecutiveAppFailures,
-                failurePercent,
-                failureMinRequests,
-                latencyFactor,
-                latencyMinRequests,
-                latencyWindows,
-                minSiblings,
-                window,
-                baseTime,
-                longestTime,
-                maxPercent,
-                false);
-    }
-}
+        boolean adaptive) {}

@@ -29,33 +29,4 @@ public record MemberStatus(
         int warmPercent,
         int inFlight,
         CheckStatus check,
-        boolean drilled) {
-
-    /** The status of a member that no drill has taken out. */
-    public MemberStatus(
-            MemberPlan plan,
-            Health health,
-            long healthForNanos,
-            Ejection ejection,
-            long ejections,
-            String ejectedBecause,
-            Availability availability,
-            double share,
-            int warmPercent,
-            int inFlight,
-            CheckStatus check) {
-        this(
-                plan,
-                health,
-                healthForNanos,
-                ejection,
-                ejections,
-                ejectedBecause,
-                availability,
-                share,
-                warmPercent,
-                inFlight,
-                check,
-                false);
-    }
-}
+        boolean drilled) {}

@@ -231,25 +231,6 @@ public final class Monitor {
     }
 
     /**
-     * Takes over what an operator says. It stands above the plans that are applied, later ones too, until it ends.
-     *
-     * @param said one thing or several of one origin, of which all are taken over at once or none
-     * @return false when so much was said already that there is no room for it
-     */
-    public boolean trySay(List<AdminOverride> said) {
-        return stopped || onLoop(() -> settled(nowNanos -> watch.trySay(said, nowNanos)));
-    }
-
-    /**
-     * Takes back what was said of exactly this, on its state and its weight.
-     *
-     * @return whether there was anything
-     */
-    public boolean end(AdminOverride.Scope scope, AdminOverride.Origin origin) {
-        return !stopped && onLoop(() -> settled(nowNanos -> watch.end(scope, origin, nowNanos)));
-    }
-
-    /**
      * Replaces all overrides, for a program that keeps them itself and also ends them itself when they expire. The result
      * does not depend on their order, or on earlier calls. Overrides of unknown pools and members apply once those exist.
      *
@@ -259,7 +240,7 @@ public final class Monitor {
         change(nowNanos -> watch.setOverrides(all, why, nowNanos));
     }
 
-    /** What {@link #overrides} would return after {@link #trySay}; empty if there is no room. Changes nothing. */
+    /** What {@link #overrides} would return with these added; empty if there is no room. Changes nothing. */
     public Optional<List<AdminOverride>> preview(List<AdminOverride> next) {
         return stopped ? Optional.empty() : onLoop(() -> watch.preview(next));
     }

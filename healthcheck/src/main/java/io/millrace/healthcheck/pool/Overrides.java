@@ -14,13 +14,11 @@ import java.util.stream.Collectors;
 /**
  * What operators said at run time, laid over the plans of a configuration.
  *
- * <p>Threading: the health loop. Time: monotonic nanoseconds, compared by subtraction. Limits: {@value #MOST} words.
+ * <p>Threading: the health loop. Limits: {@value #MOST} words.
  */
 final class Overrides {
 
     static final int MOST = 1_000;
-    static final long NEVER = Long.MAX_VALUE;
-
     /*
      * Words on the state are heard from the widest to the narrowest: the zone in all pools, the zone in this pool, the member. Of two
      * that close, the stronger holds, so that a machine under repair stays out while its zone is drained and comes back. A narrower
@@ -32,17 +30,11 @@ final class Overrides {
      * What was said of an endpoint outlives its absence, since it may come back and still be under repair. But who drains each endpoint
      * before a new one takes its place leaves a word for each of them: when there is no room, such words go, the oldest first.
      */
-    private final Map<Key, Word> words = new LinkedHashMap<>();
+    private final Map<Key, AdminOverride> words = new LinkedHashMap<>();
 
     private record Key(Scope scope, boolean onState) {
         static Key of(AdminOverride override) {
             return new Key(override.scope(), override.state() != null);
-        }
-    }
-
-    private record Word(AdminOverride override, long saidNanos, boolean expires) {
-        long leftNanos(long nowNanos) {
-            return !expires ? NEVER : override.lasting().toNanos() - (nowNanos - saidNanos);
         }
     }
 
@@ -52,27 +44,27 @@ final class Overrides {
      * @param plans as the configuration has them
      * @return false when there are too many already on those who are there
      */
-    boolean trySay(List<AdminOverride> next, Collection<PoolPlan> plans, long nowNanos) {
+    boolean trySay(List<AdminOverride> next, Collection<PoolPlan> plans) {
         Set<Key> keys = next.stream().map(Key::of).collect(Collectors.toSet());
         long added = keys.stream().filter(key -> !words.containsKey(key)).count();
         if (added > 0 && !tryMakeRoom(words.size() + added - MOST, keys, plans)) {
             return false;
         }
-        next.forEach(each -> say(each, plans, nowNanos));
+        next.forEach(each -> say(each, plans));
         return true;
     }
 
     /** Replaces all overrides by these, which hold until the next call. Their order does not affect any plan. */
     void replace(List<AdminOverride> all) {
         words.clear();
-        all.forEach(override -> words.put(Key.of(override), new Word(override, 0, false)));
+        all.forEach(override -> words.put(Key.of(override), override));
     }
 
     /** What {@link #all} would return after {@link #trySay}; empty if that would fail. Changes nothing. */
     Optional<List<AdminOverride>> preview(List<AdminOverride> next, Collection<PoolPlan> plans) {
         Overrides copy = new Overrides();
         copy.words.putAll(words);
-        return copy.trySay(next, plans, 0) ? Optional.of(copy.all()) : Optional.empty();
+        return copy.trySay(next, plans) ? Optional.of(copy.all()) : Optional.empty();
     }
 
     /** Forgets {@code count} words on nobody, or none when there are not so many. */
@@ -99,14 +91,14 @@ final class Overrides {
         return true;
     }
 
-    private void say(AdminOverride next, Collection<PoolPlan> plans, long nowNanos) {
+    private void say(AdminOverride next, Collection<PoolPlan> plans) {
         Key key = Key.of(next);
         words.remove(key);
         if (next.state() != null && next.scope().member() == null) {
             words.keySet().removeIf(known -> known.onState() && isSupersededBy(next, known, plans));
         }
         List<PoolPlan> without = plans.stream().map(this::planned).toList();
-        words.put(key, new Word(next, nowNanos, next.lasting() != null));
+        words.put(key, next);
         if (!next.closes() && plans.stream().map(this::planned).toList().equals(without)) {
             words.remove(key);
         }
@@ -118,7 +110,7 @@ final class Overrides {
             return next.scope().pool() == null
                     && scope.zone().equals(next.scope().zone());
         }
-        return words.get(known).override().state() == AdminState.READY
+        return words.get(known).state() == AdminState.READY
                 && plans.stream()
                         .filter(plan -> plan.name().equals(scope.pool()))
                         .flatMap(plan -> plan.members().stream())
@@ -126,26 +118,9 @@ final class Overrides {
                                 && next.scope().covers(scope.pool(), member));
     }
 
-    /** Takes back all that was said of exactly this. Returns whether there was anything. */
-    boolean end(Scope scope) {
-        return words.keySet().removeIf(key -> key.scope().equals(scope));
-    }
-
-    /** Ends what has lasted long enough. Returns whether there was anything. */
-    boolean expire(long nowNanos) {
-        return words.values().removeIf(word -> word.leftNanos(nowNanos) <= 0);
-    }
-
-    long nextEndInNanos(long nowNanos) {
-        return words.values().stream()
-                .mapToLong(word -> word.leftNanos(nowNanos))
-                .min()
-                .orElse(NEVER);
-    }
-
     /** In the order in which they were said. */
     List<AdminOverride> all() {
-        return words.values().stream().map(Word::override).toList();
+        return List.copyOf(words.values());
     }
 
     /** A plan with what was said of its members. */
@@ -158,10 +133,8 @@ final class Overrides {
     }
 
     private MemberPlan planned(String pool, MemberPlan member) {
-        Word weight = words.get(new Key(Scope.ofMember(pool, member.name()), false));
-        return member.with(
-                state(pool, member),
-                weight == null ? member.weight() : weight.override().weight());
+        AdminOverride weight = words.get(new Key(Scope.ofMember(pool, member.name()), false));
+        return member.with(state(pool, member), weight == null ? member.weight() : weight.weight());
     }
 
     private AdminState state(String pool, MemberPlan member) {
@@ -177,8 +150,8 @@ final class Overrides {
     }
 
     private AdminState saidOrNull(Scope scope) {
-        Word word = words.get(new Key(scope, true));
-        return word == null ? null : word.override().state();
+        AdminOverride word = words.get(new Key(scope, true));
+        return word == null ? null : word.state();
     }
 
     private static AdminState stronger(AdminState one, AdminState other) {

@@ -190,13 +190,6 @@ final class Watch {
         return memories;
     }
 
-    /** Takes over what an operator says, at least one thing: all or nothing. Returns false when too much was said already. */
-    boolean trySay(List<AdminOverride> said, long nowNanos) {
-        boolean room = overrides.trySay(said, plans(), nowNanos);
-        planAnew(said.get(0).origin().toString(), nowNanos);
-        return room;
-    }
-
     private List<PoolPlan> plans() {
         return inOrder.stream().map(entry -> entry.watched.plan()).toList();
     }
@@ -288,13 +281,6 @@ final class Watch {
     List<Integer> releasableTiers(String pool) {
         Entry entry = entries.get(pool);
         return entry == null ? List.of() : entry.pool.holds().releasable();
-    }
-
-    /** Takes back what was said of exactly this. Returns whether there was anything. */
-    boolean end(AdminOverride.Scope scope, AdminOverride.Origin origin, long nowNanos) {
-        boolean any = overrides.end(scope);
-        planAnew(origin.toString(), nowNanos);
-        return any;
     }
 
     List<AdminOverride> overrides() {
@@ -561,9 +547,6 @@ final class Watch {
 
     void tick(long nowNanos) {
         journal.tick(nowNanos);
-        if (overrides.expire(nowNanos)) {
-            planAnew("its time is over", nowNanos);
-        }
         attended().forEach(entry -> guarded(entry.pool, () -> entry.pool.tick(nowNanos)));
         if (hasManyPools()) {
             busy.removeIf(entry -> !entry.pool.busy());
@@ -613,8 +596,7 @@ final class Watch {
     /** How long until the next tick has something to do. */
     long nextTickInNanos(long nowNanos) {
         boolean few = all.size() <= FEW && awake.size() <= FEW_POOLS && byTraffic.size() <= FEW * DORMANT_TURNS;
-        long delayNanos =
-                Math.min(few ? Monitor.SLOW_TICK_NANOS : Monitor.QUICK_TICK_NANOS, overrides.nextEndInNanos(nowNanos));
+        long delayNanos = few ? Monitor.SLOW_TICK_NANOS : Monitor.QUICK_TICK_NANOS;
         for (Entry entry : attended()) {
             delayNanos = Math.min(delayNanos, entry.pool.nextTickInNanos(nowNanos));
         }

@@ -1,13 +1,19 @@
 package io.millrace.healthcheck.probe;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -39,9 +45,50 @@ public final class CaFile {
 
     /** Errors: {@link CertificateException} for a file with a damaged certificate, or with none. */
     static List<X509Certificate> read(Path file) throws IOException, CertificateException {
-        List<X509Certificate> certificates = CaFormats.certificates(bytes(file));
+        List<X509Certificate> certificates = certificates(bytes(file));
         if (certificates.isEmpty()) {
             throw new CertificateException("it holds no certificate");
+        }
+        return certificates;
+    }
+
+    private static List<X509Certificate> certificates(byte[] file) throws CertificateException {
+        List<Pem.Block> blocks;
+        try {
+            blocks = Pem.unpack(file);
+        } catch (CertificateException unknown) {
+            if (Pem.isBinary(file)) {
+                return fromTrustStore(file);
+            }
+            throw unknown;
+        }
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Pem.Block block : blocks) {
+            if (block.isCertificate()) {
+                certificates.add(
+                        (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.content())));
+            }
+        }
+        return certificates;
+    }
+
+    private static List<X509Certificate> fromTrustStore(byte[] file) throws CertificateException {
+        String fix = " (convert PKCS#12 with openssl pkcs12 -nokeys)";
+        List<X509Certificate> certificates = new ArrayList<>();
+        try {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(new ByteArrayInputStream(file), new char[0]);
+            for (String alias : Collections.list(store.aliases())) {
+                if (store.isCertificateEntry(alias)) {
+                    certificates.add((X509Certificate) store.getCertificate(alias));
+                }
+            }
+        } catch (IOException | GeneralSecurityException e) {
+            throw new CertificateException("it needs a password or has an unknown format" + fix, e);
+        }
+        if (certificates.isEmpty()) {
+            throw new CertificateException("no certificate in it is marked as trusted" + fix);
         }
         return certificates;
     }

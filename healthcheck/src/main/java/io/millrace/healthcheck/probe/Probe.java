@@ -197,11 +197,6 @@ public sealed interface Probe {
                 String serverName, Path caFile, boolean verify, List<String> alpn, Supplier<TlsMaterial> material) {
             this(serverName, caFile, verify, alpn, material, true);
         }
-
-        /** Without ALPN and without a client certificate. */
-        public TlsTrust(String serverName, Path caFile, boolean verify) {
-            this(serverName, caFile, verify, List.of(), null);
-        }
     }
 
     /** A field of an HTTP message. */

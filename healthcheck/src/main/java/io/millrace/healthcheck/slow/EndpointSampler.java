@@ -35,11 +35,6 @@ public final class EndpointSampler {
         return take(requests);
     }
 
-    /** Always null: the samples of requests are all that the detector wants. It remains for programs that call it. */
-    public @Nullable Sample sampleResponse(long tookNanos) {
-        return null;
-    }
-
     /** The application has responded to a client. An accepted connection does not show that. */
     public void served() {
         noteFirst(0);

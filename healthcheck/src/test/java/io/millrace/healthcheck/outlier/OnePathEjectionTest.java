@@ -18,7 +18,19 @@ class OnePathEjectionTest {
 
     /** The default policy, except that any number of endpoints may be ejected. */
     private static final OutlierPolicy UNCAPPED = new OutlierPolicy(
-            5, 5, 50, 50, 3, 50, 3, 5, TrafficField.WINDOW, Duration.ofSeconds(30), Duration.ofSeconds(300), 100);
+            5,
+            5,
+            50,
+            50,
+            3,
+            50,
+            3,
+            5,
+            TrafficField.WINDOW,
+            Duration.ofSeconds(30),
+            Duration.ofSeconds(300),
+            100,
+            false);
 
     private TrafficField field;
 

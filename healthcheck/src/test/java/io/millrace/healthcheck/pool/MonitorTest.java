@@ -126,8 +126,8 @@ class MonitorTest {
             rig.others.add(other("idle" + i, null, routing -> {}));
         }
         Duration window = Duration.ofSeconds(5);
-        OutlierPolicy policy =
-                new OutlierPolicy(0, 0, 50, 10, 0, 50, 3, 1, window, Duration.ofSeconds(30), Duration.ofMinutes(5), 50);
+        OutlierPolicy policy = new OutlierPolicy(
+                0, 0, 50, 10, 0, 50, 3, 1, window, Duration.ofSeconds(30), Duration.ofMinutes(5), 50, false);
         List<MemberPlan> members = rig.twoZones(2, false).members();
         rig.apply(new PoolPlan("web", null, MonitorRig.TIERS, Duration.ZERO, policy, members));
         Passage passage = new Passage();
@@ -314,12 +314,12 @@ class MonitorTest {
     }
 
     @Test
-    void whatAnOperatorSaysHoldsThroughOtherPlansUntilItsTimeIsOver() {
+    void whatAnOperatorSaysHoldsThroughOtherPlansUntilItIsRemoved() {
         rig.apply(rig.twoZones(2, true));
         rig.run(Duration.ofSeconds(5));
         Scope member = Scope.ofMember("web", "a0");
-        Duration lasting = Duration.ofSeconds(20);
-        assertTrue(rig.monitor.trySay(List.of(new AdminOverride(member, AdminState.DRAINING, null, ALICE, lasting))));
+        rig.monitor.setOverrides(
+                List.of(new AdminOverride(member, AdminState.DRAINING, null, ALICE, null)), ALICE.toString());
         assertFalse(rig.serves("a0"));
         assertEquals(
                 "alice from 10.0.0.9: new disk",
@@ -330,7 +330,7 @@ class MonitorTest {
         assertFalse(rig.serves("a0"));
         assertEquals(1, rig.monitor.overrides().size());
 
-        rig.run(Duration.ofSeconds(11));
+        rig.monitor.setOverrides(List.of(), "removed");
         assertTrue(rig.serves("a0"));
         assertEquals(List.of(), rig.monitor.overrides());
     }
@@ -404,7 +404,19 @@ class MonitorTest {
     @Test
     void failuresInARowEjectAtOnceAsLongAsOthersServe() {
         OutlierPolicy policy = new OutlierPolicy(
-                5, 0, 0, 50, 0, 50, 3, 5, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(300), 50);
+                5,
+                0,
+                0,
+                50,
+                0,
+                50,
+                3,
+                5,
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(30),
+                Duration.ofSeconds(300),
+                50,
+                false);
         PoolPlan plain = rig.twoZones(1, true);
         rig.apply(new PoolPlan("web", null, MonitorRig.TIERS, Duration.ZERO, policy, plain.members()));
         rig.run(Duration.ofSeconds(5));

@@ -23,8 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OverridesTest {
 
     private static final Origin SOMEBODY = new Origin("alice", "10.0.0.9", "disk", Instant.EPOCH);
-    private static final long START = Long.MAX_VALUE - 5;
-
     private final Overrides overrides = new Overrides();
     private final List<PoolPlan> plans = List.of(pool("web"), pool("api"));
 
@@ -47,9 +45,14 @@ class OverridesTest {
         return parts[1].contains("/") ? Scope.ofMember(pool, parts[1]) : new Scope(pool, parts[1], null);
     }
 
-    private void say(String scope, AdminState state, Duration lasting) {
-        assertTrue(overrides.trySay(
-                List.of(new AdminOverride(scope(scope), state, null, SOMEBODY, lasting)), plans, START));
+    private void say(String scope, AdminState state) {
+        assertTrue(overrides.trySay(List.of(new AdminOverride(scope(scope), state, null, SOMEBODY, null)), plans));
+    }
+
+    private void end(Scope scope) {
+        overrides.replace(overrides.all().stream()
+                .filter(each -> !each.scope().equals(scope))
+                .toList());
     }
 
     /** The states of all members by their first letters, pool by pool. */
@@ -81,34 +84,21 @@ class OverridesTest {
     void theStrongestWordHoldsAndAnExceptionIsNarrower(String words, String states, int kept) {
         for (String word : words.split("; ")) {
             String[] parts = word.split(" ");
-            say(parts[0], AdminState.valueOf(parts[1].toUpperCase(Locale.ROOT)), null);
+            say(parts[0], AdminState.valueOf(parts[1].toUpperCase(Locale.ROOT)));
         }
         assertEquals(states, states());
         assertEquals(kept, overrides.all().size());
     }
 
     @Test
-    void aWordEndsByItself() {
-        say("web:a/1", AdminState.DRAINING, Duration.ofNanos(10));
-        say("web:b/1", AdminState.DRAINING, null);
-        assertEquals(10, overrides.nextEndInNanos(START));
-        assertFalse(overrides.expire(START + 9));
-        assertEquals("DMD RMR", states());
-        assertTrue(overrides.expire(START + 10));
-        assertEquals("RMD RMR", states());
-        assertEquals(Overrides.NEVER, overrides.nextEndInNanos(START + 10));
-    }
-
-    @Test
     void aWeightIsAWordOfItsOwnAndEndsWithTheOthersOnItsMember() {
         Scope member = scope("web:a/1");
-        overrides.trySay(List.of(new AdminOverride(member, null, 7, SOMEBODY, null)), plans, START);
-        say("web:a/1", AdminState.DRAINING, null);
+        overrides.trySay(List.of(new AdminOverride(member, null, 7, SOMEBODY, null)), plans);
+        say("web:a/1", AdminState.DRAINING);
         MemberPlan planned = overrides.planned(plans.get(0)).members().get(0);
         assertEquals(7, planned.weight());
         assertEquals(AdminState.DRAINING, planned.admin());
-        assertTrue(overrides.end(member));
-        assertFalse(overrides.end(member));
+        end(member);
         assertEquals(plans.get(0), overrides.planned(plans.get(0)));
     }
 
@@ -119,7 +109,7 @@ class OverridesTest {
                 .toList();
         PoolPlan full = new PoolPlan("full", null, MonitorRig.TIERS, Duration.ZERO, null, members);
         for (int i = 0; i < Overrides.MOST; i++) {
-            assertTrue(overrides.trySay(List.of(drained("full:a/" + i)), List.of(full), START));
+            assertTrue(overrides.trySay(List.of(drained("full:a/" + i)), List.of(full)));
         }
         return full;
     }
@@ -131,8 +121,8 @@ class OverridesTest {
     @Test
     void noMoreIsSaidThanThereIsRoomFor() {
         List<PoolPlan> full = List.of(full());
-        assertFalse(overrides.trySay(List.of(drained("full:a/" + Overrides.MOST)), full, START));
-        assertTrue(overrides.trySay(List.of(drained("full:a/1")), full, START));
+        assertFalse(overrides.trySay(List.of(drained("full:a/" + Overrides.MOST)), full));
+        assertTrue(overrides.trySay(List.of(drained("full:a/1")), full));
         assertEquals(Overrides.MOST, overrides.all().size());
     }
 
@@ -141,23 +131,21 @@ class OverridesTest {
         List<PoolPlan> full = List.of(full());
         AdminOverride state = drained("full:a/" + Overrides.MOST);
         AdminOverride weight = new AdminOverride(state.scope(), null, 7, SOMEBODY, null);
-        assertTrue(overrides.end(scope("full:a/9")));
-        assertFalse(overrides.trySay(List.of(state, weight), full, START));
+        end(scope("full:a/9"));
+        assertFalse(overrides.trySay(List.of(state, weight), full));
         assertEquals(Overrides.MOST - 1, overrides.all().size());
-        assertTrue(overrides.end(scope("full:a/8")));
-        assertTrue(overrides.trySay(List.of(state, weight), full, START));
+        end(scope("full:a/8"));
+        assertTrue(overrides.trySay(List.of(state, weight), full));
     }
 
     @Test
     void wordsOnThoseWhoAreGoneMakeRoomForOthersTheOldestFirst() {
         full();
-        say("web:a/1", AdminState.DRAINING, null);
-        say("web:b", AdminState.DRAINING, null);
+        say("web:a/1", AdminState.DRAINING);
+        say("web:b", AdminState.DRAINING);
         assertEquals("DMD RMR", states());
         assertEquals(Overrides.MOST, overrides.all().size());
-        assertFalse(overrides.end(scope("full:a/0")));
-        assertFalse(overrides.end(scope("full:a/1")));
-        assertTrue(overrides.end(scope("full:a/2")));
+        assertEquals(scope("full:a/2"), overrides.all().getFirst().scope());
     }
 
     @Test

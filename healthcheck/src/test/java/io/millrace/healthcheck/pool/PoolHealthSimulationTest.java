@@ -117,7 +117,8 @@ class PoolHealthSimulationTest {
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(300),
-                    10);
+                    10,
+                    false);
         }
 
         private PoolPlan plan(int count) {

@@ -21,6 +21,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -82,7 +83,7 @@ class GrpcProbeIT {
     @Test
     void asksOverTlsWithTheNameChecked() throws Exception {
         TestCertificates certificates = new TestCertificates();
-        TlsTrust trust = new TlsTrust(null, certificates.caFile(directory), true);
+        TlsTrust trust = new TlsTrust(null, certificates.caFile(directory), true, List.of(), null);
         Target target = realOverTls(certificates.named("api.example"));
 
         assertThat(harness.ask(new Probe.Grpc(trust, ""), named(target, "api.example")))
@@ -94,7 +95,7 @@ class GrpcProbeIT {
     @Test
     void failsOverTlsWithoutHttp2() throws Exception {
         TestCertificates certificates = new TestCertificates();
-        TlsTrust trust = new TlsTrust("api.example", certificates.caFile(directory), true);
+        TlsTrust trust = new TlsTrust("api.example", certificates.caFile(directory), true, List.of(), null);
         try (ScriptedServer http1 = new ScriptedServer(
                 TestCertificates.listening(certificates.named("api.example")),
                 (self, connection) -> ScriptedServer.waitForTheOtherSide(connection))) {

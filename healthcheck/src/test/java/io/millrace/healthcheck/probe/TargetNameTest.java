@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.healthcheck.probe.Probe.TlsTrust;
 import io.millrace.healthcheck.probe.Target.ProxyHeader;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,7 +27,8 @@ class TargetNameTest {
             })
     void isWhatTheHostFieldSays(boolean secure, String hostName, String address, int port, String field) {
         assertThat(TargetName.hostField(
-                        target(hostName, address, port), secure ? new TlsTrust(null, null, true) : null))
+                        target(hostName, address, port),
+                        secure ? new TlsTrust(null, null, true, List.of(), null) : null))
                 .isEqualTo(field);
     }
 
@@ -40,7 +42,8 @@ class TargetNameTest {
                 "api.example, -, api.example",
             })
     void isWhatTheCertificateMustBeFor(String serverName, String hostName, String name) {
-        assertThat(TargetName.of(new TlsTrust(serverName, null, true), target(hostName, "192.0.2.1", 443)))
+        assertThat(TargetName.of(
+                        new TlsTrust(serverName, null, true, List.of(), null), target(hostName, "192.0.2.1", 443)))
                 .isEqualTo(name);
     }
 

@@ -1,8 +1,8 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
-import io.millrace.proxy.cli.rehearsal.Rehearsal;
 import io.millrace.proxy.cli.upgrade.Upgrades;
+import io.millrace.proxy.cli.warmup.FirstRequests;
 import io.millrace.proxy.cli.warmup.WarmUp;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
@@ -181,7 +181,7 @@ final class Foreground {
         long beganNanos = NanoClock.now();
         try {
             int done = LogSetup.silently(
-                    () -> new Rehearsal(config.node().transport(), false, exchanges, factor * REHEARSAL_NANOS)
+                    () -> new FirstRequests(config.node().transport(), false, exchanges, factor * REHEARSAL_NANOS)
                             .run(http2 ? SUCCESSOR_HTTP2_REQUESTS : 0));
             LOG.info(
                     "warmed up by {} exchanges with itself in {} ms", done, (NanoClock.now() - beganNanos) / 1_000_000);

@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * The log of the process: one line for each event on standard error, written by a thread of its own. {@link ProcessLog} sets the level and format.
  *
- * <p>{@link LogProvider} or {@link DirectUseLog} starts it.
+ * <p>{@link LogProvider} starts it.
  *
  * <p>Why: an XML configuration takes a third of the time the process has to start.
  */

@@ -5,7 +5,6 @@ import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.client.ReportReader;
-import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.StatusReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A response to {@code GET /status}, as {@code ctl} and {@code top} show it.
  *
- * @param core with its problems and summary, also if the node is too old to send them
  * @param summaries the features' lines above the pools
  * @param tables the features' lines below the pools
  */
@@ -27,22 +25,15 @@ record NodeStatus(StatusReport core, List<Line> summaries, List<Line> tables) {
             throw ReportReader.unexpected("names no node");
         }
         NodeStatus status = new NodeStatus(core, new ArrayList<>(), new ArrayList<>());
-        List<ProblemReport> problems = new ArrayList<>();
         for (StatusMember<?> member : StatusMember.all()) {
-            status.add(member, answer, problems);
+            status.add(member, answer);
         }
-        List<ProblemReport> listed =
-                core.problems() == null ? List.of() : core.problems().items();
-        return core.summary() != null
-                ? status
-                : new NodeStatus(core.withProblems(problems, listed), status.summaries, status.tables);
+        return status;
     }
 
-    private <T> void add(StatusMember<T> member, AdminClient.Answer answer, List<ProblemReport> problems)
-            throws CommandFailure {
+    private <T> void add(StatusMember<T> member, AdminClient.Answer answer) throws CommandFailure {
         T report = ReportReader.member(answer.text(), member.name(), member.type());
         if (report != null) {
-            problems.addAll(member.problems(report));
             addBlock(summaries, member.summary(report));
             addBlock(tables, member.table(report));
         }

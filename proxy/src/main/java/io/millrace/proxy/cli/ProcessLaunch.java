@@ -17,8 +17,6 @@ final class ProcessLaunch {
 
     private static final String MECHANISM = "jdk.lang.Process.launchMechanism";
 
-    private static final int FIRST_WITH_NOTICE = 25;
-
     /** VFORK is deprecated, and its removal is planned for Java 27. */
     private static final int LAST_WITH_VFORK = 26;
 
@@ -30,9 +28,7 @@ final class ProcessLaunch {
                 && "Linux".equals(System.getProperty("os.name"))
                 && Runtime.version().feature() <= LAST_WITH_VFORK) {
             System.setProperty(MECHANISM, "VFORK");
-            if (Runtime.version().feature() >= FIRST_WITH_NOTICE) {
-                applyQuietly();
-            }
+            applyQuietly();
         }
     }
 

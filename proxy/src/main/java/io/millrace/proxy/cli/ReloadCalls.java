@@ -18,7 +18,6 @@ import io.millrace.proxy.control.report.RolloutReport;
 import io.millrace.proxy.control.report.RolloutReport.RolloutNode;
 import io.millrace.proxy.control.report.RolloutReport.RolloutState;
 import io.millrace.proxy.control.report.RolloutReport.RolloutStep;
-import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.control.report.Words;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
@@ -55,7 +54,6 @@ final class ReloadCalls {
     }
 
     int preview() throws CommandFailure {
-        requireSupport();
         last = client.post("/reload/preview", Map.of());
         PreviewReport preview = last.as(PreviewReport.class);
         print(PreviewLines.of(preview));
@@ -63,9 +61,6 @@ final class ReloadCalls {
     }
 
     int reload(Map<String, Object> body, @Nullable String guard) throws CommandFailure {
-        if (guard != null || body.containsKey("scope")) {
-            requireSupport();
-        }
         String query = guard == null ? "" : "?guard=" + URLEncoder.encode(guard, StandardCharsets.UTF_8);
         ReloadReport report = post("/reload" + query, body);
         if (report.cluster() != null) {
@@ -79,18 +74,10 @@ final class ReloadCalls {
     }
 
     int rollBack(Map<String, Object> body) throws CommandFailure {
-        requireSupport();
         ReloadReport report = post("/rollback", body);
         return report.cluster() != null
                 ? end(follow(report.cluster(), RolloutState.UNDONE))
                 : end(report, "the previous configuration is active; the file was not changed");
-    }
-
-    private void requireSupport() throws CommandFailure {
-        if (client.get("/status").as(StatusReport.class).reload() == null) {
-            throw CommandFailure.failed("this node is too old to preview, guard or undo a reload (expected: 0.3.0 or"
-                    + " later); nothing has changed");
-        }
     }
 
     private ReloadReport post(String path, Map<String, Object> body) throws CommandFailure {

@@ -1,6 +1,6 @@
 package io.millrace.proxy.cli;
 
-import io.millrace.proxy.cli.rehearsal.Rehearsal;
+import io.millrace.proxy.cli.warmup.FirstRequests;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.Transport;
 import io.millrace.proxy.control.client.ExitCode;
@@ -66,7 +66,7 @@ public final class Training {
         Logger log = LoggerFactory.getLogger(Training.class);
         log.info("{}; {}", Main.isPlainRun(args), Versions.lines());
         try {
-            LogSetup.silently(() -> new Rehearsal(Transport.AUTO, true, EXCHANGES, LIMIT_NANOS).run());
+            LogSetup.silently(() -> new FirstRequests(Transport.AUTO, true, EXCHANGES, LIMIT_NANOS).run(0));
             ConfigReader.read("training", CONFIGURATION.formatted(80));
             if (args.length == 0) {
                 run(CONFIGURATION.formatted(0), orders -> orders.askStop(NanoClock.now()));

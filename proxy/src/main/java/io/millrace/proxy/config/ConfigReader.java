@@ -94,7 +94,7 @@ public final class ConfigReader {
         return bytes == null ? new Invalid(reading.problems()) : reader.apply(bytes);
     }
 
-    /** The configuration in UTF-8 or UTF-16 text, with or without a byte order mark. */
+    /** The configuration in UTF-8, or in UTF-16 with a byte order mark. */
     public static Result read(String fileName, byte[] bytes) {
         return read(fileName, bytes, System.getenv());
     }

@@ -35,17 +35,6 @@ public record EndpointConfig(
     /** The most endpoints that an untrusted host name becomes. */
     public static final int MAX_UNTRUSTED_ADDRESSES = 16;
 
-    /** Takes from the address whether it was written as {@code localhost}, which its {@code equals} ignores. */
-    public EndpointConfig(
-            InetSocketAddress address,
-            String hostName,
-            Resolve resolve,
-            int weight,
-            AdminState state,
-            HealthCheckConfig healthCheck) {
-        this(address, hostName, resolve, weight, state, healthCheck, Localhost.isAt(address), false, null, null);
-    }
-
     /** The host name as TLS needs it, without a final dot; null for an address. */
     public String serverName() {
         return hostName == null ? null : withoutFinalDot(hostName);

@@ -18,9 +18,4 @@ public record HttpTimeouts(
         Duration clientIdle,
         Duration request,
         Duration tunnelDrain,
-        Duration abortOnClose) {
-
-    public HttpTimeouts(Duration head, Duration body, Duration idle, Duration request, Duration drain) {
-        this(head, body, idle, request, drain, Duration.ofMillis(500));
-    }
-}
+        Duration abortOnClose) {}

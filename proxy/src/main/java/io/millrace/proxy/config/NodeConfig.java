@@ -29,27 +29,4 @@ public record NodeConfig(
         Path stateDir,
         boolean batchEvents,
         FileRef cookieSecretFile,
-        WarmUpMode warmUp) {
-    /** With the default memory budget and thread priorities. */
-    public NodeConfig(
-            String name,
-            String zone,
-            int workers,
-            Transport transport,
-            Duration shutdownDelay,
-            Duration shutdownGrace) {
-        this(
-                name,
-                zone,
-                workers,
-                transport,
-                shutdownDelay,
-                shutdownGrace,
-                0,
-                false,
-                null,
-                false,
-                null,
-                WarmUpMode.AUTO);
-    }
-}
+        WarmUpMode warmUp) {}

@@ -13,11 +13,6 @@ public record ZoneConfig(String name, Role role, int tier, List<EndpointConfig> 
         endpoints = List.copyOf(endpoints);
     }
 
-    /** A zone without links. */
-    public ZoneConfig(String name, Role role, int tier, List<EndpointConfig> endpoints) {
-        this(name, role, tier, endpoints, ViaConfig.NONE);
-    }
-
     /** This zone with other endpoints. */
     public ZoneConfig with(List<EndpointConfig> others) {
         return new ZoneConfig(name, role, tier, others, via);

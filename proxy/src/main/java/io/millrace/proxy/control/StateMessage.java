@@ -11,6 +11,7 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 
 /**
  * A kind of upgrade message that carries a feature's state: one record as compressed JSON.
@@ -46,7 +47,7 @@ public record StateMessage<T>(TransferMessage.Kind kind, Class<T> type) {
         }
         try (InputStream in = new InflaterInputStream(message.body())) {
             reader.accept(JsonMappers.SHARED.readValue(in, type));
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             LOG.warn("upgrade: cannot read the state {}, which starts as after a restart: {}", kind, e.getMessage());
         }
         return true;

@@ -29,7 +29,7 @@ final class CookieSecretSharing implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CookieSecretSharing.class);
     private static final VersionedJson<SecretRing> FORMAT = new VersionedJson<>(1, SecretRing.class);
 
-    /** A peer of an older release never reports. Others do within milliseconds. */
+    /** Peers report within milliseconds, unless they are cut off or overloaded. */
     private static final long WAIT_SECONDS = 2;
 
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-cookie-secrets");

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.offset;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
@@ -45,6 +43,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A line for each exchange and each connection, whatever became of it. */
 @ExtendWith(CleanState.class)
@@ -115,7 +115,7 @@ class AccessLogIT {
         StringBuilder text = new StringBuilder();
         for (String name : names) {
             assertThat(line.has(name)).as(name).isTrue();
-            text.append(text.isEmpty() ? "" : " ").append(line.get(name).asText());
+            text.append(text.isEmpty() ? "" : " ").append(line.get(name).asString("null"));
         }
         return text.toString();
     }
@@ -179,7 +179,7 @@ class AccessLogIT {
         start("http", BackendScript.http(request -> Answers.ok(request.fields().one("x-request-id"))));
         String sent = node.exchange(GET).text();
         assertThat(sent).hasSize(32);
-        assertThat(line().get("request_id").asText()).isEqualTo(sent);
+        assertThat(line().get("request_id").asString()).isEqualTo(sent);
     }
 
     @Test
@@ -198,11 +198,7 @@ class AccessLogIT {
     }
 
     private static String targetAndProtocol(String line) {
-        try {
-            return text(JSON.readTree(line), "target", "protocol");
-        } catch (IOException e) {
-            throw new AssertionError(line, e);
-        }
+        return text(JSON.readTree(line), "target", "protocol");
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
@@ -41,9 +42,6 @@ class HttpStreamingIT {
 
     /** On bare descriptors what waits is in the kernel, but for what a small write leaves over. */
     private static final long HELD_BY_DESCRIPTORS_BYTES = 2 * 1024;
-
-    /** Two reads. The check for room is an estimate and is skipped after a small write, so a read may rarely not fit. */
-    private static final long LEFT_OVER_BYTES = 2 * 64 * 1024;
 
     @AutoClose
     private RecordingBackend backend;
@@ -219,21 +217,23 @@ class HttpStreamingIT {
     /** Opens connections that stall, waits until nothing moves any more (the node is at rest), and compares memory with the start. */
     private void assertLittleHeld(Opener opener, Step begun) throws Exception {
         long direct = Memory.directBytes();
-        long held = Memory.heldBytes();
         long heap = Memory.liveHeapBytes();
         List<RawClient> clients = new ArrayList<>();
         try {
+            long[] heldByEach = new long[STALLED];
             for (int i = 0; i < STALLED; i++) {
+                long before = Memory.heldBytes();
                 clients.add(opener.open());
+                begun.on(clients.getLast());
+                node.requireIdle();
+                heldByEach[i] = Memory.heldBytes() - before;
             }
-            for (RawClient client : clients) {
-                begun.on(client);
+            Arrays.sort(heldByEach);
+            assertThat(heldByEach[STALLED - 1]).as("the most").isLessThanOrEqualTo(HELD_BYTES);
+            if (TestTransport.inForce() == Transport.EPOLL) {
+                // The check for room is an estimate, so a single connection may keep one read.
+                assertThat(heldByEach[STALLED / 2]).as("the median").isLessThanOrEqualTo(HELD_BY_DESCRIPTORS_BYTES);
             }
-            node.requireIdle();
-            long mostHeld = TestTransport.inForce() == Transport.EPOLL
-                    ? STALLED * HELD_BY_DESCRIPTORS_BYTES + LEFT_OVER_BYTES
-                    : STALLED * HELD_BYTES;
-            assertThat(Memory.heldBytes() - held).isLessThanOrEqualTo(mostHeld);
             assertThat(Memory.directBytes() - direct).isLessThan(STALLED * HELD_BYTES + POOLED_BYTES);
             assertThat(Memory.liveHeapBytes() - heap).isLessThan(STALLED * HELD_BYTES + POOLED_BYTES);
         } finally {

@@ -2,7 +2,6 @@ package io.millrace.proxy.behaviour;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** What endpoints are told of the trace that a request belongs to. */
 @ExtendWith(CleanState.class)
@@ -140,7 +140,7 @@ class TracingIT {
         Path log = folder.resolve("access.log");
         Await.until("two lines", () -> Files.exists(log) && lines(log).length == 2);
         for (String line : lines(log)) {
-            assertThat(new ObjectMapper().readTree(line).get("traceparent").asText())
+            assertThat(new ObjectMapper().readTree(line).get("traceparent").asString())
                     .isIn(own, THEIRS);
         }
     }

@@ -165,7 +165,7 @@ class UnixEndpointIT {
         String path = AdminClient.path("pools", "app", "endpoints", name);
         try (AdminNode node = AdminNode.start(directory, front("tcp", "") + "admin: { bind: 127.0.0.1:0 }\n")) {
             node.change(path, "{\"weight\": 7}");
-            assertThat(node.json(path).get("name").asText()).isEqualTo(name);
+            assertThat(node.json(path).get("name").asString()).isEqualTo(name);
             assertThat(node.json(path).get("weight").asInt()).isEqualTo(7);
         }
     }

@@ -6,6 +6,7 @@ import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.report.StatusReport;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterLinksTest {
@@ -16,7 +17,7 @@ class ClusterLinksTest {
                  "cluster": {"ready": true, "unreachable": ["lb-5"], "peers": [
                    {"name": "lb-2", "link": "direct", "via": [], "ready": true},
                    {"name": "lb-4", "link": "relayed", "via": ["lb-2", "lb-3"], "ready": true}]}}
-                """)).core();
+                """)).core().withProblems(List.of(), List.of());
     }
 
     @Test

@@ -2,8 +2,6 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** An operator looks at a node and steers it from the command line. */
 @ExtendWith(CleanState.class)
@@ -97,14 +97,14 @@ class CtlIT {
                 .as(err.toString())
                 .isZero();
         assertThat(out.toString()).contains("app", ONE, "draining");
-        assertThat(endpoint().at("/availability").asText()).isEqualTo("closed");
-        assertThat(node.json("/overrides").at("/overrides/0/reason").asText()).isEqualTo("new disk");
+        assertThat(endpoint().at("/availability").asString()).isEqualTo("closed");
+        assertThat(node.json("/overrides").at("/overrides/0/reason").asString()).isEqualTo("new disk");
         assertThat(node.json("/overrides").at("/overrides/0").has("until")).isTrue();
         assertThat(millrace("ctl", "status")).isZero();
         assertThat(out.toString()).contains("app/" + ONE + ": draining, until ", "by anybody: new disk");
 
         assertThat(millrace("ctl", "restore", ONE)).as(err.toString()).isZero();
-        assertThat(endpoint().at("/state").asText()).isEqualTo("ready");
+        assertThat(endpoint().at("/state").asString()).isEqualTo("ready");
         assertThat(millrace("ctl", "restore", ONE)).isEqualTo(1);
         assertThat(err).hasToString("millrace: there is no override\n");
     }
@@ -113,9 +113,9 @@ class CtlIT {
     @Tag("admin")
     void drainsAZoneInAllPoolsAndSetsAWeight() throws Exception {
         assertThat(millrace("ctl", "maintain", "a")).as(err.toString()).isZero();
-        assertThat(endpoint().at("/state").asText()).isEqualTo("maintenance");
+        assertThat(endpoint().at("/state").asString()).isEqualTo("maintenance");
         assertThat(millrace("ctl", "restore", "a")).isZero();
-        assertThat(endpoint().at("/state").asText()).isEqualTo("ready");
+        assertThat(endpoint().at("/state").asString()).isEqualTo("ready");
 
         assertThat(millrace("ctl", "weight", "app/" + ONE, "7"))
                 .as(err.toString())
@@ -239,7 +239,7 @@ class CtlIT {
         }
         watching.join(10_000);
         for (String line : out.toString().lines().toList()) {
-            assertThat(new ObjectMapper().readTree(line).at("/node/name").asText())
+            assertThat(new ObjectMapper().readTree(line).at("/node/name").asString())
                     .isEqualTo("test");
         }
         assertThat(err.toString()).matches("millrace: (nobody answers|no answer) .*\n");

@@ -91,29 +91,17 @@ class LauncherIT {
     }
 
     @Test
-    void choosesTheNewestJavaOfAllPlaces() throws Exception {
+    void prefersJavaHomeToThePathAndSearchesNowhereElse() throws Exception {
         build();
+        jdk(".sdkman/candidates/java/99-tem", "99");
+        Path link = Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("links")).resolve("java"),
+                jdk("on-path", "98-ea").resolve("bin/java"));
+        environment.put("PATH", link.getParent() + ":/usr/bin:/bin");
         assertThat(run(launcher).lines()).contains("java 97.0.1");
 
-        Path onPath = jdk("on-path", "97.0.2");
-        Path link = Files.createSymbolicLink(
-                Files.createDirectory(folder.resolve("links")).resolve("java"), onPath.resolve("bin/java"));
-        environment.put("PATH", link.getParent() + ":/usr/bin:/bin");
-        assertThat(run(launcher).lines()).contains("java 97.0.2");
-
-        jdk(".sdkman/candidates/java/98-tem", "98");
-        assertThat(run(launcher).lines()).contains("java 98");
-
-        environment.put("JAVA_HOME", jdk("java-home-of-tomorrow", "99-ea").toString());
-        assertThat(run(launcher).lines()).contains("java 99-ea");
-    }
-
-    @Test
-    void asksAJavaThatHasNoReleaseFileForItsVersion() throws Exception {
-        build();
-        Path silent = jdk(".jdks/silent", "98.0.3");
-        Files.delete(silent.resolve("release"));
-        assertThat(run(launcher).lines()).contains("java 98.0.3");
+        environment.remove("JAVA_HOME");
+        assertThat(run(launcher).lines()).contains("java 98-ea");
     }
 
     @Test
@@ -132,33 +120,30 @@ class LauncherIT {
     }
 
     @Test
-    void findsAJdkOfHomebrew() throws Exception {
-        build();
-        Path real = jdk("brew/opt/openjdk@98/libexec/openjdk.jdk/Contents/Home", "98");
-        Files.createSymbolicLink(folder.resolve("brew/opt/openjdk@98/bin"), real.resolve("bin"));
-        environment.put("HOMEBREW_PREFIX", folder.resolve("brew").toString());
-
-        assertThat(run(launcher).lines()).contains("java 98");
-    }
-
-    @Test
     void takesTheJavaItIsTold() throws Exception {
         build();
-        Path told = jdk("told", "17.0.15");
+        Path told = jdk("told", "25.0.15");
         environment.put("MILLRACE_JAVA", told.toString());
-        assertThat(run(launcher).lines()).contains("java 17.0.15");
+        assertThat(run(launcher).lines()).contains("java 25.0.15");
         environment.put("MILLRACE_JAVA", told.resolve("bin/java").toString());
-        assertThat(run(launcher).lines()).contains("java 17.0.15");
+        assertThat(run(launcher).lines()).contains("java 25.0.15");
     }
 
     @Test
     void refusesAJavaThatIsTooOldOrMissing() throws Exception {
         build();
-        String old = jdk("old", "1.8.0_392").toString();
-        environment.put("MILLRACE_JAVA", old);
-        Run tooOld = run(launcher);
-        assertThat(tooOld.exit()).isEqualTo(2);
-        assertThat(tooOld.error()).isEqualTo("millrace: MILLRACE_JAVA: \"" + old + "\" is Java 1 (expected: >= 17)\n");
+        for (String variable : List.of("JAVA_HOME", "MILLRACE_JAVA")) {
+            for (String version : List.of("1.8.0_392", "17.0.15", "24")) {
+                Path old = jdk("old", version);
+                environment.put(variable, old.toString());
+                Run tooOld = run(launcher, "archive");
+                assertThat(tooOld.exit()).isEqualTo(1);
+                assertThat(tooOld.error())
+                        .startsWith("millrace: %s/bin/java, from %s, is Java %s. Millrace needs Java 25 or later."
+                                .formatted(old, variable, version.replaceAll("^1\\.|\\..*", "")));
+                assertThat(jar().resolveSibling("archives")).doesNotExist();
+            }
+        }
 
         environment.put("MILLRACE_JAVA", "/nowhere/java");
         Run missing = run(launcher);
@@ -167,22 +152,24 @@ class LauncherIT {
     }
 
     @Test
-    void givesEachJavaTheOptionsItUnderstands() throws Exception {
+    void givesEveryJavaTheSameOptionsBeforeThoseOfTheUser() throws Exception {
         build();
         environment.put("MILLRACE_JVM_OPTS", " -Xmx64m  -Dx=y ");
-        assertThat(run(launcher).lines())
-                .contains("java 97.0.1", "[--enable-native-access=ALL-UNNAMED]")
-                .doesNotContain("[--sun-misc-unsafe-memory-access=allow]", "[-Dio.netty.noUnsafe=false]");
+        List<String> options = run(launcher).lines().stream()
+                .filter(line -> line.startsWith("["))
+                .toList();
+        assertThat(options)
+                .containsSubsequence(
+                        "[-XX:+UseParallelGC]",
+                        "[--enable-native-access=ALL-UNNAMED]",
+                        "[-Xmx64m]",
+                        "[-Dx=y]",
+                        "[-cp]");
 
         environment.put("MILLRACE_JAVA", jdk("tested", "25.0.1").toString());
-        List<String> newer = run(launcher).lines();
-        assertThat(newer).contains("[--sun-misc-unsafe-memory-access=allow]", "[-Dio.netty.noUnsafe=false]");
-        assertThat(newer).containsSubsequence("[-XX:+UseParallelGC]", "[-Xmx64m]", "[-Dx=y]", "[-cp]");
-
-        environment.put("MILLRACE_JAVA", jdk("seventeen", "17.0.1").toString());
-        List<String> older = run(launcher).lines();
-        assertThat(older).contains("[-Dio.netty.tryReflectionSetAccessible=true]");
-        assertThat(older).doesNotContain("[--sun-misc-unsafe-memory-access=allow]");
+        assertThat(run(launcher).lines())
+                .filteredOn(line -> line.startsWith("["))
+                .isEqualTo(options);
     }
 
     @Test
@@ -260,10 +247,8 @@ class LauncherIT {
     @Test
     void prefersTheBundledJavaToANewerOneUnlessToldOtherwise() throws Exception {
         install();
-        jdk(tree.resolve("runtime").toString(), "17.0.1");
-        assertThat(run(launcher).lines())
-                .contains("java 17.0.1")
-                .doesNotContain("[--sun-misc-unsafe-memory-access=allow]");
+        jdk(tree.resolve("runtime").toString(), "25.0.1");
+        assertThat(run(launcher).lines()).contains("java 25.0.1");
 
         environment.put("MILLRACE_JAVA", environment.get("JAVA_HOME"));
         assertThat(run(launcher).lines()).contains("java 97.0.1");
@@ -326,15 +311,6 @@ class LauncherIT {
 
         environment.put("MILLRACE_ARCHIVE", "off");
         assertThat(run(launcher, "version").lines()).noneMatch(line -> line.contains("AOTCache"));
-    }
-
-    @Test
-    @Tag("packages")
-    void givesAnOlderJavaTheArchiveItUnderstands() throws Exception {
-        build();
-        environment.put("MILLRACE_JAVA", jdk("seventeen", "17.0.1").toString());
-        environment.put("MILLRACE_ARCHIVE", "now");
-        assertThat(run(launcher, "version").lines()).contains("[-XX:SharedArchiveFile=" + archive() + "]");
     }
 
     @Test
@@ -639,7 +615,7 @@ class LauncherIT {
                 if [[ $1 == -version ]]; then echo 'openjdk version "%1$s" 2099-01-01' >&2; exit; fi
                 for option; do
                   case $option in
-                    -XX:AOTCacheOutput=*|-XX:ArchiveClassesAtExit=*) echo "$@" >>"${0%%/*}/trainings"; printf classes >"${option#*=}"; exit "${FAKE_ARCHIVE_EXIT:-0}" ;;
+                    -XX:AOTCacheOutput=*) echo "$@" >>"${0%%/*}/trainings"; printf classes >"${option#*=}"; exit "${FAKE_ARCHIVE_EXIT:-0}" ;;
                   esac
                 done
                 echo "java %1$s"; echo "pid $$"; echo "cwd $PWD"; echo "exported ${MILLRACE_JVM_OPTS:-}"

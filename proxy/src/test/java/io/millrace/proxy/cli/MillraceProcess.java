@@ -39,10 +39,8 @@ public final class MillraceProcess implements AutoCloseable {
         command.addAll(wrapper);
         command.add(javaHome.resolve("bin/java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Dmillrace.rehearsal.exchanges=0"));
-        if (Runtime.version().feature() >= 24) {
-            // As bin/millrace does. Without them the JVM writes warnings among the log lines.
-            command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
-        }
+        // As bin/millrace does. Without them the JVM writes warnings among the log lines.
+        command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
         command.addAll(List.of(args));

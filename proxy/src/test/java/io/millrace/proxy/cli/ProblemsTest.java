@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The list of problems, derived from status reports as nodes of several releases send them. */
+/** The list of problems, derived from status reports. */
 class ProblemsTest {
 
     private static List<String> lines(StatusReport status) {
@@ -100,17 +100,6 @@ class ProblemsTest {
         assertThat(SummaryLines.of(status.summary(), 1000, true))
                 .map(Line::text)
                 .endsWith("... and 51 more");
-    }
-
-    @Test
-    void theFirstReleaseLacksManyMembers() throws CommandFailure {
-        StatusReport status = status("""
-                'cluster': {'peers': [{'name': 'lb-2', 'ready': true}]},
-                'overrides': [{'zone': 'a', 'state': 'draining', 'by': 'ann', 'reason': '',
-                               'until': '2026-01-02T03:04:05.678Z'}]
-                """);
-        assertThat(lines(status)).containsExactly("zone a of all pools: draining, until 2026-01-02T03:04:05Z, by ann");
-        assertThat(Tables.cluster(status.cluster())).map(Line::text).anyMatch(line -> line.matches("lb-2 .* direct"));
     }
 
     @Test

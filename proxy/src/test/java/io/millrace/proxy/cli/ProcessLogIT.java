@@ -2,9 +2,6 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.config.LogConfig;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
@@ -22,12 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The level and format of the log of a real process. */
 @Timeout(120)
 @Tag("lab")
 final class ProcessLogIT {
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
     private Path directory;
@@ -51,7 +50,7 @@ final class ProcessLogIT {
             millrace.signal("TERM");
             assertThat(millrace.awaitExit()).isZero();
             assertThat(parsed(millrace.lines()))
-                    .map(line -> line.path("message").asText())
+                    .map(line -> line.path("message").asString())
                     .anyMatch(text -> text.matches("admin: log level is warn, by .*: too \"quiet\""))
                     .anyMatch(text -> text.startsWith("admin: log level is reset to error, by "))
                     .noneMatch(text -> text.contains("stopping"));
@@ -76,7 +75,7 @@ final class ProcessLogIT {
             assertThat(millrace.awaitExit()).isEqualTo(2);
             assertThat(parsed(millrace.lines()))
                     .hasSize(2)
-                    .allMatch(line -> line.path("level").asText().equals("error"));
+                    .allMatch(line -> line.path("level").asString().equals("error"));
         }
     }
 
@@ -88,7 +87,7 @@ final class ProcessLogIT {
                         new MillraceProcess("run", "--log-format=json", file("{}", taken.getLocalPort()))) {
             assertThat(millrace.awaitExit()).isEqualTo(1);
             assertThat(parsed(millrace.lines()))
-                    .anyMatch(line -> line.path("message").asText().startsWith("cannot start: "));
+                    .anyMatch(line -> line.path("message").asString().startsWith("cannot start: "));
         }
     }
 
@@ -106,12 +105,12 @@ final class ProcessLogIT {
         String text = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
         List<JsonNode> lines = parsed(text.lines().toList());
         assertThat(lines)
-                .map(line -> line.path("message").asText())
+                .map(line -> line.path("message").asString())
                 .containsExactlyInAnyOrder("é\n\"", "from JUL", "printed", "uncaught exception");
         assertThat(lines)
                 .filteredOn(line -> line.has("stack"))
                 .hasSize(2)
-                .allMatch(line -> line.path("stack").asText().contains("IllegalStateException: bug\n\tat "));
+                .allMatch(line -> line.path("stack").asString().contains("IllegalStateException: bug\n\tat "));
     }
 
     /** Writes to standard error in every way that Java code can. */
@@ -161,7 +160,7 @@ final class ProcessLogIT {
         List<JsonNode> parsed = new ArrayList<>();
         for (String line : lines) {
             JsonNode object = JSON.readTree(line);
-            assertThat(object.fieldNames()).toIterable().contains("time", "level", "logger", "thread", "message");
+            assertThat(object.propertyNames()).contains("time", "level", "logger", "thread", "message");
             parsed.add(object);
         }
         return parsed;

@@ -63,7 +63,7 @@ final class RunIT {
         try (MillraceProcess millrace =
                 new MillraceProcess(List.of("-Dmillrace.rehearsal.exchanges=20"), "run", file.toString())) {
             millrace.awaitLine(line -> line.contains("Node pool "));
-            // The warm-up gives up on a machine that stalls. RehearsalIT runs it to its end.
+            // The warm-up gives up on a machine that stalls. FirstRequestsIT runs it to its end.
             assertThat(millrace.lines())
                     .anyMatch(line -> line.matches(".*INFO  Foreground (warmed up by .*|not warmed up, .* timed out)"));
             assertThat(millrace.lines()).noneMatch(line -> line.contains("rehearsal") || line.contains("stopped"));

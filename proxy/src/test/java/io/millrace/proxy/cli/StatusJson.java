@@ -1,8 +1,13 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.ReportReader;
+import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.StatusReport;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -13,8 +18,25 @@ final class StatusJson {
 
     static StatusReport status(String members) throws CommandFailure {
         String json = "{'node': {'readiness': {'ready': true}}, " + members + "}";
-        return NodeStatus.of(new AdminClient.Answer(200, json.replace('\'', '"')))
-                .core();
+        AdminClient.Answer answer = new AdminClient.Answer(200, json.replace('\'', '"'));
+        StatusReport core = NodeStatus.of(answer).core();
+        if (core.summary() != null) {
+            return core;
+        }
+        // As the node completes it.
+        List<ProblemReport> ofFeatures = new ArrayList<>();
+        for (StatusMember<?> member : StatusMember.all()) {
+            ofFeatures.addAll(problems(member, answer));
+        }
+        return core.withProblems(
+                ofFeatures,
+                core.problems() == null ? List.of() : core.problems().items());
+    }
+
+    private static <T> List<ProblemReport> problems(StatusMember<T> member, AdminClient.Answer answer)
+            throws CommandFailure {
+        T report = ReportReader.member(answer.text(), member.name(), member.type());
+        return report == null ? List.of() : member.problems(report);
     }
 
     static String endpoint(String name, String zone, String health, int share) {

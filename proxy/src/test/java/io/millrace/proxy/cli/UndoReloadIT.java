@@ -8,7 +8,6 @@ import static io.millrace.proxy.control.admin.TwoZones.awaitValue;
 import static io.millrace.proxy.control.admin.TwoZones.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** An operator previews, guards and rolls back reloads of one node. */
 @Tag("lab")
@@ -172,7 +172,7 @@ class UndoReloadIT {
         }
 
         awaitValue(node, "/reload/status", "/guard/state", "reverted");
-        assertThat(read(node, "/reload/status", "/guard/detail").asText())
+        assertThat(read(node, "/reload/status", "/guard/detail").asString())
                 .startsWith("listener " + listener + ": 10 of 10");
         assertThat(get(node, "/img", 0)).isEqualTo("one");
     }
@@ -295,7 +295,7 @@ class UndoReloadIT {
         ctl(node, 0, "rollback");
 
         assertThat(get(node, "/up", 0)).isEqualTo("two");
-        assertThat(read(node, "/pools/extra", "/zones/0/endpoints/0/health").asText())
+        assertThat(read(node, "/pools/extra", "/zones/0/endpoints/0/health").asString())
                 .isEqualTo("down");
     }
 

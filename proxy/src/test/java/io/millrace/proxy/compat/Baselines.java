@@ -19,25 +19,27 @@ public final class Baselines {
     static final Path DIRECTORY = Path.of("src/test/resources/io/millrace/proxy/compat");
 
     /** The releases that lack some baselines, oldest first. */
-    private static final List<String> EARLY_RELEASES = List.of("f26268db", "086bcbee", "0c889612", "7f7c900c");
+    private static final List<String> EARLY_RELEASES = List.of("f26268db", "086bcbee", "0c889612");
 
     /** The baselines that began with the release after this one. Any other missing baseline is an error. */
     private static final Map<String, Set<String>> ADDED_AFTER = Map.of(
             "f26268db",
-            Set.of("gtm.txt", "drill-plan.txt", "stored"),
+            Set.of("stored"),
             "086bcbee",
-            Set.of("acme", "upgrade-messages.txt"),
+            Set.of("acme"),
             "0c889612",
-            Set.of("acme-order", "cache", "chart-values.txt", "cookie-secret", "flows", "stored/services.txt"),
-            "7f7c900c",
-            Set.of("manual"));
-
-    /** Only the early releases list every public type of a library. Later ones record what their manual shows. */
-    static final Set<String> LIBRARY_LISTS = Set.of("healthcheck.txt", "sessionsync.txt", "gtm.txt");
+            Set.of("acme-order", "cache", "cookie-secret", "stored/services.txt"));
 
     private Baselines() {}
 
-    /** The file or directory {@code name} of every release. */
+    /** The file or directory {@code name} of the latest release, whose interfaces this build keeps. */
+    public static Path ofLatestRelease(String name) throws IOException {
+        return DIRECTORY
+                .resolve(Files.readString(Path.of("../.ci/last-release")).strip())
+                .resolve(name);
+    }
+
+    /** The stored data {@code name} of every release. */
     public static List<Path> ofEveryRelease(String name) throws IOException {
         try (Stream<Path> entries = Files.list(DIRECTORY)) {
             return entries.filter(Files::isDirectory)
@@ -49,9 +51,6 @@ public final class Baselines {
     }
 
     private static boolean has(String release, String name) {
-        if (LIBRARY_LISTS.contains(name) && !EARLY_RELEASES.contains(release)) {
-            return false;
-        }
         return EARLY_RELEASES.stream()
                 .dropWhile(earlier -> !earlier.equals(release))
                 .noneMatch(each -> ADDED_AFTER.get(each).contains(name));

@@ -2,15 +2,12 @@ package io.millrace.proxy.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.gtm.manager.TrafficManager;
-import io.millrace.healthcheck.Health;
 import io.millrace.plugin.HttpFilter;
 import io.millrace.proxy.Millrace;
 import io.millrace.proxy.MillraceException;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.feature.forwarding.IdleForwardingMetrics;
 import io.millrace.proxy.testing.EveryMeter;
-import io.millrace.sessionsync.clock.HybridClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,21 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Everything that a release offered is still there. Additions pass; removals and changes fail. */
 class CompatibilityIT {
-
-    @Test
-    void keepsTheHealthcheckApi() throws IOException {
-        assertCompatible("healthcheck.txt", LibrarySurface.ofLibraryWith(Health.class));
-    }
-
-    @Test
-    void keepsTheSessionsyncApi() throws IOException {
-        assertCompatible("sessionsync.txt", LibrarySurface.ofLibraryWith(HybridClock.class));
-    }
-
-    @Test
-    void keepsTheGtmApi() throws IOException {
-        assertCompatible("gtm.txt", LibrarySurface.ofLibraryWith(TrafficManager.class));
-    }
 
     /** One file serves all releases, because it is rewritten only with additions. */
     @Test
@@ -111,15 +93,13 @@ class CompatibilityIT {
     }
 
     private static void assertCompatible(String baseline, Surface current) throws IOException {
-        if (Baselines.RECORDING && !Baselines.LIBRARY_LISTS.contains(baseline)) {
+        if (Baselines.RECORDING) {
             Baselines.record(baseline, current.text());
         }
-        assertThat(Baselines.ofEveryRelease(baseline)).isNotEmpty().allSatisfy(file -> {
-            String released = Files.readString(file);
-            assertThat(released).isNotBlank();
-            assertThat(current.breaksSince(Surface.parse(released)))
-                    .as("incompatible changes since the release")
-                    .isEmpty();
-        });
+        String released = Files.readString(Baselines.ofLatestRelease(baseline));
+        assertThat(released).isNotBlank();
+        assertThat(current.breaksSince(Surface.parse(released)))
+                .as("incompatible changes since the release")
+                .isEmpty();
     }
 }

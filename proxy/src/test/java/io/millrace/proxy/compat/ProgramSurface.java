@@ -1,8 +1,5 @@
 package io.millrace.proxy.compat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.millrace.proxy.config.schema.ConfigSchema;
@@ -29,6 +26,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What operators and their scripts depend on: the configuration, the command line, the admin API and the metrics. */
 final class ProgramSurface {
@@ -94,7 +94,7 @@ final class ProgramSurface {
         // Users depend on the content of a definition, not on its name.
         for (JsonNode parent : schema.findParents("$ref")) {
             ObjectNode use = (ObjectNode) parent;
-            use.setAll((ObjectNode) schema.at(use.remove("$ref").asText().substring(1)));
+            use.setAll((ObjectNode) schema.at(use.remove("$ref").asString().substring(1)));
         }
         Surface surface = new Surface();
         describeSchema(schema, "$", /* input= */ true, surface);
@@ -137,8 +137,8 @@ final class ProgramSurface {
             surface.require(subject, "a token");
         }
         for (JsonNode parameter : route.path("parameters")) {
-            if (parameter.path("in").asText().equals("query")) {
-                surface.add(subject, "query " + parameter.path("name").asText());
+            if (parameter.path("in").asString().equals("query")) {
+                surface.add(subject, "query " + parameter.path("name").asString());
             }
         }
         describeContent(route.path("requestBody"), subject, "takes", surface);
@@ -155,21 +155,21 @@ final class ProgramSurface {
     }
 
     private static String schemaName(JsonNode reference) {
-        return reference.asText().replace("#/components/schemas/", "");
+        return reference.asString().replace("#/components/schemas/", "");
     }
 
     /** A required member is a demand on users in an {@code input}, and a promise to them in an output. */
     private static void describeSchema(JsonNode schema, String path, boolean input, Surface surface) {
         surface.add(path);
         JsonNode type = schema.path("type");
-        for (JsonNode each : type.isTextual() ? List.of(type) : type) {
-            surface.add(path, each.asText());
+        for (JsonNode each : type.isString() ? List.of(type) : type) {
+            surface.add(path, each.asString("null"));
         }
         if (schema.has("$ref")) {
             surface.add(path, schemaName(schema.get("$ref")));
         }
         for (JsonNode value : schema.has("const") ? List.of(schema.get("const")) : schema.path("enum")) {
-            surface.add(path, "= " + value.asText());
+            surface.add(path, "= " + value.asString("null"));
         }
         for (var member : schema.path("properties").properties()) {
             if (member.getValue().isObject()) {
@@ -179,9 +179,9 @@ final class ProgramSurface {
         if (schema.has("properties")) {
             for (JsonNode name : schema.path("required")) {
                 if (input) {
-                    surface.require(path, name.asText());
+                    surface.require(path, name.asString());
                 } else {
-                    surface.add(path + "." + name.asText(), "always present");
+                    surface.add(path + "." + name.asString(), "always present");
                 }
             }
         }

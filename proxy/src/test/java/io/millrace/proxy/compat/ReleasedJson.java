@@ -2,7 +2,7 @@ package io.millrace.proxy.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 
 /** The comparison of JSON that a release wrote with what the current code makes of it. */
 public final class ReleasedJson {

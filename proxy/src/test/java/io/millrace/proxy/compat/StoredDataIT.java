@@ -3,8 +3,6 @@ package io.millrace.proxy.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.admin.AdminNode;
@@ -38,6 +36,8 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A node that starts on the state directory of a release applies and serves what {@link StoredDataRecorder} stored. */
 @ParameterizedClass
@@ -282,12 +282,10 @@ class StoredDataIT {
     }
 
     @Test
-    void thePlansUseEveryKeyOfTheirRelease() throws IOException {
-        StringBuilder plan = new StringBuilder(Files.readString(stored.resolve("plan.yaml")));
-        for (String file : since030(NODE_PLAN)) {
-            plan.append(Files.readString(stored.resolve(file)));
-        }
-        assertThat(Files.readAllLines(stored.resolveSibling("drill-plan.txt")))
+    void thePlansOfTheLatestReleaseUseEveryKey() throws IOException {
+        Path latest = Baselines.ofLatestRelease(STORED);
+        String plan = Files.readString(latest.resolve("plan.yaml")) + Files.readString(latest.resolve(NODE_PLAN));
+        assertThat(Files.readAllLines(latest.resolveSibling("drill-plan.txt")))
                 .filteredOn(line -> line.startsWith("$."))
                 .isNotEmpty()
                 .allSatisfy(key ->
@@ -300,7 +298,7 @@ class StoredDataIT {
         JsonNode preview = node.change("/drills/preview", JSON.writeValueAsString(Map.of("plan", text)));
         assertThat(row(preview, "name", "depth", "durationSeconds")).isEqualTo("lose-east state 3");
         assertThat(preview.path("targets"))
-                .extracting(JsonNode::asText)
+                .extracting(JsonNode::asString)
                 .containsExactly(
                         "zone east",
                         "zone old of pool batch",
@@ -349,6 +347,6 @@ class StoredDataIT {
 
     /** A dash for a missing member. */
     private static String text(JsonNode object, String member) {
-        return object.path(member).asText("-");
+        return object.path(member).asString("-");
     }
 }

@@ -2,8 +2,6 @@ package io.millrace.proxy.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.backend.overload.LimitState;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -23,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Operates a {@link StatefulNode} through its admin API until it has every kind of data, and keeps its files. */
 final class StoredDataRecorder {
@@ -154,7 +154,7 @@ final class StoredDataRecorder {
     }
 
     private static InetSocketAddress socketAddress(JsonNode hostAndPort) {
-        String[] parts = hostAndPort.asText().split(":", 2);
+        String[] parts = hostAndPort.asString().split(":", 2);
         return new InetSocketAddress(parts[0], Integer.parseInt(parts[1]));
     }
 
@@ -231,6 +231,6 @@ final class StoredDataRecorder {
         Await.until(
                 PATIENCE,
                 () -> pointer + " is " + value + " in " + get(path),
-                () -> get(path).at(pointer).asText().equals(value));
+                () -> get(path).at(pointer).asString().equals(value));
     }
 }

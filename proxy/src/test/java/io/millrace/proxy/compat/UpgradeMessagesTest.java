@@ -2,7 +2,6 @@ package io.millrace.proxy.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Every JSON upgrade message has recorded samples, and the current code reads every value in them. */
 class UpgradeMessagesTest {
@@ -37,12 +37,10 @@ class UpgradeMessagesTest {
 
     static List<Arguments> samples() throws IOException {
         List<Arguments> kinds = new ArrayList<>();
-        for (Path surface : Baselines.ofEveryRelease("upgrade-messages.txt")) {
-            Path directory = surface.resolveSibling("stored/upgrade");
-            Files.readAllLines(surface).stream()
-                    .filter(line -> line.matches("\\S+/[0-9]+"))
-                    .forEach(kind -> kinds.add(Arguments.of(kind, UpgradeMessages.file(directory, kind))));
-        }
+        Path directory = Baselines.ofLatestRelease("stored/upgrade");
+        Files.readAllLines(Baselines.ofLatestRelease("upgrade-messages.txt")).stream()
+                .filter(line -> line.matches("\\S+/[0-9]+"))
+                .forEach(kind -> kinds.add(Arguments.of(kind, UpgradeMessages.file(directory, kind))));
         Set<String> unreleased = new TreeSet<>(formats.keySet());
         kinds.forEach(released -> unreleased.remove((String) released.get()[0]));
         unreleased.forEach(kind -> kinds.add(Arguments.of(kind, UpgradeMessages.file(UNRELEASED, kind))));

@@ -193,7 +193,7 @@ final class ConfigLimitsTest {
         assertThat(ConfigReaderTest.lines(ConfigReader.read("t.yaml", bytes)))
                 .singleElement()
                 .asString()
-                .contains("is not UTF-8 text, byte ");
+                .contains("is not UTF-8 text on line ");
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.millrace.healthcheck.tier.TierPolicy;
 import io.millrace.healthcheck.tier.TierPolicy.MinAvailable;
 import io.millrace.healthcheck.verdict.CheckTiming;
 import io.millrace.proxy.config.HashConfig.On;
+import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.schema.Origin;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.tls.ClientAuthConfig;
@@ -141,7 +142,18 @@ public final class ConfigReaderTest {
         assertThat(config.node().name()).isNotBlank();
         assertThat(config.node())
                 .isEqualTo(new NodeConfig(
-                        config.node().name(), null, 0, Transport.AUTO, Duration.ZERO, Duration.ofSeconds(30)));
+                        config.node().name(),
+                        null,
+                        0,
+                        Transport.AUTO,
+                        Duration.ZERO,
+                        Duration.ofSeconds(30),
+                        0,
+                        false,
+                        null,
+                        false,
+                        null,
+                        WarmUpMode.AUTO));
         assertThat(config.limits()).isEqualTo(new LimitsConfig(0));
         assertThat(config.names()).isEqualTo(NAMES);
         assertThat(config.listeners())
@@ -151,14 +163,17 @@ public final class ConfigReaderTest {
                         Protocol.HTTP,
                         null,
                         List.of(new RouteConfig(null, null, "p")),
+                        RouteOrder.SPECIFIC,
                         0,
+                        WhenFull.REFUSE,
                         null,
                         new HttpTimeouts(
                                 Duration.ofSeconds(10),
                                 Duration.ofSeconds(60),
                                 Duration.ofSeconds(60),
                                 null,
-                                Duration.ofMinutes(5)),
+                                Duration.ofMinutes(5),
+                                Duration.ofMillis(500)),
                         new ListenerLimits(65_536, 16_384, 100, 32, 65_536, 500),
                         new ForwardedConfig(List.of(), true, true, true, true),
                         UnderscoreNames.AUTO,
@@ -167,7 +182,16 @@ public final class ConfigReaderTest {
                         null,
                         UDP,
                         null,
-                        KEEPALIVE));
+                        KEEPALIVE,
+                        Policies.NONE,
+                        SocketFileConfig.DEFAULT,
+                        null,
+                        false,
+                        false,
+                        null,
+                        List.of(),
+                        false,
+                        LoginHeadersConfig.NONE));
         assertThat(config.pools())
                 .containsExactly(new PoolConfig(
                         "p",
@@ -189,7 +213,8 @@ public final class ConfigReaderTest {
                         EJECTION,
                         TIERS,
                         Duration.ofSeconds(30),
-                        List.of(new ZoneConfig("z", Role.PRIMARY, 0, List.of(endpoint("10.0.0.1", 80, 1)))),
+                        List.of(new ZoneConfig(
+                                "z", Role.PRIMARY, 0, List.of(endpoint("10.0.0.1", 80, 1)), ViaConfig.NONE)),
                         false));
     }
 
@@ -231,8 +256,19 @@ public final class ConfigReaderTest {
                 """);
 
         assertThat(config.node())
-                .isEqualTo(
-                        new NodeConfig("lb-1", "zone-a", 4, Transport.IO_URING, Duration.ofSeconds(10), Duration.ZERO));
+                .isEqualTo(new NodeConfig(
+                        "lb-1",
+                        "zone-a",
+                        4,
+                        Transport.IO_URING,
+                        Duration.ofSeconds(10),
+                        Duration.ZERO,
+                        0,
+                        false,
+                        null,
+                        false,
+                        null,
+                        WarmUpMode.AUTO));
         assertThat(config.limits()).isEqualTo(new LimitsConfig(1000));
         assertThat(config.listeners())
                 .containsExactly(new ListenerConfig(
@@ -248,7 +284,9 @@ public final class ConfigReaderTest {
                                 new RouteConfig("[::1]", null, "p"),
                                 new RouteConfig(null, "/v1/", "p"),
                                 new RouteConfig(null, null, "p")),
+                        RouteOrder.SPECIFIC,
                         10,
+                        WhenFull.REFUSE,
                         new AccessConfig(
                                 List.of(Cidr.parse("10.0.0.0/8"), Cidr.parse("::1")),
                                 List.of(Cidr.parse("10.1.0.0/16"))),
@@ -257,7 +295,8 @@ public final class ConfigReaderTest {
                                 Duration.ofSeconds(2),
                                 Duration.ofMinutes(1),
                                 Duration.ofHours(1),
-                                Duration.ofSeconds(7)),
+                                Duration.ofSeconds(7),
+                                Duration.ofMillis(500)),
                         new ListenerLimits(1 << 20, 500, 1, 1, 4096, 0),
                         new ForwardedConfig(
                                 List.of(Cidr.parse("10.0.0.0/8"), Cidr.parse("::1")), false, false, false, false),
@@ -272,7 +311,16 @@ public final class ConfigReaderTest {
                                 65_536,
                                 1 << 20,
                                 3),
-                        KEEPALIVE));
+                        KEEPALIVE,
+                        Policies.NONE,
+                        SocketFileConfig.DEFAULT,
+                        null,
+                        false,
+                        false,
+                        null,
+                        List.of(),
+                        false,
+                        LoginHeadersConfig.NONE));
         assertThat(config.pools())
                 .containsExactly(new PoolConfig(
                         "p",
@@ -296,13 +344,24 @@ public final class ConfigReaderTest {
                         TIERS,
                         Duration.ofSeconds(30),
                         List.of(
-                                new ZoneConfig("a", Role.PRIMARY, 0, List.of(endpoint("2001:db8::1", 1, 256))),
+                                new ZoneConfig(
+                                        "a", Role.PRIMARY, 0, List.of(endpoint("2001:db8::1", 1, 256)), ViaConfig.NONE),
                                 new ZoneConfig(
                                         "b",
                                         Role.BACKUP,
                                         1,
                                         List.of(new EndpointConfig(
-                                                Localhost.at(65535), null, Resolve.ALL, 0, AdminState.READY, null)))),
+                                                Localhost.at(65535),
+                                                null,
+                                                Resolve.ALL,
+                                                0,
+                                                AdminState.READY,
+                                                null,
+                                                Localhost.isAt(Localhost.at(65535)),
+                                                false,
+                                                null,
+                                                null)),
+                                        ViaConfig.NONE)),
                         false));
     }
 
@@ -435,7 +494,8 @@ public final class ConfigReaderTest {
                 folder.resolve("lb.yaml"),
                 SMALLEST.replace("{ name: p,", "{ name: p, health-check: { type: tls, ca-file: ca.pem },"));
         Config config = ((ConfigReader.Valid) ConfigReader.readFile(file)).config();
-        assertThat(config.pools().get(0).healthCheck().probe()).isEqualTo(new Probe.Tls(new TlsTrust(null, ca, true)));
+        assertThat(config.pools().get(0).healthCheck().probe())
+                .isEqualTo(new Probe.Tls(new TlsTrust(null, ca, true, List.of(), null)));
     }
 
     private static FileRef file(String path) {
@@ -500,10 +560,10 @@ public final class ConfigReaderTest {
 
     @Test
     void asksEachTypeOfHealthCheckItsOwnQuestion() throws IOException {
-        TlsTrust jdk = new TlsTrust(null, null, true);
+        TlsTrust jdk = new TlsTrust(null, null, true, List.of(), null);
         List<StatusRange> successful = List.of(new StatusRange(200, 399));
         Path ca = Files.writeString(folder.resolve("ca.pem"), CERTIFICATE);
-        TlsTrust own = new TlsTrust("a.example", ca, false);
+        TlsTrust own = new TlsTrust("a.example", ca, false, List.of(), null);
         String ownTrust = ", server-name: A.example, verify: false, ca-file: " + ca;
         assertThat(check("type: tls").probe()).isEqualTo(new Probe.Tls(jdk));
         assertThat(check("type: tls" + ownTrust).probe()).isEqualTo(new Probe.Tls(own));
@@ -574,7 +634,8 @@ public final class ConfigReaderTest {
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(2),
                         Duration.ofSeconds(3),
-                        50));
+                        50,
+                        false));
         PoolConfig pool = pool("failover: { overprovisioning: off, min-available: 25%, hold-down: 0s, ramp-step: 100%,"
                 + " ramp-interval: 1s, failback: manual, panic-threshold: off, prefer-local: true, slow-start: 0s }");
         assertThat(pool.tiers())
@@ -715,6 +776,10 @@ public final class ConfigReaderTest {
                                 Resolve.ALL,
                                 1,
                                 AdminState.READY,
+                                null,
+                                Localhost.isAt(InetSocketAddress.createUnresolved("db.example.com", 80)),
+                                false,
+                                null,
                                 null),
                         new EndpointConfig(
                                 InetSocketAddress.createUnresolved("a_b.example", 1),
@@ -722,6 +787,10 @@ public final class ConfigReaderTest {
                                 Resolve.FIRST,
                                 1,
                                 AdminState.READY,
+                                null,
+                                Localhost.isAt(InetSocketAddress.createUnresolved("a_b.example", 1)),
+                                false,
+                                null,
                                 null));
     }
 
@@ -886,7 +955,16 @@ public final class ConfigReaderTest {
 
     private static EndpointConfig endpoint(String address, int port, int weight) {
         return new EndpointConfig(
-                new InetSocketAddress(address, port), null, Resolve.ALL, weight, AdminState.READY, null);
+                new InetSocketAddress(address, port),
+                null,
+                Resolve.ALL,
+                weight,
+                AdminState.READY,
+                null,
+                Localhost.isAt(new InetSocketAddress(address, port)),
+                false,
+                null,
+                null);
     }
 
     public static Config valid(String yaml) {

@@ -2,37 +2,33 @@ package io.millrace.proxy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.InputFormat;
-import com.networknt.schema.JsonMetaSchema;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
-import com.networknt.schema.SpecVersion.VersionFlag;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.millrace.proxy.config.schema.ConfigSchema;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 final class ConfigSchemaTest {
-    private static final JsonSchemaFactory FACTORY = JsonSchemaFactory.getInstance(VersionFlag.V202012);
-    private static final JsonSchema SCHEMA = FACTORY.getSchema(ConfigSchema.json(ConfigSpec.ROOT));
+    private static final SchemaRegistry FACTORY = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
+    private static final Schema SCHEMA = FACTORY.getSchema(ConfigSchema.json(ConfigSpec.ROOT));
 
     @Test
     void isAValidSchemaItself() {
-        JsonSchema meta =
-                FACTORY.getSchema(SchemaLocation.of(JsonMetaSchema.getV202012().getIri()));
+        Schema meta = FACTORY.getSchema(SchemaLocation.of(SpecificationVersion.DRAFT_2020_12.getDialectId()));
         assertThat(meta.validate(ConfigSchema.json(ConfigSpec.ROOT), InputFormat.JSON))
                 .isEmpty();
     }
@@ -77,7 +73,7 @@ final class ConfigSchemaTest {
                 .endsWith("}\n");
     }
 
-    private static Set<ValidationMessage> refusals(String yaml) {
+    private static List<com.networknt.schema.Error> refusals(String yaml) {
         return SCHEMA.validate(yaml, InputFormat.YAML);
     }
 }

@@ -5,15 +5,15 @@ import static io.millrace.proxy.config.ConfigReaderTest.valid;
 import static io.millrace.proxy.config.Samples.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion.VersionFlag;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.millrace.proxy.config.Samples.Place;
 import io.millrace.proxy.config.schema.ConfigSchema;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,11 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
+import tools.jackson.databind.ObjectMapper;
 
 /** Files as people write them give the same configuration as the clean form, or an error with the fix. */
 final class SpellingsTest {
-    private static final JsonSchema SCHEMA =
-            JsonSchemaFactory.getInstance(VersionFlag.V202012).getSchema(ConfigSchema.json(ConfigSpec.ROOT));
+    private static final Schema SCHEMA = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
+            .getSchema(ConfigSchema.json(ConfigSpec.ROOT));
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -162,15 +163,21 @@ final class SpellingsTest {
         String clean = file(Place.ROOT, "# café");
         String windows = clean.replace("\n", "\r\n");
 
-        assertThat(read(windows, Charset.forName(charset))).isEqualTo(valid(clean));
+        assertThat(read(windows, StandardCharsets.UTF_8)).isEqualTo(valid(clean));
         assertThat(read("\uFEFF" + windows, Charset.forName(charset))).isEqualTo(valid(clean));
     }
 
-    @Test
-    void includeCommentsInALegacyCodePage() {
-        String clean = file(Place.ROOT, "# café");
+    @ParameterizedTest
+    @ValueSource(strings = {"ISO-8859-1", "UTF-16LE", "UTF-16BE"})
+    void excludeEncodingsThatNoByteOrderMarkAnnounces(String charset) {
+        for (String comment : List.of("# café", "# café\n# more")) {
+            byte[] bytes = file(Place.ROOT, comment).getBytes(Charset.forName(charset));
 
-        assertThat(read(clean, StandardCharsets.ISO_8859_1)).isEqualTo(valid(clean));
+            assertThat(ConfigReaderTest.lines(ConfigReader.read("t.yaml", bytes)))
+                    .singleElement()
+                    .asString()
+                    .containsPattern("is not UTF-8 text on line [0-9]+ .*saved as UTF-8");
+        }
     }
 
     @Test

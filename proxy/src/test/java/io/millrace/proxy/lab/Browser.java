@@ -1,7 +1,5 @@
 package io.millrace.proxy.lab;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.HostNetwork;
 import java.io.IOException;
@@ -21,6 +19,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A Chromium without a screen, which does what a person would: goes to a page, presses keys, looks. It takes any certificate.
@@ -54,7 +54,7 @@ public final class Browser implements AutoCloseable {
         Map<String, Object> wanted =
                 Map.of("alwaysMatch", Map.of("goog:chromeOptions", options, "acceptInsecureCerts", true));
         session = root + "/"
-                + post(root, Map.of("capabilities", wanted)).get("sessionId").asText();
+                + post(root, Map.of("capabilities", wanted)).get("sessionId").asString();
     }
 
     public static Browser start() throws IOException {
@@ -102,19 +102,19 @@ public final class Browser implements AutoCloseable {
 
     /** Goes to a page in a tab of its own, in front of those that are there. */
     public void openInFront(String url) {
-        show(post(session + "/window/new", Map.of("type", "tab")).get("handle").asText());
+        show(post(session + "/window/new", Map.of("type", "tab")).get("handle").asString());
         open(url);
     }
 
     /** Waits until the page has opened a second tab, and brings that one to the front. */
     public void showOtherTab() {
-        String current = get(session + "/window").asText();
+        String current = get(session + "/window").asString();
         Await.until(
                 BOUND,
                 () -> "a second tab",
                 () -> get(session + "/window/handles").size() == 2);
         JsonNode tabs = get(session + "/window/handles");
-        show(tabs.get(tabs.get(0).asText().equals(current) ? 1 : 0).asText());
+        show(tabs.get(tabs.get(0).asString().equals(current) ? 1 : 0).asString());
     }
 
     private JsonNode get(String url) {
@@ -133,7 +133,7 @@ public final class Browser implements AutoCloseable {
     public void closeTab() throws IOException {
         show(ask(HttpRequest.newBuilder(URI.create(session + "/window")).DELETE())
                 .get(0)
-                .asText());
+                .asString());
     }
 
     /** What {@code script}, the body of a function, returns. */
@@ -156,7 +156,7 @@ public final class Browser implements AutoCloseable {
         Await.until(
                 BOUND,
                 () -> expression + " on a page that says: "
-                        + run("return document.body.innerText").asText(),
+                        + run("return document.body.innerText").asString(),
                 () -> run("return Boolean(" + expression + ")").asBoolean());
     }
 
@@ -185,7 +185,7 @@ public final class Browser implements AutoCloseable {
     public void photograph(Path file) throws IOException {
         String picture = command("Page.captureScreenshot", Map.of("format", "png"))
                 .get("data")
-                .asText();
+                .asString();
         Files.createDirectories(file.getParent());
         Files.write(file, Base64.getDecoder().decode(picture));
     }
@@ -210,7 +210,7 @@ public final class Browser implements AutoCloseable {
                     .body();
             JsonNode value = JSON.readTree(answer).get("value");
             if (value.has("error")) {
-                throw new AssertionError(value.get("message").asText());
+                throw new AssertionError(value.get("message").asString());
             }
             return value;
         } catch (InterruptedException e) {

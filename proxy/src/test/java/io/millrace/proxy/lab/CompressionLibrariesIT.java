@@ -13,8 +13,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The native encoders of bin/millrace with a noexec temp directory, and curl as the decoder. */
 @Tag("process")
@@ -40,10 +38,9 @@ class CompressionLibrariesIT {
 
     private int port;
 
-    @ParameterizedTest(name = "MILLRACE_JAVA={0}")
-    @MethodSource("io.millrace.proxy.lab.NoexecTempIT#javas")
-    void loadsThemFromTheInstallationOnceTheyAreConfigured(String java) throws Exception {
-        try (ChildProcess millrace = start(java, "", "off")) {
+    @Test
+    void loadsThemFromTheInstallationOnceTheyAreConfigured() throws Exception {
+        try (ChildProcess millrace = start("", "off")) {
             assertThat(encodingFor("gzip, br, zstd")).isEmpty();
             assertThat(maps(millrace)).doesNotContain("libzstd-jni", "libbrotli.so", "libdeflate");
 
@@ -60,7 +57,7 @@ class CompressionLibrariesIT {
 
     @Test
     void fallsBackToGzipAndLogsEachLibraryOnce() throws Exception {
-        try (ChildProcess millrace = start("", "-Djava.library.path=" + directory, "{ encodings: zstd }")) {
+        try (ChildProcess millrace = start("-Djava.library.path=" + directory, "{ encodings: zstd }")) {
             assertThat(encodingFor("gzip, br, zstd")).isEqualTo("gzip");
 
             reload(millrace, "on");
@@ -109,7 +106,7 @@ class CompressionLibrariesIT {
         millrace.awaitCount("configuration reloaded", 1);
     }
 
-    private ChildProcess start(String java, String jvmOptions, String compression) throws IOException {
+    private ChildProcess start(String jvmOptions, String compression) throws IOException {
         port = FreePorts.next();
         Files.writeString(Files.createDirectory(directory.resolve("site")).resolve("text.txt"), TEXT);
         Files.writeString(directory.resolve("site/short.txt"), TEXT.substring(0, 30_000));
@@ -117,7 +114,7 @@ class CompressionLibrariesIT {
         String options = "-XX:TieredStopAtLevel=1 -Dmillrace.rehearsal.exchanges=0 -Djava.io.tmpdir=" + temp;
         Map<String, String> environment = Map.of(
                 "MILLRACE_JAVA",
-                java,
+                System.getProperty("java.home"),
                 "MILLRACE_JVM_OPTS",
                 options + " " + jvmOptions,
                 "XDG_CACHE_HOME",

@@ -6,8 +6,6 @@ import static io.millrace.proxy.testing.udp.GtmSetup.WWW;
 import static java.net.InetAddress.getLoopbackAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.cli.demo.FreePorts;
 import io.millrace.proxy.lab.LoggingClient.Entry;
 import io.millrace.proxy.testing.BackendScript;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Holds the report of a drill on three Millrace processes to the logs of clients that know nothing of it. */
 @Tag("drills")
@@ -119,9 +119,9 @@ class DrillClusterIT {
 
         assertThat(requests).extracting(Entry::servedBy).containsOnly("a", "b");
         assertThat(queries).extracting(Entry::servedBy).containsOnly(EAST, WEST);
-        assertThat(report.at("/nodes").findValuesAsText("state")).containsExactly("complete", "complete", "complete");
-        long started = Instant.parse(report.get("startedAt").asText()).toEpochMilli();
-        long ended = Instant.parse(report.get("endedAt").asText()).toEpochMilli();
+        assertThat(report.at("/nodes").findValuesAsString("state")).containsExactly("complete", "complete", "complete");
+        long started = Instant.parse(report.get("startedAt").asString()).toEpochMilli();
+        long ended = Instant.parse(report.get("endedAt").asString()).toEpochMilli();
         toleranceMillis = TOLERANCE_MILLIS + 2 * Math.max(longestGap(requests, started), longestGap(queries, started));
         assertCounts(report, requests, queries, started, ended);
         // A request that is sent just before the end may be routed after it.
@@ -151,7 +151,7 @@ class DrillClusterIT {
         assertThat(report.at("/requests/retried").asLong(-1)).isZero();
         assertCount(report, "/requests/total", requests, started, ended);
         assertCount(report, "/requests/dnsQueries", queries, started, ended);
-        assertThat(report.at("/zones").findValuesAsText("zone")).containsExactly("a", "b");
+        assertThat(report.at("/zones").findValuesAsString("zone")).containsExactly("a", "b");
         assertCount(report, "/zones/0/requests", servedBy(requests, "a"), started, ended);
         assertCount(report, "/zones/1/requests", servedBy(requests, "b"), started, ended);
     }
@@ -247,7 +247,7 @@ class DrillClusterIT {
     private static boolean isReady(JsonNode status) {
         return status.at("/cluster/peers").size() == NODES - 1
                 && status.at("/pools/0/zones/0/endpoints/0/share").asInt() == 100
-                && status.at("/pools/0/zones/1/endpoints/0/health").asText().equals("up");
+                && status.at("/pools/0/zones/1/endpoints/0/health").asString().equals("up");
     }
 
     private void startLoad(LoggingClient http, LoggingClient dns) throws IOException {

@@ -9,12 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** bin/millrace in a private mount namespace in which the temp and cache directories are noexec. */
 @Tag("process")
@@ -22,7 +19,7 @@ class NoexecTempIT {
     private static final Path LAUNCHER = Path.of("..", "bin", "millrace").toAbsolutePath();
     private static final String MOUNT = "mount -t tmpfs -o noexec none \"$XDG_CACHE_HOME\" && exec \"$@\"";
 
-    /** Lowering priorities needs JNA on Java 17. */
+    /** Lowering priorities makes system calls. */
     private static final String CONFIG = """
             node: { transport: epoll, prioritize-traffic: true }
             admin: { bind: "127.0.0.1:0" }
@@ -38,15 +35,9 @@ class NoexecTempIT {
     @TempDir
     private Path directory;
 
-    /** The Java of the tests, and the newest one, which the launcher chooses by default. */
-    static Stream<String> javas() {
-        return Stream.of(System.getProperty("java.home"), "");
-    }
-
-    @ParameterizedTest(name = "MILLRACE_JAVA={0}")
-    @MethodSource("javas")
-    void loadsEveryNativeLibrary(String java) throws IOException {
-        try (ChildProcess millrace = start(java, "")) {
+    @Test
+    void loadsEveryNativeLibrary() throws IOException {
+        try (ChildProcess millrace = start("")) {
             millrace.awaitLine(line -> line.contains("TLS by BoringSSL"));
             millrace.awaitLine(line -> line.contains("traffic comes first"));
             assertThat(millrace.lines()).noneMatch(line -> line.contains("WARN") && line.contains("TLS"));
@@ -55,7 +46,7 @@ class NoexecTempIT {
 
     @Test
     void theMountStopsALibraryThatHasToBeExtracted() throws IOException, InterruptedException {
-        try (ChildProcess millrace = start("", "-Djava.library.path=" + directory)) {
+        try (ChildProcess millrace = start("-Djava.library.path=" + directory)) {
             assertThat(millrace.awaitExit()).as("%s", millrace.lines()).isNotZero();
             assertThat(millrace.lines()).anyMatch(line -> line.contains("epoll"));
         }
@@ -82,7 +73,7 @@ class NoexecTempIT {
                 """.formatted(admin, web);
         String problem = "listener web: HTTP/3 is off, because the QUIC library cannot be loaded";
 
-        try (ChildProcess millrace = start("", "-Djava.library.path=" + libraries, config)) {
+        try (ChildProcess millrace = start("-Djava.library.path=" + libraries, config)) {
             millrace.awaitLine(line -> line.contains("WARN") && line.contains(problem));
             millrace.awaitLine(line -> line.contains("listener web "));
 
@@ -95,11 +86,11 @@ class NoexecTempIT {
         }
     }
 
-    private ChildProcess start(String java, String jvmOptions) throws IOException {
-        return start(java, jvmOptions, CONFIG);
+    private ChildProcess start(String jvmOptions) throws IOException {
+        return start(jvmOptions, CONFIG);
     }
 
-    private ChildProcess start(String java, String jvmOptions, String config) throws IOException {
+    private ChildProcess start(String jvmOptions, String config) throws IOException {
         Certificates.PemFiles pem = Certificates.write(directory, "server", Certificates.ecdsa("localhost"));
         Path file = Files.writeString(directory.resolve("millrace.yaml"), config.formatted(pem.chain(), pem.key()));
         Path temp = Files.createDirectory(directory.resolve("temp"));
@@ -110,7 +101,7 @@ class NoexecTempIT {
                 "-Dmillrace.rehearsal.exchanges=0",
                 jvmOptions);
         Map<String, String> environment = Map.of(
-                "MILLRACE_JAVA", java,
+                "MILLRACE_JAVA", System.getProperty("java.home"),
                 "MILLRACE_JVM_OPTS", String.join(" ", options),
                 "XDG_CACHE_HOME", temp.toString());
         return new ChildProcess(

@@ -2,8 +2,6 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Setup;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A Prometheus that runs with the examples asks a node. */
 @Tag("admin")
@@ -53,7 +53,7 @@ class PrometheusIT {
                         () -> "the first scrape",
                         () -> !ask(limit).at("/result").isEmpty());
                 JsonNode found = ask(limit).at("/result/0");
-                assertThat(found.at("/metric/instance").asText()).isEqualTo(here);
+                assertThat(found.at("/metric/instance").asString()).isEqualTo(here);
                 assertThat(found.at("/value/1").asInt())
                         .isEqualTo(
                                 node.json("/status").at("/node/connectionLimit").asInt());
@@ -66,7 +66,7 @@ class PrometheusIT {
 
     private static boolean rulesAreWell(String api) {
         for (JsonNode rule : ask(api + "rules").at("/groups/0/rules")) {
-            if (!rule.at("/health").asText().equals("ok")) {
+            if (!rule.at("/health").asString().equals("ok")) {
                 return false;
             }
         }

@@ -2,8 +2,6 @@ package io.millrace.proxy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.stats.metrics.Scrape;
 import io.millrace.proxy.testing.EveryMeter;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Prometheus's own tool reads what a node tells, and the examples that go with it. */
 @Tag("lab")
@@ -53,7 +53,7 @@ class PromtoolIT {
     void everyPanelAsksWhatPrometheusUnderstands() throws Exception {
         JsonNode dashboard = new ObjectMapper()
                 .readTree(EXAMPLES.resolve("grafana-dashboard.json").toFile());
-        List<String> questions = dashboard.findValuesAsText("expr");
+        List<String> questions = dashboard.findValuesAsString("expr");
         assertThat(questions).hasSizeGreaterThan(20);
         StringBuilder rules = new StringBuilder("groups: [ { name: panels, rules: [");
         for (int i = 0; i < questions.size(); i++) {

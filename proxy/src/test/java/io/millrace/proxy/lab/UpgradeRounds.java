@@ -41,7 +41,7 @@ final class UpgradeRounds {
     private static final int LASTING_CONNECTIONS = 4;
 
     private static final String CONFIG = """
-            node: { workers: 2, warm-up: off }
+            node: { workers: 2, warm-up: %s }
             admin: { bind: 127.0.0.1:9900 }
             listeners:
               - { name: web, bind: 127.0.0.1:8080, protocol: http, routes: [ { match: { path: /chat }, pool: chat }, { pool: web } ] }
@@ -69,11 +69,11 @@ final class UpgradeRounds {
         log = directory.resolve("node.log");
     }
 
-    /** The arguments are an empty directory and the number of upgrades. */
+    /** The arguments are an empty directory, the number of upgrades and the value of {@code node.warm-up}. */
     public static void main(String[] arguments) throws IOException {
         UpgradeRounds test = new UpgradeRounds(Path.of(arguments[0]));
         try {
-            test.run(Integer.parseInt(arguments[1]));
+            test.run(Integer.parseInt(arguments[1]), arguments[2]);
         } catch (Exception | AssertionError failure) {
             failure.printStackTrace();
             System.out.println(Files.readString(test.log));
@@ -82,7 +82,7 @@ final class UpgradeRounds {
         System.exit(0);
     }
 
-    private void run(int rounds) throws Exception {
+    private void run(int rounds, String warmUp) throws Exception {
         Files.createFile(log);
         try (Postgresql database = Postgresql.primary(directory);
                 Nginx nginx = new Nginx("a", Files.createDirectory(directory.resolve("nginx")));
@@ -90,7 +90,8 @@ final class UpgradeRounds {
             nginx.put("text", "hello".getBytes(US_ASCII));
             Certificates.PemFiles pem = Certificates.write(directory, "site", Certificates.ecdsa("site.test"));
             Files.writeString(
-                    file, CONFIG.formatted(pem.chain(), pem.key(), nginx.address(), echo.address(), database.port()));
+                    file,
+                    CONFIG.formatted(warmUp, pem.chain(), pem.key(), nginx.address(), echo.address(), database.port()));
             startNode();
             try (PsqlProcess psql = new PsqlProcess(5432);
                     ChatClient chat =

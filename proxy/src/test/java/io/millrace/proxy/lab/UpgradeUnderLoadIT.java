@@ -20,24 +20,24 @@ final class UpgradeUnderLoadIT {
 
     @Test
     @Tag("upgrade")
-    void twoUpgradesLoseNothing() throws Exception {
-        run(2, "MILLRACE_JVM_OPTS=" + MillraceProgram.QUICK_START);
+    void twoUpgradesWithTheDefaultWarmUpLoseNothing() throws Exception {
+        run(2, "auto");
     }
 
     @Test
     @Tag("upgrade")
     void twentyUpgradesLoseNothing() throws Exception {
-        run(20, "MILLRACE_ARCHIVE=now");
+        run(20, "off");
     }
 
-    private void run(int rounds, String launcherVariable) throws Exception {
+    private void run(int rounds, String warmUp) throws Exception {
         Shell isolated = Shell.HOST.through("unshare", "--net", "--pid", "--kill-child", "--mount-proc");
         assumeTrue(isolated.attempt("true").exit() == 0, "needs root, for network and PID namespaces");
         String java = System.getProperty("java.home");
         Shell.Result result = isolated.through(
                         "env",
                         "MILLRACE_JAVA=" + java,
-                        launcherVariable,
+                        "MILLRACE_ARCHIVE=now",
                         "MILLRACE_RUNTIME_DIR=" + directory.resolve("run"),
                         "CLASSPATH=" + System.getProperty("java.class.path"))
                 .attempt(
@@ -48,7 +48,8 @@ final class UpgradeUnderLoadIT {
                         "-Djava.io.tmpdir=" + directory,
                         UpgradeRounds.class.getName(),
                         directory,
-                        rounds);
+                        rounds,
+                        warmUp);
         System.out.println(result.output());
         assertThat(result.exit()).as(result.output()).isZero();
     }

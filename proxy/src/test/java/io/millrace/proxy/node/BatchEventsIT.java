@@ -67,7 +67,7 @@ class BatchEventsIT {
                     .all()
                     .get(0)
                     .loop()
-                    .submit(() -> Thread.currentThread().getId())
+                    .submit(() -> Thread.currentThread().threadId())
                     .get();
             String on = "node: { name: test, workers: 1, transport: %s, batch-events: true }\n%s"
                     .formatted(TestTransport.name(), SITE.formatted(backend.address()));

@@ -35,19 +35,14 @@ public final class OpenDescriptors {
     }
 
     /**
-     * The first socket of a process makes the JDK keep one descriptor for itself, and from Java 21 on the first virtual thread that waits for
+     * The first socket of a process makes the JDK keep one descriptor for itself, and the first virtual thread that waits for
      * a socket some more. Such threads are those of a cluster.
      */
     private static void openWhatTheRuntimeKeeps() {
         try (ServerSocket first = new ServerSocket(0)) {
             first.setSoTimeout(1);
-            if (Runtime.version().feature() >= 21) {
-                Thread waiting = (Thread) Thread.class
-                        .getMethod("startVirtualThread", Runnable.class)
-                        .invoke(null, new Waiter(first));
-                waiting.join();
-            }
-        } catch (IOException | ReflectiveOperationException | InterruptedException e) {
+            Thread.startVirtualThread(new Waiter(first)).join();
+        } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }

@@ -17,12 +17,6 @@ public record ControlRecord(int kind, int scope, long subject, long version, int
     /** The sessions of an endpoint that were assigned up to the record's version are void; the value is 0. */
     public static final int VOID = 1;
 
-    /** A node's verdict about an endpoint: the scope is the node, the value the verdict's number. */
-    public static final int HEALTH = 2;
-
-    /** What an operator set an endpoint to: the value is the administrative state's number. */
-    public static final int DRAIN = 3;
-
     /**
      * What the key is made from under which the cluster's nodes hash what clients are known by. Of two the earlier one stays: the nodes
      * that run know their clients by it.

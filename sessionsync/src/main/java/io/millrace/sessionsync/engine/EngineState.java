@@ -6,7 +6,7 @@ import java.util.List;
  * What an operator is shown of the engine.
  *
  * @param joined whether this node is in a cluster, be it alone
- * @param members the names of all that are reachable, directly or through relays, this node's included; the coordinator is the first
+ * @param members the names of all that are reachable, directly or through relays, this node's included, sorted
  * @param views how often that changed
  * @param framesSent frames given to the network
  * @param bytesSent their bytes, without what TLS, TCP and the library add

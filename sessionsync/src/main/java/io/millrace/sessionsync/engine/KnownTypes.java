@@ -15,7 +15,6 @@ import org.jgroups.ObjectMessage;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.FailureDetection;
 import org.jgroups.protocols.FcHeader;
-import org.jgroups.protocols.FragHeader;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.PingData;
 import org.jgroups.protocols.PingHeader;
@@ -32,7 +31,7 @@ import org.jgroups.util.SeqnoList;
 import org.jgroups.util.SizeStreamable;
 
 /**
- * What the cluster library may make of the bytes that a member sends: the messages and classes that the protocols of {@link Stack} need.
+ * What the cluster library may make of the bytes that a member sends: the messages and classes of discovery, and those that a node of 0.5.0 sends about its view.
  *
  * <p>Why: it knows many more, reads objects by Java serialisation, and makes instances of classes that a message names. So a member that
  * was taken over could run code in the others. What is not known here is refused before any of it is read.
@@ -62,8 +61,7 @@ final class KnownTypes extends MessageFactory {
             UnicastHeader3.class,
             STABLE.StableHeader.class,
             GMS.GmsHeader.class,
-            FcHeader.class,
-            FragHeader.class);
+            FcHeader.class);
 
     private KnownTypes() {}
 
@@ -83,7 +81,6 @@ final class KnownTypes extends MessageFactory {
                     known[number] = null;
                 }
             }
-            known[ClassConfigurator.getMagicNumber(FragHeader.class)] = Fragment::new;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "another version of the cluster library, whose types cannot be told apart", e);
@@ -109,20 +106,6 @@ final class KnownTypes extends MessageFactory {
             case Message.OBJ_MSG -> KnownObject::new;
             default -> null;
         };
-    }
-
-    /** The header of a part of a message, which has no more parts than the longest frame. */
-    static final class Fragment extends FragHeader {
-        private static final int MOST = 64;
-
-        @Override
-        public void readFrom(DataInput in) throws IOException {
-            super.readFrom(in);
-            if (num_frags > MOST || frag_id < 0 || frag_id >= num_frags) {
-                throw new IOException(
-                        "part " + frag_id + " of " + num_frags + " (expected: one of at most " + MOST + ")");
-            }
-        }
     }
 
     /** A message with an object, as some protocols send them to each other: told by its number, never by the name of a class. */

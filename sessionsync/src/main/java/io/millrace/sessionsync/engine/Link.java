@@ -9,7 +9,7 @@ import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The send queue and thread for one node that gossips. The thread connects and writes, so a slow or unreachable node
+ * The send queue and thread for one node. The thread connects and writes, so a slow or unreachable node
  * delays only its own frames.
  *
  * <p>Threading: any thread. Errors: queued frames are dropped when a write or connect fails; replication resends them.

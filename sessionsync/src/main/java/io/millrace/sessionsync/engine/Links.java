@@ -6,7 +6,6 @@ import io.millrace.sessionsync.gossip.NodeId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
@@ -15,8 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links to nodes that gossip. They share JGroups' connections but bypass its protocols, which assume that every
- * member reaches every other: a link works whatever the view says. TCP provides order and flow control.
+ * The links to the other nodes, over JGroups' connections. TCP provides order and flow control.
  *
  * <p>Threading: any thread. Limits: one link for each address, and {@value Seeds#MOST} in all.
  */
@@ -55,8 +53,10 @@ final class Links implements AutoCloseable {
         return contacts;
     }
 
-    Set<Address> addresses() {
-        return byAddress.keySet();
+    /** Whether the node at this address is sending. */
+    boolean hears(Address address) {
+        Link link = byAddress.get(address);
+        return link != null && link.heard();
     }
 
     boolean send(Member to, Lane lane, byte[] frame) {

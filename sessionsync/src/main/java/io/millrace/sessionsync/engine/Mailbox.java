@@ -3,11 +3,9 @@ package io.millrace.sessionsync.engine;
 import io.millrace.sessionsync.cluster.ClusterListener;
 import io.millrace.sessionsync.cluster.Member;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,12 +145,9 @@ final class Mailbox {
 
     /**
      * Waits for at most so long, and tells what is there: a view before frames, of those one. Whether there was anything.
-     *
-     * <p>What those members had said who are gone by the view comes before it: later it would be refused, and with it their last sessions.
      */
     boolean take(ClusterListener listener, long waitNanos, LongSupplier wallMillis) throws InterruptedException {
         List<Member> others;
-        List<Frame> lastWords;
         Frame frame;
         lock.lockInterruptibly();
         try {
@@ -161,17 +156,12 @@ final class Mailbox {
             }
             others = viewOrNull;
             viewOrNull = null;
-            lastWords = others == null ? List.of() : takeAllBut(others);
             frame = nextOrNull();
         } finally {
             lock.unlock();
         }
-        try {
-            lastWords.forEach(last -> tell(listener, last, wallMillis));
-        } finally {
-            if (others != null) {
-                listener.onMembers(others, System.nanoTime());
-            }
+        if (others != null) {
+            listener.onMembers(others, System.nanoTime());
         }
         if (frame != null) {
             tell(listener, frame, wallMillis);
@@ -182,20 +172,6 @@ final class Mailbox {
     private static void tell(ClusterListener listener, Frame frame, LongSupplier wallMillis) {
         long nanos = frame.arrivedNanos().orElseGet(System::nanoTime);
         listener.onFrame(frame.from(), frame.bytes(), frame.offset(), frame.length(), nanos, wallMillis.getAsLong());
-    }
-
-    private List<Frame> takeAllBut(List<Member> members) {
-        List<Frame> taken = new ArrayList<>();
-        for (Iterator<Map.Entry<Member, Pile>> all = piles.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<Member, Pile> each = all.next();
-            if (!members.contains(each.getKey())) {
-                Pile pile = each.getValue();
-                pile.frames.forEach(frame -> onChange(pile, frame, -1));
-                taken.addAll(pile.frames);
-                all.remove();
-            }
-        }
-        return taken;
     }
 
     private Frame nextOrNull() {

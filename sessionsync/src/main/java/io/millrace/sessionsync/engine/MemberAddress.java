@@ -9,7 +9,7 @@ import org.jgroups.util.ExtendedUUID;
 /**
  * Addresses of the cluster library that tell a member's name and incarnation.
  *
- * <p>Why: they are in every view and message, so nobody has to be asked who he is, and no table of names is kept.
+ * <p>Why: they are in every message, so nobody has to be asked who he is, and no table of names is kept.
  */
 final class MemberAddress {
 
@@ -21,27 +21,15 @@ final class MemberAddress {
     private MemberAddress() {}
 
     /**
-     * A new address, different from all others, of a member.
-     *
-     * @param late whether it comes after all that are not late in the order by which nodes that look for each other at the same time
-     *     choose who begins the cluster
+     * A new address, different from all others, of a member. A node of 0.5.0 links only to addresses with the gossip
+     * mark, and forms its view sooner if they sort after its own.
      */
-    static Address of(Member member, boolean late) {
+    static Address of(Member member) {
         String incarnation = Long.toUnsignedString(member.incarnation(), RADIX);
-        UUID random = UUID.randomUUID();
-        long most = random.getMostSignificantBits();
-        return new ExtendedUUID(late ? most & Long.MAX_VALUE : most | Long.MIN_VALUE, random.getLeastSignificantBits())
+        return new ExtendedUUID(Long.MAX_VALUE, UUID.randomUUID().getLeastSignificantBits())
                 .put(NAME, nameBytes(member))
-                .put(INCARNATION, incarnation.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    /** A new address that also announces support for {@link Links}. Nodes without that support ignore the mark. */
-    static Address gossiping(Member member, boolean late) {
-        return ((ExtendedUUID) of(member, late)).put(GOSSIP, new byte[] {'1'});
-    }
-
-    static boolean gossips(Address address) {
-        return address instanceof ExtendedUUID marked && marked.keyExists(GOSSIP);
+                .put(INCARNATION, incarnation.getBytes(StandardCharsets.US_ASCII))
+                .put(GOSSIP, new byte[] {'1'});
     }
 
     /** The member that an address tells, {@code null} when it tells none. */

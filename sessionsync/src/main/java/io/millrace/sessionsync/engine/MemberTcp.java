@@ -3,9 +3,7 @@ package io.millrace.sessionsync.engine;
 import io.millrace.sessionsync.cluster.Member;
 import java.io.DataInput;
 import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jgroups.Address;
@@ -13,11 +11,10 @@ import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.conf.ClassConfigurator;
-import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.TCP;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.ByteArrayDataInputStream;
-import org.jgroups.util.MessageBatch;
+import org.jgroups.util.NameCache;
 import org.jgroups.util.Util;
 
 /**
@@ -29,8 +26,6 @@ import org.jgroups.util.Util;
  * connection, and logs a stack for each.
  */
 final class MemberTcp extends TCP {
-
-    private static final short HEARTBEAT = ClassConfigurator.getProtocolId(FD_ALL3.class);
 
     private final ThreadLocal<MessageReader> readers =
             ThreadLocal.withInitial(() -> new MessageReader(new YieldingPace()));
@@ -61,6 +56,7 @@ final class MemberTcp extends TCP {
     private void sweep() {
         try {
             linksOrNull.sweep();
+            forgetAllBut(linksOrNull.contacts());
         } finally {
             timer.schedule(this::sweep, linksOrNull.nextSweepInMillis(), TimeUnit.MILLISECONDS);
         }
@@ -78,24 +74,25 @@ final class MemberTcp extends TCP {
         });
     }
 
-    /* Discovery reports every node that asks or answers here, whether or not it is in the view. */
+    /* Discovery reports every node that asks or answers here. */
     @Override
     public boolean addPhysicalAddressToCache(Address logical, PhysicalAddress physical) {
-        Member member = MemberAddress.gossips(logical) ? MemberAddress.memberOrNull(logical) : null;
+        Member member = MemberAddress.memberOrNull(logical);
         if (linksOrNull != null && member != null && physical instanceof IpAddress address) {
             linksOrNull.onMentioned(member, address);
         }
         return super.addPhysicalAddressToCache(logical, physical);
     }
 
-    /* A new view would close the connections to all nodes outside it. */
-    @Override
-    public void retainAll(Collection<Address> members) {
-        Set<Address> kept = new HashSet<>(members);
-        if (linksOrNull != null) {
-            kept.addAll(linksOrNull.addresses());
+    /* The library forgets an address only when a view drops it, and there is no view. */
+    private void forgetAllBut(List<Member> contacts) {
+        for (Address logical : logical_addr_cache.keySet()) {
+            Member member = MemberAddress.memberOrNull(logical);
+            if (!logical.equals(local_addr) && (member == null || !contacts.contains(member))) {
+                logical_addr_cache.remove(logical, true);
+                NameCache.remove(logical);
+            }
         }
-        super.retainAll(kept);
     }
 
     @Override
@@ -116,12 +113,11 @@ final class MemberTcp extends TCP {
         });
     }
 
+    /* Discovery sends out of band. The other messages are those that 0.5.0 sends about its view, and are dropped. */
     @Override
     protected void handleMessageBatch(DataInput in, boolean multicast) {
         try {
-            MessageBatch[] regularAndUrgent = Util.readMessageBatch(in, multicast);
-            processBatch(regularAndUrgent[1], true);
-            processBatch(regularAndUrgent[0], false);
+            processBatch(Util.readMessageBatch(in, multicast)[1], true);
         } catch (Exception e) {
             refused.increment();
         }
@@ -131,14 +127,8 @@ final class MemberTcp extends TCP {
     protected void handleSingleMessage(DataInput in, boolean multicast) {
         try {
             Message message = Util.readMessage(in);
-            if (!multicast && unicastDestMismatch(message.getDest())) {
-                return;
-            }
-            if (message.getHeader(HEARTBEAT) != null && message.getNumHeaders() == 2) {
-                // A heartbeat only sets a flag, which costs less than waking a thread of the pool.
-                passMessageUp(message, true, multicast, true);
-            } else {
-                msg_processing_policy.process(message, message.isFlagSet(Message.Flag.OOB));
+            if (message.isFlagSet(Message.Flag.OOB) && (multicast || !unicastDestMismatch(message.getDest()))) {
+                msg_processing_policy.process(message, true);
             }
         } catch (Exception e) {
             refused.increment();

@@ -12,7 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -148,7 +147,7 @@ public final class Replication implements AutoCloseable {
         Routes routes = routes();
         return new EngineState(
                 routes.joined(),
-                routes.joined() ? members(routes) : List.of(),
+                routes.joined() ? MembershipLog.members(settings.self().name(), routes.peers()) : List.of(),
                 counters.views.sum(),
                 counters.framesSent.sum(),
                 counters.bytesSent.sum(),
@@ -160,13 +159,6 @@ public final class Replication implements AutoCloseable {
                 counters.messagesRefused.sum(),
                 counters.strangersRefused.sum(),
                 counters.failures.sum());
-    }
-
-    private List<String> members(Routes routes) {
-        List<String> view = cluster.members();
-        return MembershipLog.members(settings.self().name(), routes.peers()).stream()
-                .sorted(Comparator.comparingInt(name -> view.contains(name) ? view.indexOf(name) : view.size()))
-                .toList();
     }
 
     /** This node. */

@@ -1,65 +1,67 @@
 package io.millrace.sessionsync.engine;
 
-import java.util.HashSet;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jgroups.Address;
 import org.jgroups.Event;
-import org.jgroups.View;
+import org.jgroups.Message;
 import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.PingData;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Responses;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/** JGroups' discovery by a list of addresses, which gossip can extend and a stopping node can cut short. */
+/**
+ * Asks the configured addresses, and those that gossip has named, which node is there. The transport turns each
+ * request and response into a link. A response also says whether its node has finished its own first search.
+ */
 @NullMarked
 final class SeedDiscovery extends TCPPING {
 
-    /** While nobody is missing, one in this many periodic searches runs, to find views that differ in other ways. */
-    static final int COMPLETE_ROUNDS = 10;
-
-    private final AtomicInteger rounds = new AtomicInteger();
-    private volatile boolean abandoned;
+    private final CountDownLatch foundCluster = new CountDownLatch(1);
+    private volatile Predicate<Address> linked = address -> false;
 
     SeedDiscovery() {
         setId(ClassConfigurator.getProtocolId(TCPPING.class));
+        setPortRange(0);
     }
 
-    @Override
-    public @Nullable Object down(Event event) {
-        boolean skips = event.getType() == Event.FIND_MBRS_ASYNC
-                && rounds.incrementAndGet() % COMPLETE_ROUNDS != 0
-                && viewHasAllHosts();
-        return skips ? null : super.down(event);
+    /** Searches now, and at this interval until the channel closes. Sending only queues. */
+    void searchEvery(long intervalMillis) {
+        timer.scheduleWithFixedDelay(
+                () -> findMembers(null, false, new Responses(false)), 0, intervalMillis, TimeUnit.MILLISECONDS, false);
     }
 
-    private boolean viewHasAllHosts() {
-        View current = view;
-        Set<Object> present = new HashSet<>();
-        if (current != null) {
-            current.forEach(member -> present.add(down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, member))));
-        }
-        return present.containsAll(initial_hosts) && present.containsAll(dynamic_hosts);
+    /**
+     * Waits until a node of a running cluster has responded, or until the time is over.
+     *
+     * @param hasLink the addresses that later searches leave out
+     */
+    void finishFirstSearch(long timeoutMillis, Predicate<Address> hasLink) throws InterruptedException {
+        var unused = foundCluster.await(timeoutMillis, TimeUnit.MILLISECONDS);
+        linked = hasLink;
+        down(new Event(Event.BECOME_SERVER));
     }
 
+    /** Searches this address too from now on, also after a partition. */
     void remember(IpAddress address) {
         dynamic_hosts.addIfAbsent(address);
     }
 
-    /** Ends every wait for responses, now and later. JGroups ignores interrupts there. */
-    void abandon() {
-        abandoned = true;
-        synchronized (ping_responses) {
-            ping_responses.values().forEach(Responses::done);
+    @Override
+    protected void sendDiscoveryRequest(Message request) {
+        if (!linked.test(request.getDest())) {
+            super.sendDiscoveryRequest(request);
         }
     }
 
     @Override
-    public void addResponse(Responses responses) {
-        super.addResponse(responses);
-        if (abandoned) {
-            responses.done();
+    protected void handleDiscoveryResponse(PingData response, Address sender) {
+        super.handleDiscoveryResponse(response, sender);
+        if (response.isServer()) {
+            foundCluster.countDown();
         }
     }
 }

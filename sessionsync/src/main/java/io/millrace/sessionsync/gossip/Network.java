@@ -10,12 +10,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface Network extends Cluster {
 
-    /** The nodes that gossip and whose address is known, whether or not their links work. The list never changes. */
+    /** The nodes whose address is known, whether or not their links work. The list never changes. */
     List<Member> contacts();
 
     /** Adds a contact. The network forgets one that stays silent unless this call is repeated. */
     void connect(Member member, InetSocketAddress address);
-
-    /** Whether a member of the engine's view runs a version that does not gossip. It can only be reached directly. */
-    boolean isLegacy(Member member);
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Presents every node that some path reaches as a member, and carries frames along that path.
  *
  * <p>It stands between a {@link Network} and replication. The origin writes the whole path into a relayed frame, so
- * frames cannot loop. The engine's view only adds legacy members, and shows a starting node whom to wait for. An empty
+ * frames cannot loop. The first discovery shows a starting node whom to wait for. An empty
  * frame from the network means that the sender's connection has ended.
  *
  * <p>Threading: the replication thread, except for {@link #routes}.
@@ -53,12 +53,12 @@ public final class Router implements Cluster, ClusterListener {
     private final Map<Long, Long> graceUntilMillis = new HashMap<>();
 
     private Map<Long, List<Long>> paths = Map.of();
-    /** The path to each member; empty for a legacy one. */
+    /** The path to each member. */
     private Map<Member, List<Long>> members = Map.of();
 
     private @Nullable ClusterListener listener;
-    private @Nullable List<Member> view;
-    private List<Member> legacy = List.of();
+    private @Nullable List<Member> found;
+    private long foundAtMillis;
     private boolean joined;
     private boolean stale = true;
     private boolean started;
@@ -149,8 +149,8 @@ public final class Router implements Cluster, ClusterListener {
 
     @Override
     public void onMembers(Collection<Member> others, long nowNanos) {
-        view = List.copyOf(others);
-        legacy = others.stream().filter(network::isLegacy).toList();
+        found = List.copyOf(others);
+        foundAtMillis = now();
         stale = true;
         update(nowNanos);
     }
@@ -262,14 +262,15 @@ public final class Router implements Cluster, ClusterListener {
         if (!graceUntilMillis.isEmpty()) {
             return false;
         }
-        if (view == null) {
-            // The engine cannot join while its coordinator is out of reach.
+        if (found == null) {
+            // Discovery still waits for a node that has finished starting.
             return waitedEnough && !reachableMembers().isEmpty();
         }
+        // A node that responded may have stopped since.
         return waitedEnough
-                || view.stream()
-                        .allMatch(member -> legacy.contains(member)
-                                || paths.containsKey(NodeId.of(member))
+                || now() - foundAtMillis >= timing.graceMillis() + COLD_START_MILLIS
+                || found.stream()
+                        .allMatch(member -> paths.containsKey(NodeId.of(member))
                                 || member.name().equals(self.name()));
     }
 
@@ -284,7 +285,6 @@ public final class Router implements Cluster, ClusterListener {
                 reachable.put(each.member(), path);
             }
         }
-        legacy.forEach(member -> reachable.put(member, List.of()));
         return reachable;
     }
 

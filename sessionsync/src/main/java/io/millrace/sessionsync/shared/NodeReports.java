@@ -49,14 +49,14 @@ public final class NodeReports {
     enum Presence {
         REPORTING,
         SILENT,
-        /** A peer that has never sent a summary, as versions without shared records do not. */
-        UNSUPPORTED
+        /** A peer whose first summary has not arrived. */
+        JOINING
     }
 
     private static final class Reporter {
         final Member member;
         final @Nullable Report[] reports = new Report[TOPICS];
-        Presence presence = Presence.UNSUPPORTED;
+        Presence presence = Presence.JOINING;
         boolean speaks;
         long heardNanos;
         boolean successorComing;
@@ -132,7 +132,7 @@ public final class NodeReports {
         for (Member peer : peers) {
             Reporter reporter = reporter(peer, nowNanos);
             if (!reporter.speaks && !reporter.inGap()) {
-                reporter.presence = Presence.UNSUPPORTED;
+                reporter.presence = Presence.JOINING;
                 reporter.heardNanos = nowNanos;
             }
         }

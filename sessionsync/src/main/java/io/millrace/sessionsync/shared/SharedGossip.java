@@ -32,9 +32,6 @@ public final class SharedGossip {
     private static final long QUICK_SUMMARY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RESEND_REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-    /** A peer that sends no summary for this long after the sessions have arrived is an older version. */
-    private static final long SUMMARY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private static final int REPAIR_BYTES = 1 << 17;
 
     /** Sends one message to a peer, or drops it. */
@@ -66,18 +63,13 @@ public final class SharedGossip {
 
         int nextBucket;
 
-        final long beganNanos;
-
         Link(long nowNanos) {
-            beganNanos = nowNanos;
             summarySentNanos = nowNanos - SUMMARY_NANOS;
         }
     }
 
     private final SharedState state;
     private final Map<Member, Link> links = new LinkedHashMap<>();
-    private boolean started;
-    private long notJoinedNanos;
 
     public SharedGossip(SharedState state) {
         this.state = state;
@@ -105,10 +97,6 @@ public final class SharedGossip {
      * @param joined whether this node has found its cluster, or has stopped looking for it
      */
     public void turn(Collection<Member> peers, boolean joined, long nowNanos, Sender sender) {
-        if (!started || !joined) {
-            started = true;
-            notJoinedNanos = nowNanos;
-        }
         links.keySet().retainAll(peers);
         state.reports().onPeers(peers, nowNanos);
         List<byte[]> written = encode(state.takeUnsent());
@@ -134,13 +122,11 @@ public final class SharedGossip {
                     .filter(peer -> peer.name().equals(each.node()))
                     .forEach(peer -> sender.send(peer, SharedCodec.encode(each.message())));
         }
-        if (joined && !state.synced() && hasRecordsOfAll(nowNanos)) {
+        boolean hasRecordsOfAll = links.values().stream().allMatch(link -> link.matched == -1);
+        if (joined && !state.synced() && hasRecordsOfAll) {
             state.markSynced();
         }
-        state.caughtUp(!links.isEmpty()
-                && links.values().stream()
-                        .allMatch(link ->
-                                link.speaks ? link.matched == -1 : nowNanos - link.beganNanos >= SUMMARY_WAIT_NANOS));
+        state.caughtUp(!links.isEmpty() && hasRecordsOfAll);
     }
 
     /** Whether a summary is due sooner than usual. */
@@ -155,11 +141,6 @@ public final class SharedGossip {
 
     private Link link(Member peer, long nowNanos) {
         return links.computeIfAbsent(peer, added -> new Link(nowNanos));
-    }
-
-    private boolean hasRecordsOfAll(long nowNanos) {
-        boolean waited = nowNanos - notJoinedNanos >= SUMMARY_WAIT_NANOS;
-        return links.values().stream().allMatch(link -> link.speaks ? link.matched == -1 : waited);
     }
 
     private void repairRecords(Member peer, Link link, Summary summary, Sender sender) {

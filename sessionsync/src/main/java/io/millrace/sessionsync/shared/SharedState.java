@@ -46,7 +46,7 @@ public final class SharedState {
         /** The node is reachable and has not confirmed yet. */
         PENDING,
         UNREACHABLE,
-        /** The node runs a version without shared records. */
+        /** As PENDING. Only the state of a drill that 0.5.0 hands over has it. */
         UNSUPPORTED
     }
 
@@ -160,7 +160,7 @@ public final class SharedState {
                         node,
                         switch (presence) {
                             case SILENT -> Confirmation.UNREACHABLE;
-                            case UNSUPPORTED -> Confirmation.UNSUPPORTED;
+                            case JOINING -> Confirmation.PENDING;
                             case REPORTING ->
                                 agrees(applied.get(node), sums, keys) ? Confirmation.CONFIRMED : Confirmation.PENDING;
                         }));

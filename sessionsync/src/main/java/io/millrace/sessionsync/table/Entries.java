@@ -109,8 +109,4 @@ public final class Entries {
     public int bornAge(int index) {
         return Meta.born(metas[index]);
     }
-
-    long meta(int index) {
-        return metas[index];
-    }
 }

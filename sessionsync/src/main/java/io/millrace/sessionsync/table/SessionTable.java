@@ -291,11 +291,6 @@ public final class SessionTable {
         return evictions;
     }
 
-    /** How often a bucket held more than can be sent at once. */
-    public long overfullLeaves() {
-        return overfullLeaves;
-    }
-
     /** The memory of the slots, in bytes. */
     public long memoryBytes() {
         return pages.bytes();

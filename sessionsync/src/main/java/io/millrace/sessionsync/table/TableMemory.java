@@ -1,5 +1,7 @@
 package io.millrace.sessionsync.table;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
@@ -51,14 +53,11 @@ final class TableMemory {
         return LongBuffer.allocate(numbers);
     }
 
-    /* The management beans know it too, but loading them would lengthen every start. Unless it is set, it is the size of the heap. */
+    /* Unless it is set, it is the size of the heap. */
     private static long maximumDirectBytes() {
-        try {
-            return (long) Class.forName("jdk.internal.misc.VM")
-                    .getMethod("maxDirectMemory")
-                    .invoke(null);
-        } catch (ReflectiveOperationException notOpened) {
-            return Runtime.getRuntime().maxMemory();
-        }
+        long configured = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                .getVMOption("MaxDirectMemorySize")
+                .getValue());
+        return configured > 0 ? configured : Runtime.getRuntime().maxMemory();
     }
 }

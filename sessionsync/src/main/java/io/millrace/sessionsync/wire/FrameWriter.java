@@ -44,11 +44,6 @@ public final class FrameWriter {
         return out.copy();
     }
 
-    /** The length so far, in bytes. */
-    public int size() {
-        return out.size();
-    }
-
     /** See {@link FrameHandler#onOpen}. */
     public FrameWriter open(int stream, long start) {
         record(RecordType.OPEN);

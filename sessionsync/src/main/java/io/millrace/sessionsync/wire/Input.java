@@ -81,12 +81,6 @@ final class Input {
         return rest;
     }
 
-    void skip(int count) {
-        if (has(count)) {
-            at += count;
-        }
-    }
-
     /** Goes into the next {@code count} bytes: {@link #leave} with the result skips what is left of them. */
     int enter(int count) {
         int outer = end;

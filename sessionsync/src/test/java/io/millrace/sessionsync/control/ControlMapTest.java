@@ -22,9 +22,9 @@ class ControlMapTest {
 
     @Test
     void keepsTheLatestAboutASubject() {
-        map.sayOrNull(ControlRecord.DRAIN, 0, 5, 1, NOON);
-        ControlRecord second = map.sayOrNull(ControlRecord.DRAIN, 0, 5, 0, NOON);
-        assertThat(map.recordOrNull(ControlRecord.DRAIN, 0, 5)).isEqualTo(second);
+        map.sayOrNull(SampleKinds.DRAIN, 0, 5, 1, NOON);
+        ControlRecord second = map.sayOrNull(SampleKinds.DRAIN, 0, 5, 0, NOON);
+        assertThat(map.recordOrNull(SampleKinds.DRAIN, 0, 5)).isEqualTo(second);
         assertThat(map.records()).containsExactly(second);
         assertThat(changes).hasSize(2);
         assertThat(map.merge(changes.get(0), NOON)).isFalse();
@@ -47,7 +47,7 @@ class ControlMapTest {
     @Test
     void voidsAllThatWasSeenThoughFromClocksAhead() {
         long ahead = HybridClock.version(NOON + 600_000);
-        map.merge(new ControlRecord(ControlRecord.HEALTH, 3, 5, ahead, 2, 1), NOON);
+        map.merge(new ControlRecord(SampleKinds.HEALTH, 3, 5, ahead, 2, 1), NOON);
         map.sayOrNull(ControlRecord.VOID, 0, 99, 0, NOON);
         assertThat(voids.upTo(99)).isGreaterThan(ahead);
         assertThat(voids.upTo(98)).isEqualTo(-1);

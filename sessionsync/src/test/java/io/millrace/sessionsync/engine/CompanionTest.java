@@ -6,6 +6,7 @@ import io.millrace.sessionsync.cluster.Member;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -23,11 +24,14 @@ class CompanionTest {
         EngineSettings settings = new EngineSettings(
                 "test", new Member("node", 1), LiveNode.free(), LiveNode.FOUNDING, null, socket -> {});
         EngineCounters counters = new EngineCounters();
-        try (JGroupsCluster cluster = new JGroupsCluster(settings, List.of(), new Mailbox(counters), counters);
+        Mailbox mailbox = new Mailbox(counters);
+        try (JGroupsCluster cluster = new JGroupsCluster(settings, List.of(), mailbox, counters);
                 Companion companion = new Companion(cluster, seeds, 100)) {
             companion.start();
-            Await.until(() -> !cluster.members().isEmpty(), looks::get);
-            assertThat(cluster.members()).containsExactly("node");
+            assertThat(mailbox.sleep(TimeUnit.SECONDS.toNanos(30)))
+                    .as("the first search has ended")
+                    .isTrue();
+            assertThat(looks).hasValueGreaterThan(1);
         }
     }
 }

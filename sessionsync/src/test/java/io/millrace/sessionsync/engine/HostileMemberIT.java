@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
 import org.jgroups.CompositeMessage;
+import org.jgroups.Event;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.ObjectMessage;
@@ -22,6 +24,7 @@ import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.AuthHeader;
 import org.jgroups.protocols.FRAG2;
 import org.jgroups.protocols.FragHeader;
+import org.jgroups.stack.IpAddress;
 import org.jgroups.util.SizeStreamable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +101,7 @@ class HostileMemberIT {
     private LiveNode node;
     private JChannel hostile;
     private Address target;
+    private SeedDiscovery discovery;
 
     @BeforeEach
     void join() throws Exception {
@@ -110,10 +114,10 @@ class HostileMemberIT {
         Stack stack = new Stack(settings, new PeerSockets(settings, 10_000, counters), counters);
         hostile = new JChannel(stack.protocols(List.of(node.address)));
         stack.closeDiagnostics();
-        hostile.addAddressGenerator(() -> MemberAddress.of(settings.self(), true));
+        hostile.addAddressGenerator(() -> MemberAddress.of(settings.self()));
         hostile.connect("test");
-        Await.until(() -> node.sees(2), node::seen);
-        target = hostile.getView().getMembers().get(0);
+        target = new IpAddress(node.address);
+        discovery = stack.discovery();
         MADE.set(0);
     }
 
@@ -131,7 +135,7 @@ class HostileMemberIT {
     }
 
     @Test
-    void makesNothingOfObjectsAndFalseLengthsAndStaysAMember() throws Exception {
+    void makesNothingOfObjectsAndFalseLengthsAndKeepsAnswering() throws Exception {
         sendAndSeeItRefused(new ObjectMessage(target, new Serialised()));
         sendAndSeeItRefused(new ObjectMessage(target, new Named()));
         sendAndSeeItRefused(new CompositeMessage(target, new ObjectMessage(target, new Serialised())));
@@ -141,10 +145,10 @@ class HostileMemberIT {
         sendAndSeeItRefused(new BytesMessage(target, new byte[1])
                 .putHeader(ClassConfigurator.getProtocolId(FRAG2.class), new FragHeader(1, 0, Integer.MAX_VALUE)));
 
-        long frames = node.replication.engine().framesReceived();
-        hostile.send(new BytesMessage(target, new byte[1]));
-        Await.until(() -> node.replication.engine().framesReceived() > frames, node::seen);
-        assertThat(node.sees(2)).isTrue();
-        assertThat(node.replication.engine().views()).as("nobody was suspected").isEqualTo(2);
+        discovery.searchEvery(100);
+        Await.until(
+                () -> ((Collection<?>) hostile.down(new Event(Event.GET_PHYSICAL_ADDRESSES))).contains(target),
+                node::seen);
+        assertThat(node.sees(1)).isTrue();
     }
 }

@@ -44,21 +44,6 @@ class MailboxTest implements ClusterListener {
     }
 
     @Test
-    void whatAMemberSaidBeforeItWasGoneIsToldBeforeTheView() throws InterruptedException {
-        Member killed = new Member("killed", 1);
-        mailbox.putFrame(PEER, new byte[] {1}, 0, 1);
-        mailbox.putFrame(killed, new byte[] {2}, 0, 1);
-        mailbox.putFrame(killed, new byte[] {3}, 0, 1);
-        mailbox.putView(List.of(PEER));
-
-        while (take()) {}
-
-        assertThat(heard)
-                .containsExactly("frame 2 of 1 at 42", "frame 3 of 1 at 42", "members 1", "frame 1 of 1 at 42");
-        assertThat(counters.queuedBytes.get()).isZero();
-    }
-
-    @Test
     void aFloodIsDroppedBeyondItsBoundAndCountedWhileViewsStillCome() throws InterruptedException {
         byte[] frame = new byte[1 << 16];
         int fit = Mailbox.BYTES / frame.length;

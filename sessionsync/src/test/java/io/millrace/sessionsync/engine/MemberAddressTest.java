@@ -20,7 +20,7 @@ class MemberAddressTest {
     void anAddressTellsNameAndIncarnationAfterItWasOnTheWire(long incarnation) throws Exception {
         Member member = new Member("lb-1.zone-ä", incarnation);
         ByteArrayDataOutputStream out = new ByteArrayDataOutputStream(64);
-        Util.writeAddress(MemberAddress.of(member, false), out);
+        Util.writeAddress(MemberAddress.of(member), out);
         Address read = Util.readAddress(new ByteArrayDataInputStream(out.buffer(), 0, out.position()));
 
         assertThat(MemberAddress.memberOrNull(read)).isEqualTo(member);
@@ -29,15 +29,7 @@ class MemberAddressTest {
     @Test
     void twoAddressesOfOneMemberDiffer() {
         Member member = new Member("lb-1", 1);
-        assertThat(MemberAddress.of(member, false)).isNotEqualTo(MemberAddress.of(member, false));
-    }
-
-    @Test
-    void whoIsLateComesAfterAllOthersInTheirOrder() {
-        Member member = new Member("lb-1", 1);
-        for (int i = 0; i < 100; i++) {
-            assertThat(MemberAddress.of(member, true)).isGreaterThan(MemberAddress.of(member, false));
-        }
+        assertThat(MemberAddress.of(member)).isNotEqualTo(MemberAddress.of(member));
     }
 
     @Test

@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.millrace.sessionsync.clock.HybridClock;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.control.ControlRecord;
+import io.millrace.sessionsync.control.SampleKinds;
 import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.replicate.Replica;
 import io.millrace.sessionsync.replicate.Settings;
@@ -90,7 +91,7 @@ class ReplicaThreadTest {
         Member peer = new Member("peer", 2);
         mailbox.putView(List.of(peer));
         for (int subject = 1; subject <= 3; subject++) {
-            ControlRecord drain = new ControlRecord(ControlRecord.DRAIN, 0, subject, HybridClock.version(1), 1, 1);
+            ControlRecord drain = new ControlRecord(SampleKinds.DRAIN, 0, subject, HybridClock.version(1), 1, 1);
             byte[] frame = new FrameWriter(Pace.UNBROKEN)
                     .begin(peer.incarnation(), true)
                     .control(drain)
@@ -120,7 +121,7 @@ class ReplicaThreadTest {
                 Settings.alone(new Member("node", 1)), (to, lane, frame) -> false, this::stand, Pace.UNBROKEN);
         ReplicaThread thread = new ReplicaThread(replica, new Mailbox(counters), counters, () -> 1).start();
         try {
-            thread.say(ControlRecord.DRAIN, 0, 7, 1);
+            thread.say(SampleKinds.DRAIN, 0, 7, 1);
             stands.await();
             assertThatThrownBy(() -> thread.tables(List.of(ONE), 1))
                     .isInstanceOf(EngineException.class)
@@ -128,7 +129,7 @@ class ReplicaThreadTest {
 
             goesOn.countDown();
 
-            thread.say(ControlRecord.DRAIN, 0, 7, 2);
+            thread.say(SampleKinds.DRAIN, 0, 7, 2);
             thread.tables(List.of(OTHER));
             assertThat(replica.tableOrNull(1)).isNull();
             assertThat(replica.tableOrNull(2)).isNotNull();

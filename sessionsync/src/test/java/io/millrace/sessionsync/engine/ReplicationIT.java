@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sessionsync.control.ControlRecord;
+import io.millrace.sessionsync.control.SampleKinds;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ class ReplicationIT {
 
         assertThat(nodes.get(1).replication.thread().say(ControlRecord.VOID, 0, 7, 0))
                 .isTrue();
-        assertThat(nodes.get(2).replication.thread().say(ControlRecord.DRAIN, 0, 9, 2))
+        assertThat(nodes.get(2).replication.thread().say(SampleKinds.DRAIN, 0, 9, 2))
                 .isTrue();
 
         await(() -> nodes.stream().allMatch(node -> node.controls.size() == 2 && knowsAll(node, 1, 10, 0)));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sessionsync.cluster.ClusterListener;
 import io.millrace.sessionsync.cluster.Member;
-import io.millrace.sessionsync.control.ControlRecord;
+import io.millrace.sessionsync.control.SampleKinds;
 import io.millrace.sessionsync.replicate.Replica;
 import io.millrace.sessionsync.replicate.Settings;
 import io.millrace.sessionsync.shared.SharedRecord;
@@ -35,7 +35,7 @@ class WakeUpTest {
     @Test
     void sessionsOrdersAndTheNetworkEndASleep() throws InterruptedException {
         assertThat(wakes(() -> replica.newPublisher(4).bound(1, 0, 1, 7))).isTrue();
-        assertThat(wakes(() -> thread.say(ControlRecord.DRAIN, 0, 7, 1))).isTrue();
+        assertThat(wakes(() -> thread.say(SampleKinds.DRAIN, 0, 7, 1))).isTrue();
         assertThat(wakes(() -> mailbox.putFrame(PEER, new byte[1], 0, 1))).isTrue();
         assertThat(wakes(() -> mailbox.putView(List.of()))).isTrue();
         assertThat(wakes(() -> replica.cutOff(true))).isTrue();

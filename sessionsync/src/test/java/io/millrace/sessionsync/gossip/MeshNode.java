@@ -127,11 +127,6 @@ final class MeshNode implements Network {
     }
 
     @Override
-    public boolean isLegacy(Member other) {
-        return false;
-    }
-
-    @Override
     public boolean send(Member to, Lane lane, byte[] frame) {
         simulation.send(this, to, frame);
         return true;

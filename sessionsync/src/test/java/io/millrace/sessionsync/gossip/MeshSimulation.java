@@ -38,7 +38,7 @@ final class MeshSimulation {
         passes = next;
     }
 
-    /** Starts a node whose only seed is the node with another index. The engine's view never has a third one. */
+    /** Starts a node whose only seed is the node with another index. */
     MeshNode start(int index, int seed) {
         MeshNode node = new MeshNode(this, index, seed, ++sequence);
         nodes.add(node);

@@ -2,6 +2,7 @@ package io.millrace.sessionsync.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.sessionsync.cluster.Member;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -30,6 +31,19 @@ class RelaySimulationTest {
             assertThat(node.links()).containsExactly("n1 DIRECT");
             simulation.pass(10);
             assertThat(node.links()).containsExactly("n1 UNREACHABLE");
+        });
+    }
+
+    @Test
+    void aNodeStartsAloneIfTheOnlyNodeThatRespondedHasStopped() {
+        withSeeds(1, simulation -> {
+            MeshNode node = simulation.start(1, 0);
+            node.router.onMembers(List.of(new Member("gone", 1)), simulation.nowNanos());
+            simulation.pass(SECOND);
+            assertThat(node.router.routes().joined()).isFalse();
+
+            simulation.await(
+                    "it stops waiting", 2 * SECOND, () -> node.router.routes().joined());
         });
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.sessionsync.clock.HybridClock;
 import io.millrace.sessionsync.cluster.Lane;
 import io.millrace.sessionsync.control.ControlRecord;
+import io.millrace.sessionsync.control.SampleKinds;
 import io.millrace.sessionsync.table.Pace;
 import io.millrace.sessionsync.wire.FrameWriter;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,7 @@ class ComparisonCostTest {
     void verdictsThatGotLostAreToldSoon() {
         leave(c);
         ControlRecord drain =
-                new ControlRecord(ControlRecord.DRAIN, 0, 99, HybridClock.version(cluster.wallMillis()), 1, 1);
+                new ControlRecord(SampleKinds.DRAIN, 0, 99, HybridClock.version(cluster.wallMillis()), 1, 1);
         byte[] told = new FrameWriter(Pace.UNBROKEN)
                 .begin(b.member.incarnation(), true)
                 .control(drain)

@@ -6,6 +6,7 @@ import io.millrace.sessionsync.clock.HybridClock;
 import io.millrace.sessionsync.cluster.Lane;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.control.ControlRecord;
+import io.millrace.sessionsync.control.SampleKinds;
 import io.millrace.sessionsync.key.KeyKind;
 import io.millrace.sessionsync.table.Entries;
 import io.millrace.sessionsync.table.Pace;
@@ -52,18 +53,18 @@ class ReplicaTest {
         cluster.turns(10);
         cluster.sent.clear();
         a.publisher.assigned(1, 0, 7, 99);
-        a.replica.say(ControlRecord.DRAIN, 0, 99, 1, cluster.nowNanos, cluster.wallMillis());
+        a.replica.say(SampleKinds.DRAIN, 0, 99, 1, cluster.nowNanos, cluster.wallMillis());
         cluster.turns(1);
         assertThat(cluster.sent.get(0).lane()).isEqualTo(Lane.CONTROL);
         assertThat(b.controls).hasSize(1);
-        assertThat(b.replica.controlOrNull(ControlRecord.DRAIN, 0, 99).value()).isEqualTo(1);
+        assertThat(b.replica.controlOrNull(SampleKinds.DRAIN, 0, 99).value()).isEqualTo(1);
     }
 
     @Test
     void goesOnTellingWhatWasSaidBeforeAPeerCameWhereThatHasNoRoomAtOnce() {
         cluster.part(a);
         for (int subject = 1; subject <= 10_000; subject++) {
-            a.replica.say(ControlRecord.DRAIN, 0, subject, 1, cluster.nowNanos, cluster.wallMillis());
+            a.replica.say(SampleKinds.DRAIN, 0, subject, 1, cluster.nowNanos, cluster.wallMillis());
         }
         b.room = 4;
         cluster.sent.clear();

@@ -3,6 +3,7 @@ package io.millrace.sessionsync.replicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sessionsync.control.ControlRecord;
+import io.millrace.sessionsync.control.SampleKinds;
 import io.millrace.sessionsync.table.Entries;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
@@ -283,7 +284,7 @@ class ReplicationSimulationTest {
             }
         }
         if (random.nextInt(20) == 0) {
-            say(simulation, simulation.any(), ControlRecord.HEALTH, 1 + random.nextInt(ENDPOINTS));
+            say(simulation, simulation.any(), SampleKinds.HEALTH, 1 + random.nextInt(ENDPOINTS));
         }
         if (trouble && random.nextInt(15) == 0) {
             simulation.trouble();
@@ -297,7 +298,7 @@ class ReplicationSimulationTest {
 
     private static void say(Simulation simulation, SimulatedNode node, int kind, long subject) {
         long now = simulation.nowNanos;
-        int scope = kind == ControlRecord.HEALTH ? node.index : 0;
+        int scope = kind == SampleKinds.HEALTH ? node.index : 0;
         node.replica.say(kind, scope, subject, simulation.random.nextInt(3), now, node.wallMillis(now));
     }
 

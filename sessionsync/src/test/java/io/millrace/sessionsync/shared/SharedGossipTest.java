@@ -153,14 +153,14 @@ class SharedGossipTest {
     }
 
     @Test
-    void aPeerOfAnOlderVersionDelaysAStartBrieflyAndNeverConfirms() {
+    void aPeerWhoseSummaryIsLostIsAwaited() {
         lost = (from, to) -> from == 1;
         start(2);
         SharedRecord drain = write(0, "a", "on");
         run(5_000);
 
-        assertThat(state(0).synced()).isTrue();
-        assertThat(confirmations(0, drain)).containsExactly(Confirmation.UNSUPPORTED);
+        assertThat(state(0).synced()).isFalse();
+        assertThat(confirmations(0, drain)).containsExactly(Confirmation.PENDING);
         assertThat(recordMessages).isZero();
     }
 

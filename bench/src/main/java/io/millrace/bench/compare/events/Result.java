@@ -1,6 +1,5 @@
 package io.millrace.bench.compare.events;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.load.Timeline;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * One event of one proxy, and one line of a result file.
@@ -80,7 +80,7 @@ record Result(
         try {
             List<Result> results = new ArrayList<>();
             for (String line : Files.readAllLines(file)) {
-                if (JSON.readTree(line).path("format").asInt() != FORMAT) {
+                if (JSON.readTree(line).path("format").asInt(0) != FORMAT) {
                     throw new CannotCompare(
                             file + ": unknown line (expected: results of events in format " + FORMAT + ")");
                 }

@@ -5,11 +5,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
-import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,14 +38,6 @@ final class Backends implements Closeable {
         healthPorts.put(host, listen(host, Testbed.HEALTH_PORT));
     }
 
-    /** The backend still accepts traffic, so a probe shows where the kernel sends it. */
-    void failChecks(int host) throws IOException {
-        ServerSocketChannel listener = healthPorts.remove(host);
-        if (listener != null) {
-            listener.close();
-        }
-    }
-
     private ServerSocketChannel listen(int host, int port) throws Exception {
         ServerSocketChannel listener = bed.on(host, () -> ServerSocketChannel.open(StandardProtocolFamily.INET));
         listener.bind(new InetSocketAddress(port), 4096)
@@ -73,22 +63,6 @@ final class Backends implements Closeable {
             ready.removeIf(key -> key.attachment() == null);
         }
         return ready;
-    }
-
-    /** Opens a connection, resets both ends, and returns the host that it reached. */
-    int probe(InetSocketAddress from, InetSocketAddress to) throws IOException {
-        try (SocketChannel client = SocketChannel.open(StandardProtocolFamily.INET)) {
-            client.setOption(StandardSocketOptions.SO_LINGER, 0)
-                    .bind(from)
-                    .socket()
-                    .connect(to, TIMEOUT_MILLIS);
-            SelectionKey key = select().get(0);
-            ((ServerSocketChannel) key.channel())
-                    .accept()
-                    .setOption(StandardSocketOptions.SO_LINGER, 0)
-                    .close();
-            return (Integer) key.attachment();
-        }
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.millrace.bench.compare.forwarding;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.bench.cluster.Authority;
 import io.millrace.bench.cluster.Lan;
 import io.millrace.bench.compare.fixture.Template;
@@ -27,6 +25,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The hosts of a study and their programs, on one segment with no route out. Closing it removes them. */
 @NullMarked
@@ -182,7 +182,7 @@ final class Testbed implements AutoCloseable {
                 flows + " copies",
                 () -> admin(host, "/status", "")
                                 .at("/forwarding/services/0/copies")
-                                .asInt()
+                                .asInt(0)
                         == flows);
     }
 

@@ -1,7 +1,5 @@
 package io.millrace.bench.compare.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -22,6 +20,8 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** An etcd and a kube-apiserver with one Gateway and numbered sites: an HTTPRoute, a Service and an EndpointSlice each. */
 @NullMarked
@@ -156,7 +156,7 @@ final class Cluster {
 
     /** Rises with each write to any object. */
     long revision() throws Exception {
-        return get("/api/v1/namespaces?limit=1").at("/metadata/resourceVersion").asLong();
+        return get("/api/v1/namespaces?limit=1").at("/metadata/resourceVersion").asLong(0);
     }
 
     static void forSites(int from, int to, SiteTask task) throws Exception {

@@ -1,6 +1,5 @@
 package io.millrace.bench.compare.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.bench.compare.Table;
 import io.millrace.bench.compare.host.CannotCompare;
@@ -20,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
 /** Runs a {@link ChangeTrial} for each contender, in a network namespace with no route out. */
 @NullMarked

@@ -1,15 +1,11 @@
 package io.millrace.proxy.cli.demo;
 
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The configuration of the demo, as a user would write it. */
 public final class DemoConfig {
 
     private static final Pattern PORT = Pattern.compile("127\\.0\\.0\\.1:([0-9]{1,5})\\b");
-
-    /** The lines that the files of earlier versions lack. */
-    private static final Pattern CAPACITY = Pattern.compile("(?m)^ +(capacity|demand): .*\n");
 
     private DemoConfig() {}
 
@@ -82,7 +78,7 @@ public final class DemoConfig {
                         ports.echoServer(1));
     }
 
-    /** Whether {@code text} is what {@link #text} says for some ports, with or without the traffic manager, capacities and {@code overload}. */
+    /** Whether {@code text} is what {@link #text} says for some ports. */
     public static boolean isUnedited(String text) {
         int[] ports = PORT.matcher(text)
                 .results()
@@ -94,10 +90,7 @@ public final class DemoConfig {
                 return false;
             }
             DemoPorts written = new DemoPorts(ports[1], ports[2], ports[0], ports[0], ports[3]);
-            return Stream.of(text(written), balancer(written))
-                    .flatMap(own -> Stream.of(own, own.replace("    overload: on\n", "")))
-                    .anyMatch(own -> text.equals(own)
-                            || text.equals(CAPACITY.matcher(own).replaceAll("")));
+            return text.equals(text(written));
         } catch (IllegalArgumentException noPorts) {
             return false;
         }

@@ -9,8 +9,6 @@ import java.net.URI;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,20 +24,11 @@ public final class DemoTraffic implements AutoCloseable {
 
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1) / REQUESTS_PER_SECOND;
     private static final int TIMEOUT_MILLIS = 2_000;
-    private static final int MAX_IN_FLIGHT = REQUESTS_PER_SECOND * TIMEOUT_MILLIS / 1000;
-
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Loopback.daemon("client"));
 
-    /** Requests do not wait for each other, so a slow zone does not lower the rate. One without a thread is skipped. */
-    private final ExecutorService senders = new ThreadPoolExecutor(
-            0,
-            MAX_IN_FLIGHT,
-            10,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            Loopback.daemon("client"),
-            new ThreadPoolExecutor.DiscardPolicy());
+    /** Requests do not wait for each other, so a slow zone does not lower the rate. Their timeouts limit their number. */
+    private final ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor();
 
     /** Starts sending to the HTTP listener on this loopback port. */
     public void start(int port) {

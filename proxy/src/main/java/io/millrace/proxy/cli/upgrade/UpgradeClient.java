@@ -57,6 +57,8 @@ public final class UpgradeClient {
     public int run(List<String> command, Duration timeout, @Nullable Duration drain, PrintWriter out, PrintWriter err) {
         Map<String, String> passedOn = new HashMap<>(environment);
         passedOn.keySet().retainAll(PASSED_ON);
+        // This Java suits the new installation. The one in the node's JAVA_HOME or PATH may be too old.
+        passedOn.put("JAVA_HOME", System.getProperty("java.home"));
         passedOn.put(UpgradeProtocol.TIMEOUT_VARIABLE, String.valueOf(timeout.toMillis()));
         Result result;
         try {
@@ -100,7 +102,14 @@ public final class UpgradeClient {
             throw new UpgradeFailure(
                     ExitCode.MISUSED, "processes " + nodes.keySet() + " all run " + file + "; choose one with --pid");
         }
-        return nodes.values().iterator().next();
+        Found node = nodes.firstEntry().getValue();
+        if (node.greeting().isTooOld()) {
+            throw new UpgradeFailure(
+                    UpgradeProtocol.CANNOT_HAND_OVER,
+                    "the node runs Millrace " + node.greeting().release() + " (expected: 0.5.0 or later);"
+                            + " upgrade it one release at a time, or restart it");
+        }
+        return node;
     }
 
     private boolean isTheFile(Path other) {
@@ -131,8 +140,8 @@ public final class UpgradeClient {
         }
         return new UpgradeFailure(
                 UpgradeProtocol.CANNOT_HAND_OVER,
-                "process " + other + " runs " + file + ", but cannot hand over: it is older than Millrace 0.3.0, is"
-                        + " still starting, or has its socket in another " + SocketDirectories.VARIABLE
+                "process " + other + " runs " + file + ", but cannot hand over: it is still starting,"
+                        + " or has its socket in another " + SocketDirectories.VARIABLE
                         + "; restart it instead, one node at a time");
     }
 

@@ -66,6 +66,11 @@ final class UpgradeProtocol {
     /** @param busy whether an upgrade of the node is running */
     record Greeting(int version, String release, Path file, boolean busy) {
 
+        /** Whether this build lacks the code to read that release's state. A live upgrade skips no release. */
+        boolean isTooOld() {
+            return release.matches("0\\.[0-4]\\..*");
+        }
+
         TransferMessage message() {
             return TransferMessage.of(GREETING, out -> {
                 out.writeInt(version);

@@ -20,6 +20,7 @@ import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
@@ -40,9 +41,10 @@ final class Connections implements AutoCloseable {
     private final ByteBuf plain = buffer(8 * scratch.length);
     private final Map<String, SslContext> contexts = new HashMap<>();
     private final SplittableRandom random = new SplittableRandom(1);
-    private final SelfSigned identity;
+    private final @Nullable SelfSigned identity;
 
-    Connections(SelfSigned identity) {
+    /** @param identity null if no connection uses TLS */
+    Connections(@Nullable SelfSigned identity) {
         this.identity = identity;
     }
 
@@ -67,10 +69,11 @@ final class Connections implements AutoCloseable {
         String kind = version + (offered ? alpn : "");
         SslContext context = contexts.get(kind);
         if (context == null) {
+            SelfSigned own = Objects.requireNonNull(identity);
             context = SslContextBuilder.forClient()
                     .sslProvider(Provider.choose().netty())
                     .protocols(version)
-                    .keyManager(identity.key(), identity.certificate())
+                    .keyManager(own.key(), own.certificate())
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .endpointIdentificationAlgorithm(null)
                     .applicationProtocolConfig(

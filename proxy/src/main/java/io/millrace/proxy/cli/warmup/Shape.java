@@ -53,7 +53,10 @@ record Shape(NodeConfig node, List<Listener> listeners, Set<Object> traits) {
             boolean proxyProtocol,
             List<String> settings,
             boolean routed,
-            List<Route> routes) {}
+            List<Route> routes) {
+
+        static final Listener PLAIN = new Listener(Protocol.HTTP, true, false, false, List.of(), false, List.of());
+    }
 
     /** @param pool null if one of the policies responds */
     record Route(

@@ -1,10 +1,5 @@
 package io.millrace.proxy.config.schema;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,6 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
+import tools.jackson.databind.ObjectMapper;
 
 /** The JSON Schema (draft 2020-12) of a configuration file, for editors that complete and check as one writes. */
 public final class ConfigSchema {
@@ -30,16 +29,12 @@ public final class ConfigSchema {
     private static final class Printer {
         static String print(Object schema) {
             Separators separators = Separators.createDefaultInstance()
-                    .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                    .withObjectNameValueSpacing(Separators.Spacing.AFTER)
                     .withObjectEmptySeparator("")
                     .withArrayEmptySeparator("");
             DefaultPrettyPrinter layout =
                     new DefaultPrettyPrinter(separators).withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
-            try {
-                return new ObjectMapper().writer(layout).writeValueAsString(ordered(schema)) + "\n";
-            } catch (JsonProcessingException bug) {
-                throw new IllegalStateException("the schema cannot be written", bug);
-            }
+            return new ObjectMapper().writer().with(layout).writeValueAsString(ordered(schema)) + "\n";
         }
 
         /** Sorts the maps that have no order of their own. */

@@ -1,17 +1,14 @@
 package io.millrace.proxy.config.schema;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-/** Decodes a configuration file: UTF-8 or UTF-16, with or without a byte order mark (YAML 1.2, section 5.2). */
+/** Decodes a YAML file: UTF-8, or what its byte order mark says. */
 @NullMarked
 public final class YamlEncoding {
-
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private YamlEncoding() {}
 
@@ -21,45 +18,19 @@ public final class YamlEncoding {
             reading.refuseFile(FileLimits.tooManyBytes());
             return null;
         }
-        Charset charset = detect(bytes);
-        String replaced = withoutMark(new String(bytes, charset));
-        if (replaced.indexOf('\uFFFD') < 0) {
-            return replaced;
-        }
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
+        YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes));
         try {
-            return withoutMark(charset.newDecoder().decode(buffer).toString());
-        } catch (CharacterCodingException malformed) {
-            // An editor with a legacy code page does no harm as long as only comments have non-ASCII characters.
-            if (YamlTree.hasOnlyInComments(replaced, '\uFFFD')) {
-                return replaced;
-            }
+            return reader.readAllAsString();
+        } catch (IOException malformed) {
             long line = 1
-                    + new String(bytes, 0, buffer.position(), charset)
+                    + new String(bytes, reader.getEncoding())
                             .chars()
+                            .takeWhile(c -> c != '\uFFFD')
                             .filter(c -> c == '\n')
                             .count();
-            reading.refuseFile("is not %s text, byte %d on line %d (expected: a YAML file saved as UTF-8)"
-                    .formatted(charset.name(), buffer.position() + 1, line));
+            reading.refuseFile("is not %s text on line %d (expected: a YAML file saved as UTF-8)"
+                    .formatted(reader.getEncoding(), line));
             return null;
         }
-    }
-
-    /** Without a byte order mark the first character is ASCII, so a zero byte gives UTF-16 away. */
-    private static Charset detect(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        if (bytes[0] == 0 || (bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        if (bytes[1] == 0 || (bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE)) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return StandardCharsets.UTF_8;
-    }
-
-    private static String withoutMark(String text) {
-        return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     }
 }

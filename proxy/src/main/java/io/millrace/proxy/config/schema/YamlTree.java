@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.Event;
-import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
@@ -79,21 +78,6 @@ public final class YamlTree {
             reading.refuseFile("is not YAML: " + Refused.quoted(String.valueOf(malformed.getMessage())));
         }
         return null;
-    }
-
-    /** Whether the text is YAML and has {@code character} in no key or value. */
-    static boolean hasOnlyInComments(String text, char character) {
-        try {
-            for (Parser parser = parser(text, settings("", text), new ParseBudget()); parser.hasNext(); ) {
-                if (parser.next() instanceof ScalarEvent scalar
-                        && scalar.getValue().indexOf(character) >= 0) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (TooMuch | YamlEngineException malformed) {
-            return false;
-        }
     }
 
     private static BoundedParser parser(String text, LoadSettings settings, ParseBudget budget) {
@@ -167,7 +151,13 @@ public final class YamlTree {
     }
 
     private static boolean isYamlWithoutFalseSpaces(String text) {
-        return hasOnlyInComments(text.replaceAll("\\p{Zs}", " ").replaceAll("\\p{Cf}", ""), '\u00a0');
+        String plain = text.replaceAll("\\p{Zs}", " ").replaceAll("\\p{Cf}", "");
+        try {
+            parser(plain, settings("", plain), new ParseBudget()).forEachRemaining(event -> {});
+            return true;
+        } catch (TooMuch | YamlEngineException malformed) {
+            return false;
+        }
     }
 
     private static String context(MarkedYamlEngineException malformed) {
@@ -178,7 +168,7 @@ public final class YamlTree {
     }
 
     private static String notText(int codePoint) {
-        return String.format("control character U+%04X (expected: text)", codePoint);
+        return String.format("control character U+%04X (expected: UTF-8 text)", codePoint);
     }
 
     private static Mark markOf(String text, int position) {

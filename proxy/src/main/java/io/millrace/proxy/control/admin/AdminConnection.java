@@ -11,6 +11,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -63,6 +64,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private ScheduledFuture<?> deadline;
     private boolean busy;
     private boolean ahead;
+    private boolean inputEnded;
     private volatile boolean used;
 
     /** Whether the client is known to be one of the {@link Operators}. */
@@ -280,7 +282,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private void continueAfter(ChannelHandlerContext channel, ChannelFuture answered, int size, boolean keepAlive) {
         server.unsent().add(size, answered);
         answered.addListener(written -> {
-            if (written.isSuccess() && keepAlive && !ahead && mayGoOn()) {
+            if (written.isSuccess() && keepAlive && !ahead && !inputEnded && mayGoOn()) {
                 busy = false;
                 next(channel);
             } else {
@@ -322,12 +324,21 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         // Nothing is to come but the end.
         channel.read();
         endUnlessLetIn(channel);
+        if (inputEnded) {
+            channel.close();
+        }
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext channel, Object event) {
         if (event == AdminServer.ACCESS_CHANGED) {
             endUnlessLetIn(channel);
+        } else if (event == ChannelInputShutdownEvent.INSTANCE) {
+            // Epoll reports it at once, so a client that ends its input after the request still waits for the response.
+            inputEnded = true;
+            if (!busy || streaming != null) {
+                channel.close();
+            }
         } else {
             channel.fireUserEventTriggered(event);
         }

@@ -1,26 +1,25 @@
 package io.millrace.proxy.control.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.ser.std.StdSerializer;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.millrace.proxy.control.report.Words;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
-import java.time.Instant;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.ser.std.StdSerializer;
 
 /**
  * Records as JSON and back. What is null is left out, and a constant is written as the configuration writes it.
@@ -42,7 +41,7 @@ public final class Json {
     private Json() {}
 
     private static ObjectMapper mapper(int maxText) {
-        return JsonMapper.builder(JsonFactory.builder()
+        return JsonMapper.builder(JsonFactory.builderWithJackson2Defaults()
                         .streamReadConstraints(StreamReadConstraints.builder()
                                 .maxNestingDepth(MAX_DEPTH)
                                 .maxStringLength(maxText)
@@ -50,30 +49,28 @@ public final class Json {
                                 .build())
                         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                         .build())
+                .configureForJackson2()
+                .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .enable(
                         DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
                         DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                 .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
                 .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
-                .defaultPropertyInclusion(
+                .changeDefaultPropertyInclusion(unused ->
                         JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
-                .addModule(new SimpleModule()
-                        .addSerializer(Instant.class, ToStringSerializer.instance)
-                        .addSerializer(new Constants()))
+                .addModule(new SimpleModule().addSerializer(new Constants()))
                 .build();
     }
 
     private static final class Constants extends StdSerializer<Enum<?>> {
-        private static final long serialVersionUID = 1L;
-
         Constants() {
-            super(Enum.class, false);
+            super(Enum.class);
         }
 
         @Override
-        public void serialize(Enum<?> constant, JsonGenerator out, SerializerProvider context) throws IOException {
+        public void serialize(Enum<?> constant, JsonGenerator out, SerializationContext context) {
             out.writeString(Words.word(constant));
         }
     }
@@ -83,11 +80,7 @@ public final class Json {
     }
 
     public static byte[] bytes(Object value) {
-        try {
-            return MAPPER.writeValueAsBytes(value);
-        } catch (IOException bug) {
-            throw new IllegalStateException("a " + value.getClass().getName() + " cannot be written", bug);
-        }
+        return MAPPER.writeValueAsBytes(value);
     }
 
     /** What a client sent, as a {@code type}. Errors: a problem with the place and what was expected. */
@@ -106,16 +99,14 @@ public final class Json {
         }
         try {
             return mapper.readValue(body, type);
-        } catch (JsonMappingException wrong) {
+        } catch (DatabindException wrong) {
             String path = wrong.getPath().stream()
-                    .map(step -> String.valueOf(step.getFieldName()))
+                    .map(step -> String.valueOf(step.getPropertyName()))
                     .collect(Collectors.joining("."));
             throw new Problem(
                     HttpResponseStatus.BAD_REQUEST, (path.isEmpty() ? "" : path + ": ") + wrong.getOriginalMessage());
-        } catch (JsonProcessingException malformed) {
+        } catch (JacksonException malformed) {
             throw new Problem(HttpResponseStatus.BAD_REQUEST, "not JSON: " + malformed.getOriginalMessage());
-        } catch (IOException bug) {
-            throw new IllegalStateException("bytes in memory cannot be read", bug);
         }
     }
 }

@@ -3,11 +3,9 @@ package io.millrace.proxy.control.admin;
 import io.millrace.proxy.net.socket.SocketOwner;
 import io.millrace.proxy.net.socket.TrustedUsers;
 import io.netty.channel.Channel;
-import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
-import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
@@ -33,10 +31,7 @@ final class Operators {
     /** Refuses the client of a connection unless it is one of them. Threading: it blocks, so not the loop. */
     static void require(Channel client) throws Problem {
         try {
-            SocketChannel socket =
-                    (SocketChannel) ((AbstractNioChannel) client).unsafe().ch();
-            OptionalLong uid = SocketOwner.ofPeer(socket);
-            require(TrustedUsers.ofThisProcess(), uid);
+            require(TrustedUsers.ofThisProcess(), SocketOwner.ofPeer(client));
         } catch (IOException unreadable) {
             throw forbidden("for an unknown user (" + unreadable + ")", "try again");
         }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.control.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.Delivery;
@@ -9,6 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The body of a call that changes this node or the whole cluster. The response to such a call has one more member,

@@ -91,8 +91,8 @@ public final class AdminClient {
         return new EventStream(response, EventStream.LONGEST_SILENCE);
     }
 
-    /** Starts a stream of events, which is to be closed. A node without the path is too old for {@code feature}. */
-    public EventStream stream(String path, Object body, String feature) throws CommandFailure {
+    /** Starts a stream of events, which is to be closed. */
+    public EventStream stream(String path, Object body) throws CommandFailure {
         OutgoingRequest request = request(path, Duration.ofMillis(Long.MAX_VALUE), Long.MAX_VALUE)
                 .postJson(ReportReader.MAPPER.valueToTree(body).toString());
         try {
@@ -101,10 +101,7 @@ public final class AdminClient {
                 return new EventStream(response, EventStream.LONGEST_SILENCE);
             }
             try (response) {
-                throw response.status() == 404
-                        ? CommandFailure.failed(
-                                "the node at " + node + " is too old for " + feature + "; upgrade it first")
-                        : refused(new Answer(response.status(), response.text()));
+                throw refused(new Answer(response.status(), response.text()));
             }
         } catch (IOException | InterruptedException failed) {
             throw unreachable(failed);

@@ -19,14 +19,14 @@ public final class DeliveryLines {
     static List<Line> of(ChangeReport change) {
         List<Line> lines = new ArrayList<>();
         if (change.delivery() != null) {
-            lines.addAll(of(change.delivery(), "it runs an older version; repeat the command there"));
+            lines.addAll(of(change.delivery()));
         }
         lines.addAll(warnings(change.warnings()));
         return lines;
     }
 
-    /** The lines for a delivery, with what an older version means for this change. */
-    public static List<Line> of(DeliveryReport delivery, String olderVersion) {
+    /** The lines for a delivery. */
+    public static List<Line> of(DeliveryReport delivery) {
         List<Line> lines = new ArrayList<>();
         if (delivery.scope() == OverrideScope.CLUSTER) {
             lines.add(Line.plain("confirmed by " + Words.list(delivery.confirmed())));
@@ -34,7 +34,6 @@ public final class DeliveryLines {
         for (DeliveryReport.UnconfirmedNode node : delivery.unconfirmed()) {
             String why = switch (Objects.requireNonNullElse(node.reason(), DeliveryReport.Unconfirmed.TIMEOUT)) {
                 case UNREACHABLE -> "unreachable; it gets the change when it returns";
-                case OLDER_VERSION -> olderVersion;
                 case TIMEOUT -> "no reply in time; it gets the change when it catches up";
             };
             lines.add(new Line(Tone.WARN, "not confirmed by " + node.node() + ": " + why));

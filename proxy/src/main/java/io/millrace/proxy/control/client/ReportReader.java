@@ -2,20 +2,19 @@ package io.millrace.proxy.control.client;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.exc.StreamReadException;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.control.report.Words;
-import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 
 /**
  * Reads the response of a node of any release as a report record. An unknown member is ignored, and an unknown
@@ -25,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReportReader {
 
     public static final ObjectMapper MAPPER = JsonMappers.builder()
-            .withConfigOverride(List.class, list -> list.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
+            .withConfigOverride(
+                    List.class, list -> list.setNullHandling(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
             .addHandler(new Constants())
             .build();
 
@@ -40,7 +40,7 @@ public final class ReportReader {
             return report;
         } catch (StreamReadException notJson) {
             throw unexpected("is no JSON");
-        } catch (JsonProcessingException other) {
+        } catch (JacksonException other) {
             throw unexpected("is no " + type.getSimpleName());
         }
     }
@@ -49,14 +49,14 @@ public final class ReportReader {
     @SuppressWarnings("TypeParameterUnusedInFormals") // The type stands for T.
     public static <T> @Nullable T member(String json, String name, Type type) throws CommandFailure {
         try (JsonParser in = MAPPER.createParser(json)) {
-            for (in.nextToken(); in.nextFieldName() != null; in.skipChildren()) {
+            for (in.nextToken(); in.nextName() != null; in.skipChildren()) {
                 in.nextToken();
                 if (name.equals(in.currentName())) {
                     return MAPPER.readValue(in, MAPPER.constructType(type));
                 }
             }
             return null;
-        } catch (IOException other) {
+        } catch (JacksonException other) {
             throw unexpected("has an unknown form of " + name);
         }
     }

@@ -2,13 +2,10 @@ package io.millrace.proxy.control.decision;
 
 import io.millrace.sessionsync.shared.NodeReports;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -19,17 +16,11 @@ public final class NodeConditions {
 
     private static final ReportTopic TOPIC = new ReportTopic(3);
 
-    /** A peer that has sent no condition within this time runs an older release. */
-    private static final long OLDER_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final Decisions decisions;
     private final NodeReports reports;
     private final PeerPresence presence;
     private final AtomicBoolean queued = new AtomicBoolean();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-
-    /** Since when each present peer has had no condition. One that restarts has none for a moment. */
-    private final Map<String, Long> withoutConditionNanos = new HashMap<>();
 
     private volatile NodeCondition own = NodeCondition.STARTING;
     private volatile SortedMap<String, NodeCondition> current = new TreeMap<>();
@@ -42,7 +33,7 @@ public final class NodeConditions {
         publish(own);
     }
 
-    /** By node name. Nodes of older releases send none. */
+    /** By node name. */
     public SortedMap<String, NodeCondition> current() {
         return current;
     }
@@ -65,14 +56,9 @@ public final class NodeConditions {
         return presence;
     }
 
-    /**
-     * Whether a settled peer does not have a hold of this node. A peer of an older release counts as such, because it
-     * would have shared the hold at once.
-     */
+    /** Whether a settled peer does not have a hold of this node. */
     public boolean anyContradicts(Predicate<NodeCondition> lacksHold) {
-        return withoutConditionNanos.values().stream()
-                        .anyMatch(since -> decisions.nowNanos() - since >= OLDER_AFTER_NANOS)
-                || current.values().stream().anyMatch(peer -> peer.settled() && lacksHold.test(peer));
+        return current.values().stream().anyMatch(peer -> peer.settled() && lacksHold.test(peer));
     }
 
     private void read() {
@@ -84,9 +70,6 @@ public final class NodeConditions {
                 next.put(node, report);
             }
         });
-        withoutConditionNanos.keySet().retainAll(presence.present());
-        presence.present().forEach(node -> withoutConditionNanos.putIfAbsent(node, decisions.nowNanos()));
-        withoutConditionNanos.keySet().removeAll(next.keySet());
         current = Collections.unmodifiableSortedMap(next);
         listeners.forEach(Runnable::run);
     }

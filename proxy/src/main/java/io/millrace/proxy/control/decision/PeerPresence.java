@@ -51,10 +51,6 @@ public final class PeerPresence {
                 .collect(Collectors.toSet());
     }
 
-    Set<String> present() {
-        return present.keySet();
-    }
-
     /** Whether this node decides with all its peers, and has any. */
     public boolean complete() {
         return missing.isEmpty() && !present.isEmpty() && returned().isEmpty();

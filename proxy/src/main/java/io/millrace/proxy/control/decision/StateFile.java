@@ -1,11 +1,6 @@
 package io.millrace.proxy.control.decision;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.sessionsync.shared.SharedMap.Snapshot;
 import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.Author;
@@ -15,6 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The format of {@code state.json}, which docs/operate/STATE.md describes. */
 @NullMarked
@@ -25,8 +26,9 @@ final class StateFile {
 
     private static final int VERSION = 1;
 
-    private static final ObjectMapper MAPPER =
-            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper MAPPER = JsonMappers.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private StateFile() {}
 
@@ -75,7 +77,7 @@ final class StateFile {
             Snapshot cluster = new Snapshot(
                     read(state.path("clusterRecords")), number(state, "horizon"), number(state, "syncedVersion"));
             return new StoredState(text(state, "cluster"), read(state.path("nodeRecords")), cluster);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IOException("damaged: not valid JSON", e);
         } catch (IllegalArgumentException e) {
             throw new IOException("damaged: " + e.getMessage(), e);
@@ -101,10 +103,10 @@ final class StateFile {
     }
 
     private static String text(JsonNode object, String name) {
-        if (!object.path(name).isTextual()) {
+        if (!object.path(name).isString()) {
             throw new IllegalArgumentException("no text \"" + name + "\"");
         }
-        return object.path(name).textValue();
+        return object.path(name).stringValue();
     }
 
     private static long number(JsonNode object, String name) {
@@ -114,7 +116,7 @@ final class StateFile {
         return object.path(name).longValue();
     }
 
-    private static long checksum(JsonNode state) throws IOException {
+    private static long checksum(JsonNode state) {
         CRC32 crc = new CRC32();
         crc.update(MAPPER.writeValueAsBytes(state));
         return crc.getValue();

@@ -7,8 +7,7 @@ import java.util.List;
 public record ClusterReport(
         String name,
 
-        @JsonPropertyDescription(
-                "This node and all that it reaches, directly or through relays; the coordinator is first")
+        @JsonPropertyDescription("This node and all that it reaches, directly or through relays, sorted by name")
         List<String> members,
 
         @JsonPropertyDescription("Whether the initial session sync is over")

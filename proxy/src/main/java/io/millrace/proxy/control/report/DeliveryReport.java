@@ -36,11 +36,10 @@ public record DeliveryReport(
     /** A node that has not confirmed a change. */
     public record UnconfirmedNode(String node, Unconfirmed reason) {}
 
-    /** Why not. An unreachable or slow node gets the change later, and an older version once it is upgraded. */
+    /** Why not. An unreachable or slow node gets the change later. */
     public enum Unconfirmed {
         TIMEOUT,
-        UNREACHABLE,
-        OLDER_VERSION
+        UNREACHABLE
     }
 
     public static DeliveryReport of(Delivery delivery) {
@@ -49,9 +48,8 @@ public record DeliveryReport(
         delivery.nodes().forEach((node, confirmation) -> {
             switch (confirmation) {
                 case CONFIRMED -> confirmed.add(node);
-                case PENDING -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.TIMEOUT));
+                case PENDING, UNSUPPORTED -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.TIMEOUT));
                 case UNREACHABLE -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.UNREACHABLE));
-                case UNSUPPORTED -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.OLDER_VERSION));
             }
         });
         List<UnstoredNode> notStored = delivery.peerStoreProblems().entrySet().stream()

@@ -33,8 +33,7 @@ public record ListenerReport(
         @JsonPropertyDescription("Requests that did not end with a backend response")
         long failures,
 
-        @JsonPropertyDescription(
-                "Requests and connections that failed, were abandoned or were shed; missing in older releases")
+        @JsonPropertyDescription("Requests and connections that failed, were abandoned or were shed")
         Long unserved,
 
         @JsonPropertyDescription("Missing if there was no response in the last minute")
@@ -43,7 +42,7 @@ public record ListenerReport(
         @JsonPropertyDescription("Why the QUIC library cannot be loaded; missing if it can, or if http3 is off")
         String http3Problem,
 
-        @JsonPropertyDescription("What clients got in the last 10 s; missing in older releases")
+        @JsonPropertyDescription("What clients got in the last 10 s")
         OutcomeReport recent) {
 
     /** The text of the problem of a paused listener, which is also its ID. */

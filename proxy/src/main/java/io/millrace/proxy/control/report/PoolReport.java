@@ -26,8 +26,7 @@ public record PoolReport(
         @JsonPropertyDescription("Requests and connections that no endpoint could serve")
         long unavailable,
 
-        @JsonPropertyDescription(
-                "Requests and connections that failed, were abandoned or were shed; missing in older releases")
+        @JsonPropertyDescription("Requests and connections that failed, were abandoned or were shed")
         Long unserved,
 
         @JsonPropertyDescription("Failed connects after which another endpoint was tried")
@@ -43,7 +42,7 @@ public record PoolReport(
                         + " so it is missing without traffic since another report of the last minute")
         Double failedPercent,
 
-        @JsonPropertyDescription("What clients got in the last 10 s; missing in older releases")
+        @JsonPropertyDescription("What clients got in the last 10 s")
         OutcomeReport recent) {
 
     /** Those of all zones. */

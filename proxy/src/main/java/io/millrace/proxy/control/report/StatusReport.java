@@ -43,16 +43,16 @@ public record StatusReport(
         @JsonPropertyDescription("Missing before the first reload")
         ReloadReport lastReload,
 
-        @JsonPropertyDescription("The active configuration beside the file; missing in older releases")
+        @JsonPropertyDescription("The active configuration beside the file")
         ReloadStatus reload,
 
-        @JsonPropertyDescription("Missing in older releases")
+        @JsonPropertyDescription("The progress of the JIT warm-up")
         WarmUpReport warmUp,
 
-        @JsonPropertyDescription("What an operator has to know now; missing in older releases")
+        @JsonPropertyDescription("What an operator has to know now")
         ProblemList problems,
 
-        @JsonPropertyDescription("What clients get, and the problems by cause; missing in older releases")
+        @JsonPropertyDescription("What clients get, and the problems by cause")
         Summary summary) {
 
     /** This report with the problems that follow from its other members, and those that the node has watched arise. */

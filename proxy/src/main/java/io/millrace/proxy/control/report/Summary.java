@@ -34,7 +34,7 @@ public record Summary(
             @JsonPropertyDescription("The number of further consequences")
             int omitted) {}
 
-    /** A pure function, so that a client can apply it to the status of an older node. */
+    /** A pure function. */
     static Summary of(StatusReport status, List<ProblemReport> problems) {
         CauseRows causes = new CauseRows(status.pools(), problems);
         List<CauseRow> rows = causes.rows();

@@ -3,7 +3,6 @@ package io.millrace.proxy.control.store;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.fasterxml.jackson.core.JacksonException;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.net.loop.WallClock;
 import java.io.EOFException;
@@ -142,7 +141,7 @@ public final class StoredFiles {
             T value = parser.parse(withinLimit(content));
             rejected.remove(file);
             return value;
-        } catch (JacksonException | GeneralSecurityException | RuntimeException mayQuoteTheContent) {
+        } catch (GeneralSecurityException | RuntimeException mayQuoteTheContent) {
             reject(file, "damaged: not the expected content");
         } catch (IOException e) {
             reject(file, describe(e));

@@ -2,10 +2,6 @@ package io.millrace.proxy.control.store;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.config.value.JsonMappers;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -14,6 +10,10 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A format: one record as a JSON object with a {@code version}. The names of the record's components are part of
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record VersionedJson<T extends Record>(int version, Class<T> type) {
 
     private static final ObjectMapper MAPPER = JsonMappers.builder()
-            .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
+            .changeDefaultNullHandling(unused -> JsonSetter.Value.forContentNulls(Nulls.FAIL))
             .build();
 
     public byte[] write(T content) {
@@ -36,7 +36,7 @@ public record VersionedJson<T extends Record>(int version, Class<T> type) {
     public T read(byte[] bytes) throws IOException {
         try {
             JsonNode all = MAPPER.readTree(bytes);
-            int found = all.path("version").asInt();
+            int found = all.path("version").asInt(0);
             if (found != version) {
                 throw new IOException("of format version " + found + " (expected: " + version + ")");
             }

@@ -163,7 +163,7 @@ final class CertificateManager {
                     .toList()
                     .forEach(each -> poll(each, nowMillis));
         }
-        if (claim == null && able && requests.mayStart(mayOverlap(all.values()), nowMillis)) {
+        if (claim == null && able && requests.mayStart(mayOverlap(), nowMillis)) {
             beginNext(new OrderQueue(host.nodeName(), sameCa, ableSinceMillis), nowMillis);
         } else if (claim != null && (sameCa.isEmpty() || Math.abs(nowMillis - claimedMillis) >= SPREAD_MILLIS)) {
             order(claim, able && !awaitsPeer(claim.name(), nowMillis), nowMillis);
@@ -173,9 +173,9 @@ final class CertificateManager {
         publish(able, own, sameCa.values());
     }
 
-    /** Orders that overlap need a registered account, and peers that answer several challenges. */
-    private boolean mayOverlap(Collection<PeerReport> reports) {
-        return table.account().url() != null && reports.stream().allMatch(report -> report.orders() != null);
+    /** Orders that overlap need a registered account. */
+    private boolean mayOverlap() {
+        return table.account().url() != null;
     }
 
     private boolean mayOrderAll(long nowMillis) {
@@ -388,15 +388,11 @@ final class CertificateManager {
             ordering.add(claim.name());
         }
         ordering.addAll(requests.names(CaRequests.Kind.POLL));
-        String first = ordering.isEmpty() ? null : ordering.get(0);
-        Presented ofFirst = first == null ? null : own.get(first);
         peers.publish(new PeerReport(
                 directory,
                 table.account(),
                 able,
                 table.renewals(),
-                first,
-                ofFirst == null ? null : ofFirst.challenge(),
                 answered.stream().map(Challenge::token).collect(Collectors.toSet()),
                 Set.copyOf(table.needed().values()),
                 table.give(sameCa.stream()

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All that a node tells its peers about ACME. Each report replaces the one before, so nothing needs an acknowledgement
@@ -24,12 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directory nodes share accounts and certificates only if they use the same CA
  * @param able whether the node may order
- * @param ordering one name that it is ordering, for 0.3.0
- * @param challenge what all nodes must answer for that order
  * @param answering the tokens of the challenges that it answers
  * @param needs the fingerprints of the certificates that it lacks
  * @param gives certificates that a peer needs, by fingerprint
- * @param orders all its orders; null from 0.3.0, which answers only one challenge of each peer
+ * @param orders the names that it is ordering, and what all nodes must answer for them
  */
 @NullMarked
 record PeerReport(
@@ -37,23 +34,21 @@ record PeerReport(
         AccountKey account,
         boolean able,
         List<Renewal> renewals,
-        @Nullable String ordering,
-        @Nullable Challenge challenge,
         Set<String> answering,
         Set<String> needs,
         Map<String, Credential> gives,
-        @Nullable Orders orders) {
+        Orders orders) {
 
     record Orders(Set<String> names, Set<Challenge> challenges) {}
 
     private static final VersionedJson<PeerReport> FORMAT = new VersionedJson<>(1, PeerReport.class);
 
     boolean ordersName(String name) {
-        return orders == null ? name.equals(ordering) : orders.names().contains(name);
+        return orders.names().contains(name);
     }
 
     Stream<Challenge> challenges() {
-        return orders == null ? Stream.ofNullable(challenge) : orders.challenges().stream();
+        return orders.challenges().stream();
     }
 
     /** Compressed JSON. If that is too long for a report, it goes without the texts of errors. */
@@ -66,8 +61,6 @@ record PeerReport(
                         account,
                         able,
                         renewals.stream().map(Renewal::withoutError).toList(),
-                        ordering,
-                        challenge,
                         answering,
                         needs,
                         gives,

@@ -94,7 +94,7 @@ record Renewal(
         return changed(node, schedule, backoff.failed(failure, nowMillis, longestWaitMillis()));
     }
 
-    /** Keeps the other nodes, also those of 0.3.0, from ordering until the next poll is overdue. */
+    /** Keeps the other nodes from ordering until the next poll is overdue. */
     Renewal awaiting(PendingOrder order, @Nullable String reason, String node) {
         return changed(
                 node,

@@ -32,7 +32,7 @@ final class CacheTransfer {
     static final byte END = 'E';
 
     /**
-     * It also names the rules by which the response was stored. A head of version 1, from 0.3.0, ends before this number.
+     * It also names the rules by which the response was stored.
      * Versions 2 and 3, from 0.4.0 and 0.5.0, have the layout of 4, and those releases read a higher version as their own.
      */
     private static final byte HEAD_VERSION = 4;
@@ -81,10 +81,8 @@ final class CacheTransfer {
         Variant variant = readVariant(in);
         long receivedNanos = in.readLong();
         long bodyBytes = in.readLong();
-        int version = in.read();
-        Timing timing = version >= 2
-                ? new Timing(receivedNanos, in.readLong(), in.readLong())
-                : Timing.of(receivedNanos, receivedNanos);
+        int version = in.readUnsignedByte();
+        Timing timing = new Timing(receivedNanos, in.readLong(), in.readLong());
         return version >= HEAD_VERSION || isSafeFromOlderVersion(version, headers, freshness)
                 ? new EntryHead(url, status, headers, freshness, variant, timing, bodyBytes)
                 : null;
@@ -92,22 +90,13 @@ final class CacheTransfer {
 
     /**
      * Older versions stored any user's response that had a lifetime, and its Vary need not name that user's credential.
-     * Without a lifetime, only version 3 is known to have stored for anonymous requests alone. Version 1 also overlooks
-     * some headers that restrict a response.
+     * Without a lifetime, only version 3 is known to have stored for anonymous requests alone.
      */
     private static boolean isSafeFromOlderVersion(int version, HeaderLines headers, Freshness sent) {
         if (sent.lifetime() <= 0) {
             return version == 3;
         }
-        return Freshness.addressesSharedCaches(headers) && (version >= 2 || agreesWithHeaders(headers, sent));
-    }
-
-    private static boolean agreesWithHeaders(HeaderLines headers, Freshness sent) {
-        Freshness own = Freshness.of(headers, WallClock.source().instant(), 0);
-        return own.shareable()
-                && own.lifetime() == sent.lifetime()
-                && own.whileRevalidate() == sent.whileRevalidate()
-                && own.ifError() == sent.ifError();
+        return Freshness.addressesSharedCaches(headers);
     }
 
     private static void writeFreshness(DataOutputStream out, Freshness freshness) throws IOException {

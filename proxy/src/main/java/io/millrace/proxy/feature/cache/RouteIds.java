@@ -53,9 +53,9 @@ final class RouteIds {
                 .map(PolicyConfig::requestEdits)
                 .filter(text -> !text.isEmpty())
                 .toList();
-        String bypass = cache.bypass().isEmpty() ? "" : "\n" + cache.bypass();
-        // Unused components that 0.3.0 lacks are left out, so that its entries keep their IDs in an upgrade.
-        String match = route.match().toString().replace(", raw=[], file=null", "");
+        String bypass = cache.bypass().isEmpty() ? "" : "\n" + MatchText.of(cache.bypass());
+        // Stored IDs have these two conditions only where the match uses one.
+        String match = MatchText.of(route.match()).replace(", raw=[], file=null", "");
         byte[] text = (listener + "\n" + match + "\n" + edits + bypass).getBytes(UTF_8);
         return Sha256.hex(text).substring(0, 32);
     }

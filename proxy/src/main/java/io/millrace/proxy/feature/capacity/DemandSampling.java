@@ -83,9 +83,6 @@ final class DemandSampling {
                 WallClock.source().millis(),
                 nowNanos));
         Map<String, ByteBuffer> peerShares = LEARNED_TOPIC.current(reports);
-        // The load of an older release is in the demand, but its share of an endpoint would be missing.
-        boolean complete =
-                peerShares.keySet().containsAll(DEMAND_TOPIC.current(reports).keySet());
         long nowMillis = WallClock.source().millis();
         if (resetMillis != tracker.resetMillis()) {
             // A limit that is still enforced would report its old figure again.
@@ -94,11 +91,7 @@ final class DemandSampling {
                 pool.endpoints().forEach(each -> each.learnedLimit().forgetSaturation());
             }
         }
-        learned.update(
-                complete ? saturated(running, nowMillis, nowNanos) : List.of(),
-                peerShares.values(),
-                tracker.resetMillis(),
-                nowMillis);
+        learned.update(saturated(running, nowMillis, nowNanos), peerShares.values(), tracker.resetMillis(), nowMillis);
         if (inCluster) {
             LEARNED_TOPIC.publish(reports, learned.message(config.node().name(), NodeReports.MAX_BYTES));
             DEMAND_TOPIC.publish(reports, tracker.message(NodeReports.MAX_BYTES));

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.capacity;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.control.admin.Json;
 import io.millrace.proxy.feature.capacity.Prediction.Shortfall;
 import java.util.HashMap;
@@ -11,6 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Warns of what an override overloads or leaves with nothing. Create it before the override is made. */
 @NullMarked

@@ -24,11 +24,6 @@ public record Situation(
         Demand demand,
         LinkHeadroom links,
         Map<String, Double> learned) {
-    /** A situation without links or learned capacities. */
-    public Situation(List<PoolState> pools, @Nullable AnswerTable dns, CapacityConfig capacity, Demand demand) {
-        this(pools, dns, capacity, demand, LinkHeadroom.NONE, Map.of());
-    }
-
     /**
      * A pool with its health and overrides. All three list the same endpoints in the same order.
      *

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -14,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** Follows a service with blocking queries to Consul's health API. */
 @NullMarked
@@ -100,13 +100,14 @@ final class ConsulSource implements EndpointSource {
         JsonResponse.require(service.isObject());
         InetSocketAddress address = Instance.address(
                 firstText(service.path("Address"), node.path("Address")),
-                Objects.requireNonNullElse(config.port(), service.path("Port").asInt()));
+                Objects.requireNonNullElse(config.port(), service.path("Port").asInt(0)));
         boolean maintenance = false;
         boolean critical = false;
         boolean warning = false;
         for (JsonNode check : entry.path("Checks")) {
-            String status = check.path("Status").asText();
-            boolean isMaintenance = check.path("CheckID").asText().matches("_node_maintenance|_service_maintenance:.*");
+            String status = check.path("Status").asString("");
+            boolean isMaintenance =
+                    check.path("CheckID").asString("").matches("_node_maintenance|_service_maintenance:.*");
             maintenance |= isMaintenance;
             critical |= !isMaintenance && status.equals("critical");
             warning |= status.equals("warning");
@@ -125,7 +126,7 @@ final class ConsulSource implements EndpointSource {
 
     private static String firstText(JsonNode... values) {
         return Stream.of(values)
-                .map(value -> value.asText(""))
+                .map(value -> value.asString(""))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .orElse("");

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.name.NamePolicy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What a pool needs of one Kubernetes EndpointSlice.
@@ -34,13 +34,13 @@ record EndpointSlice(
     }
 
     private static EndpointSlice of(JsonNode slice, @Nullable String wantedPort, int port) {
-        String type = slice.path("addressType").asText();
+        String type = slice.path("addressType").asString("");
         if (port == 0 && !slice.path("endpoints").isEmpty()) {
             List<String> ports = slice.path("ports")
                     .valueStream()
-                    .map(each -> each.path("name").asText("").isEmpty()
-                            ? each.path("port").asText()
-                            : each.path("name").asText())
+                    .map(each -> each.path("name").asString("").isEmpty()
+                            ? each.path("port").asString("")
+                            : each.path("name").asString(""))
                     .toList();
             return new EndpointSlice(
                     type,
@@ -53,10 +53,10 @@ record EndpointSlice(
         for (JsonNode endpoint : slice.path("endpoints")) {
             // The further addresses of an endpoint are the same pod.
             InetSocketAddress address =
-                    Instance.address(endpoint.path("addresses").path(0).asText(), port);
+                    Instance.address(endpoint.path("addresses").path(0).asString(""), port);
             Instance.State state = state(endpoint.path("conditions"));
             if (address != null) {
-                instances.add(Instance.of(address, 1, endpoint.path("zone").asText(""), state));
+                instances.add(Instance.of(address, 1, endpoint.path("zone").asString(""), state));
             }
         }
         return new EndpointSlice(type, instances, null);
@@ -65,7 +65,7 @@ record EndpointSlice(
     /** 0 if there is none. A name may stand for another number in each slice. */
     private static int port(JsonNode ports, @Nullable String wanted) {
         if (wanted == null) {
-            return ports.size() == 1 ? ports.path(0).path("port").asInt() : 0;
+            return ports.size() == 1 ? ports.path(0).path("port").asInt(0) : 0;
         }
         if (wanted.matches("[0-9]+")) {
             return Integer.parseInt(wanted);
@@ -75,8 +75,8 @@ record EndpointSlice(
 
     private static int namedPort(JsonNode ports, String wanted) {
         return ports.valueStream()
-                .filter(each -> each.path("name").asText().equals(wanted))
-                .mapToInt(each -> each.path("port").asInt())
+                .filter(each -> each.path("name").asString("").equals(wanted))
+                .mapToInt(each -> each.path("port").asInt(0))
                 .findFirst()
                 .orElse(0);
     }

@@ -1,13 +1,14 @@
 package io.millrace.proxy.feature.discovery;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.http.OutgoingResponse;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.JsonNode;
 
 /** Reads a JSON response one object at a time, so that a large one is never held whole. Threading: one thread. */
 @NullMarked
@@ -27,7 +28,7 @@ final class JsonResponse implements AutoCloseable {
     /** The message of a Kubernetes Status, else the text itself. */
     static String messageOf(String text) {
         try {
-            return RegistryJson.MAPPER.readTree(text).path("message").asText(text);
+            return RegistryJson.MAPPER.readTree(text).path("message").asString(text);
         } catch (JacksonException notJson) {
             // The start of a proxy's error page is only markup.
             return text.strip().startsWith("<") ? "" : text;
@@ -56,7 +57,7 @@ final class JsonResponse implements AutoCloseable {
         require(advance() == JsonToken.START_OBJECT);
         JsonNode metadata = RegistryJson.MAPPER.missingNode();
         boolean hasItems = false;
-        while (advance() == JsonToken.FIELD_NAME) {
+        while (advance() == JsonToken.PROPERTY_NAME) {
             String name = parser().currentName();
             JsonToken first = advance();
             hasItems |= name.equals("items");
@@ -80,7 +81,7 @@ final class JsonResponse implements AutoCloseable {
     }
 
     /** Created late, because it reads the first bytes, which a quiet watch does not send. */
-    private JsonParser parser() throws IOException {
+    private JsonParser parser() {
         if (parser == null) {
             parser = RegistryJson.MAPPER.createParser(body);
         }
@@ -92,7 +93,7 @@ final class JsonResponse implements AutoCloseable {
         try {
             return parser().nextToken();
         } catch (JacksonException e) {
-            throw malformed();
+            throw failure(e);
         }
     }
 
@@ -100,7 +101,7 @@ final class JsonResponse implements AutoCloseable {
         try {
             return RegistryJson.MAPPER.readTree(parser());
         } catch (JacksonException e) {
-            throw malformed();
+            throw failure(e);
         }
     }
 
@@ -108,6 +109,11 @@ final class JsonResponse implements AutoCloseable {
         if (!expected) {
             throw malformed();
         }
+    }
+
+    /** A failure of the connection keeps its type, which tells a timeout from a reset. */
+    private static IOException failure(JacksonException thrown) {
+        return thrown instanceof JacksonIOException connection ? connection.getCause() : malformed();
     }
 
     private static IOException malformed() {

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Lists the EndpointSlices of a Service, and then watches them. Every list replaces all that was known. */
 @NullMarked
@@ -80,7 +80,7 @@ final class KubernetesSource implements EndpointSource, KubernetesWatch.Sink {
     }
 
     private static String name(JsonNode object) throws IOException {
-        String name = object.at("/metadata/name").asText("");
+        String name = object.at("/metadata/name").asString("");
         JsonResponse.require(!name.isEmpty() && name.length() <= 253);
         return name;
     }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -9,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Lists Kubernetes objects, and then watches them. Threading: one thread; any may close it. */
 @NullMarked
@@ -128,17 +128,17 @@ public final class KubernetesWatch implements AutoCloseable {
         sink.beginList();
         long deadlineNanos = NanoClock.now() + listTimeout.toNanos();
         JsonNode page = readPage(limit, listTimeout, sink::put);
-        while (!page.path("continue").asText("").isEmpty()) {
+        while (!page.path("continue").asString("").isEmpty()) {
             long leftNanos = deadlineNanos - NanoClock.now();
             if (leftNanos <= 0) {
                 throw new IOException("timed out");
             }
             String query = limit + "&continue="
-                    + RegistryClients.encode(page.path("continue").asText());
+                    + RegistryClients.encode(page.path("continue").asString(""));
             page = readPage(query, Duration.ofNanos(leftNanos), sink::put);
         }
         sink.endList();
-        version = page.path("resourceVersion").asText();
+        version = page.path("resourceVersion").asString("");
     }
 
     /** Returns the metadata of the page. */
@@ -147,7 +147,7 @@ public final class KubernetesWatch implements AutoCloseable {
         try (JsonResponse response = request(query, timeout)) {
             JsonNode metadata = response.readList(reader);
             // Reading to the end keeps the connection.
-            JsonResponse.require(!metadata.path("resourceVersion").asText("").isEmpty() && response.next() == null);
+            JsonResponse.require(!metadata.path("resourceVersion").asString("").isEmpty() && response.next() == null);
             return metadata;
         }
     }
@@ -159,7 +159,7 @@ public final class KubernetesWatch implements AutoCloseable {
     private boolean catchUp() throws IOException, InterruptedException {
         long current = number(readPage("limit=1", listTimeout, item -> {})
                 .path("resourceVersion")
-                .asText());
+                .asString(""));
         // A server that was restored from a backup accepts a version that it has not reached, and then stays silent.
         if (number(version) < 0 || current < number(version)) {
             return false;
@@ -194,7 +194,7 @@ public final class KubernetesWatch implements AutoCloseable {
             if (event == null) {
                 endWatch();
             } else {
-                apply(event.path("type").asText(), event.path("object"));
+                apply(event.path("type").asString(""), event.path("object"));
             }
             return true;
         } catch (RegistryClients.StatusException e) {
@@ -212,10 +212,10 @@ public final class KubernetesWatch implements AutoCloseable {
             case "BOOKMARK" -> {}
             case "ERROR" ->
                 throw new RegistryClients.StatusException(
-                        object.path("code").asInt(), object.path("message").asText());
+                        object.path("code").asInt(0), object.path("message").asString(""));
             default -> JsonResponse.require(false);
         }
-        version = object.at("/metadata/resourceVersion").asText(version);
+        version = object.at("/metadata/resourceVersion").asString(version);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.healthcheck.http.OutgoingRequest;
 import io.millrace.healthcheck.http.OutgoingResponse;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Sends the requests of all sources, with their current token and CA files. Threading: any thread. */
 @NullMarked

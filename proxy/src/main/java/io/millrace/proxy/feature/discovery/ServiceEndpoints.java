@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.name.NamePolicy;
 import io.millrace.healthcheck.tier.LastResort;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /** Fills a pool with the endpoints of a Kubernetes Service, without any memory of earlier ones. Pure. */
 @NullMarked

@@ -55,8 +55,7 @@ final class DrillLines {
     }
 
     static List<Line> delivery(DrillChange response) {
-        return DeliveryLines.of(
-                response.delivery(), "it runs an older version without drills, and keeps its traffic as it is");
+        return DeliveryLines.of(response.delivery());
     }
 
     static Line progress(DrillStatus drill) {

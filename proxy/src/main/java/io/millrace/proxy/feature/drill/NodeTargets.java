@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The cluster at one instant, and the rules for failing its nodes.
  *
  * @param reachable every known node including this one, with whether it can be reached; empty without a cluster
- * @param reports of the reachable nodes that can run a drill of nodes, including this one
+ * @param reports of the reachable nodes, including this one
  * @param tracked the pools of {@code ha.track}; null for its default
  */
 @NullMarked
@@ -57,10 +57,6 @@ public record NodeTargets(
         reachable.forEach((name, reached) -> {
             if (!reached && targets.contains(name)) {
                 refusals.add("node " + name + " is unreachable, so it would not learn of the drill");
-            } else if (reached && !targets.isEmpty() && !reports.containsKey(name)) {
-                // Even if it is no target: it would ignore the whole plan, and could start a second drill.
-                refusals.add("node " + name + " is too old for a drill that fails a node (expected: this release on"
-                        + " all nodes)");
             } else if (targets.contains(name) && survivors(name, targets).isEmpty()) {
                 refusals.add("no ready node would be left to take over from node " + name
                         + " (expected: a ready node outside the plan with the same virtual addresses"

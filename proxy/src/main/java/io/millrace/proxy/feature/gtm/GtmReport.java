@@ -38,14 +38,14 @@ public record GtmReport(
             String summary,
             String detail,
 
-            @JsonPropertyDescription("The unavailable address pools behind it, at most 100; missing in older releases")
+            @JsonPropertyDescription("The unavailable address pools behind it, at most 100")
             List<String> addressPools) {
 
         private ProblemReport report() {
             ProblemReport report =
                     ProblemReport.of(summary, critical ? Severity.CRITICAL : Severity.WARNING, summary + ": " + detail);
             Stream<Topic> lost = addressPools.stream().map(Topic.Kind.ADDRESS_POOL_LOST::of);
-            // Only the text tells the problem of an address pool from that of a policy, also in older releases.
+            // Only the text tells the problem of an address pool from that of a policy.
             if (!summary.endsWith(" unavailable")) {
                 return report.following(lost.toList());
             }

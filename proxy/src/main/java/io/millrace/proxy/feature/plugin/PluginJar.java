@@ -7,6 +7,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLConnection;
 import java.net.URLDecoder;
@@ -45,7 +46,7 @@ final class PluginJar {
         this.path = path;
         this.stamp = FileStamp.of(path);
         this.content = openCopy(path);
-        URL root = new URL("millrace-plugin", "", -1, "/", new Entries());
+        URL root = URL.of(URI.create("millrace-plugin:/"), new Entries());
         this.loader = new PluginClassLoader(String.valueOf(path.getFileName()), root);
     }
 

@@ -104,7 +104,7 @@ final class TapCommand extends Ctl.Subcommand implements Callable<Integer> {
                 limit);
         PrintWriter out = spec.commandLine().getOut();
         long shown = 0;
-        try (EventStream events = ctl().client().stream(TapFeature.PATH, request, "ctl tap")) {
+        try (EventStream events = ctl().client().stream(TapFeature.PATH, request)) {
             for (String text = events.nextOrNull(); text != null; text = events.nextOrNull()) {
                 TapEvent event = new AdminClient.Answer(200, text).as(TapEvent.class);
                 if (event.request() != null) {

@@ -188,7 +188,7 @@ final class TapFilter {
                 .properties()
                 .forEach(member ->
                         filters.add(member.getKey().replaceAll("[A-Z]", " $0").toLowerCase(Locale.ROOT) + " "
-                                + member.getValue().asText()));
+                                + member.getValue().asString("")));
         return Harmless.line(
                 filters + (headers ? ", with headers" : "") + "; for " + duration() + ", at most " + limit);
     }

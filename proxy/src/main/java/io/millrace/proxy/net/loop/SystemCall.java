@@ -1,20 +1,20 @@
 package io.millrace.proxy.net.loop;
 
-import io.millrace.healthcheck.thread.ThreadScope;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.millrace.healthcheck.thread.OnDemandThread;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
-import java.lang.reflect.Array;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The system calls of Linux that neither Java's own classes nor Netty's have.
  *
- * <p>Threading: any. Limits: x86-64 and AArch64. {@link JnaSyscall} makes them where Java has no {@code java.lang.foreign}, or no leave for it
- * ({@code --enable-native-access}); where that cannot be loaded either, there are none, so nothing but speed and pings over a link may depend on them.
+ * <p>Threading: any. Limits: x86-64 and AArch64, in a JVM that allows native access. Elsewhere there are no such calls.
  *
- * <p>Why: by number, through syscall(2), since the C library of Debian 12 has no functions for some. The package is asked for by name, since Java 17
- * lacks it; a native library of our own would have to be built for each processor.
+ * <p>Why by number, through syscall(2): the C library of Debian 12 has no functions for some.
  */
 public enum SystemCall {
     FCNTL(72, 25),
@@ -45,22 +45,17 @@ public enum SystemCall {
      * <p>Why: Java needs 0.1 to 0.5 s of processor time to prepare them, so a thread of its own does that, when this is first asked.
      */
     public static boolean tryPrepare() {
-        // JNA keeps a thread and a file descriptor for the life of the JVM.
-        return !ThreadScope.current().embedded() && prepare();
-    }
-
-    private static boolean prepare() {
         if (!SOUGHT.get() && SOUGHT.compareAndSet(false, true)) {
-            Thread seeker = new Thread(SystemCall::seek, "millrace-system-calls");
-            seeker.setDaemon(true);
-            seeker.start();
+            OnDemandThread.daemons("millrace-system-calls")
+                    .newThread(SystemCall::seek)
+                    .start();
         }
         return SYSCALL.getNow(null) != null;
     }
 
     /** Waits until it is known whether calls can be made, and returns that. Threading: no event loop. */
     public static boolean awaitReady() {
-        return prepare() || SYSCALL.join() != null;
+        return tryPrepare() || SYSCALL.join() != null;
     }
 
     /** Makes the call, once they are prepared; what it does not take is 0. Returns what the kernel does, and -1 for each of its errors. */
@@ -72,7 +67,7 @@ public enum SystemCall {
         }
     }
 
-    long number() {
+    private long number() {
         return X86 ? x86Number : armNumber;
     }
 
@@ -85,43 +80,16 @@ public enum SystemCall {
         }
     }
 
+    @SuppressWarnings("restricted")
     private static MethodHandle findOrNull() {
+        Linker linker = Linker.nativeLinker();
         try {
-            boolean allowed =
-                    (boolean) Module.class.getMethod("isNativeAccessEnabled").invoke(SystemCall.class.getModule());
-            return allowed ? find() : JnaSyscall.findOrNull();
-        } catch (ReflectiveOperationException olderJava) {
-            return JnaSyscall.findOrNull();
+            return linker.downcallHandle(
+                    linker.defaultLookup().findOrThrow("syscall"),
+                    FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+                    Linker.Option.firstVariadicArg(1));
+        } catch (IllegalCallerException denied) {
+            return null;
         }
-    }
-
-    private static MethodHandle find() throws ReflectiveOperationException {
-        Class<?> linkers = foreign("Linker");
-        Class<?> functions = foreign("FunctionDescriptor");
-        Object linker = linkers.getMethod("nativeLinker").invoke(null);
-        Object libraries = linkers.getMethod("defaultLookup").invoke(linker);
-        Optional<?> address = (Optional<?>)
-                foreign("SymbolLookup").getMethod("find", String.class).invoke(libraries, "syscall");
-        Object number = foreign("ValueLayout").getField("JAVA_LONG").get(null);
-        Object numbers = arrayOf(foreign("MemoryLayout"), number, number, number, number, number);
-        Object function = functions
-                .getMethod("of", foreign("MemoryLayout"), numbers.getClass())
-                .invoke(null, number, numbers);
-        Class<?> option = foreign("Linker$Option");
-        Object options =
-                arrayOf(option, option.getMethod("firstVariadicArg", int.class).invoke(null, 1));
-        return (MethodHandle)
-                linkers.getMethod("downcallHandle", foreign("MemorySegment"), functions, options.getClass())
-                        .invoke(linker, address.orElseThrow(), function, options);
-    }
-
-    private static Class<?> foreign(String name) throws ClassNotFoundException {
-        return Class.forName("java.lang.foreign." + name);
-    }
-
-    private static Object arrayOf(Class<?> type, Object... elements) {
-        Object array = Array.newInstance(type, elements.length);
-        System.arraycopy(elements, 0, array, 0, elements.length);
-        return array;
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.net.socket;
 
-import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.net.loop.SystemCall;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.FileDescriptor;
@@ -48,8 +47,7 @@ final class SocketDiag {
      * the kernel returns a socket that listens on its address. An IPv4 address also finds a dual-stack socket.
      */
     static SocketOwner.@Nullable Entry find(InetSocketAddress local, InetSocketAddress remote) {
-        // JNA would leave a thread in the program that embeds the node.
-        long number = !ThreadScope.current().embedded() && Epoll.isAvailable() && SystemCall.awaitReady()
+        long number = Epoll.isAvailable() && SystemCall.awaitReady()
                 ? SystemCall.SOCKET.make(AF_NETLINK, RAW_NONBLOCKING_CLOEXEC, NETLINK_SOCK_DIAG, 0)
                 : -1;
         try {

@@ -1,11 +1,14 @@
 package io.millrace.proxy.net.socket;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.AbstractNioChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,7 @@ public final class SocketOwner {
         private static final int ESTABLISHED = 1;
         private static final int FIN_WAIT_1 = 4;
         private static final int FIN_WAIT_2 = 5;
+        private static final int CLOSE = 7;
         private static final int LISTEN = 10;
 
         /** A socket that its process has closed has no inode, and may show user 0 whoever opened it. */
@@ -33,14 +37,10 @@ public final class SocketOwner {
 
     private SocketOwner() {}
 
-    /**
-     * The ID of the user who opened the peer's socket. Empty if that is closed, or is on another machine or behind NAT.
-     *
-     * @param accepted in non-blocking mode
-     */
-    public static OptionalLong ofPeer(SocketChannel accepted) throws IOException {
-        InetSocketAddress client = (InetSocketAddress) accepted.getRemoteAddress();
-        InetSocketAddress server = (InetSocketAddress) accepted.getLocalAddress();
+    /** The ID of the user who opened the peer's socket. Empty if that is closed, or is on another machine or behind NAT. */
+    public static OptionalLong ofPeer(Channel accepted) throws IOException {
+        InetSocketAddress client = (InetSocketAddress) accepted.remoteAddress();
+        InetSocketAddress server = (InetSocketAddress) accepted.localAddress();
         OptionalLong owner = isReset(accepted) ? OptionalLong.empty() : ofConnection(client, server);
         // After a reset, the addresses may already be those of another user's connection.
         return isReset(accepted) ? OptionalLong.empty() : owner;
@@ -64,10 +64,19 @@ public final class SocketOwner {
         return entry != null ? entry : ProcNetTcp.find(local, remote);
     }
 
-    /** A connected channel is selected for OP_CONNECT only after an error or a hang-up. This reads nothing. */
-    private static boolean isReset(SocketChannel connected) throws IOException {
+    /** This reads nothing. */
+    private static boolean isReset(Channel connected) throws IOException {
+        if (connected instanceof EpollSocketChannel epoll) {
+            try {
+                // In this order, because another socket may have the number of a closed file descriptor.
+                return epoll.tcpInfo().state() == Entry.CLOSE || !epoll.isOpen();
+            } catch (ChannelException closed) {
+                return true;
+            }
+        }
+        // A connected channel is selected for OP_CONNECT only after an error or a hang-up.
         try (Selector selector = Selector.open()) {
-            connected.register(selector, SelectionKey.OP_CONNECT);
+            ((AbstractNioChannel) connected).unsafe().ch().register(selector, SelectionKey.OP_CONNECT);
             return selector.selectNow() > 0;
         }
     }

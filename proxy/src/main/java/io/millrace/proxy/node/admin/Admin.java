@@ -16,13 +16,11 @@ import io.millrace.proxy.control.admin.Unsent;
 import io.millrace.proxy.control.admin.Work;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.SideLoop;
-import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.socket.FreeBind;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.InheritedSockets;
-import io.millrace.proxy.net.transfer.NioDescriptors;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.node.Node;
@@ -30,10 +28,9 @@ import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.reload.Reloads;
 import io.millrace.proxy.node.reload.RollbackUpgrade;
 import io.millrace.proxy.traffic.log.ProcessLog;
+import io.netty.channel.socket.ServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -57,8 +54,6 @@ public final class Admin implements AutoCloseable, UpgradePart {
     public static final String THREAD_PREFIX = "millrace-admin";
 
     private static final Logger LOG = LoggerFactory.getLogger(Admin.class);
-    private static final int BACKLOG = 128;
-
     private final Inheritance inheritance;
     private final ScheduledExecutorService guardThread = OnDemandThread.named("millrace-guard");
 
@@ -132,20 +127,21 @@ public final class Admin implements AutoCloseable, UpgradePart {
 
     private static ServerSocketChannel socketOrNull(InetSocketAddress address, Door before, InheritedSockets inherited)
             throws ConfigChangeException {
-        InetSocketAddress offeredAt = inherited.bound(key(address));
         try {
-            if (offeredAt != null) {
-                return NioDescriptors.adopt(inherited.take(key(address)).get(0).get(0), offeredAt);
+            if (inherited.bound(key(address)) != null) {
+                return AdminSockets.adopt(inherited.take(key(address)).get(0).get(0));
             }
             if (inherited.covers(false, address)) {
                 FreeBind.checkLocal(address.getAddress(), false);
                 return null;
             }
-            boolean ours = before != null && before.socket() != null && overlap(address, addressOf(before));
+            boolean ours = before != null
+                    && before.socket() != null
+                    && overlap(address, before.socket().localAddress());
             if (!ours && !inherited.overlaps(false, address)) {
                 Sockets.requireUnused(address);
             }
-            return bind(address);
+            return AdminSockets.bind(address);
         } catch (IOException taken) {
             throw new ConfigChangeException(cannotBind(address, taken));
         }
@@ -159,38 +155,9 @@ public final class Admin implements AutoCloseable, UpgradePart {
         return "admin: cannot bind " + IpLiteral.textWithPort(address) + ": " + cause.getMessage();
     }
 
-    /** Beside the socket in force, which may overlap with it, as 0.0.0.0 does with 127.0.0.1: until all is well, both are there. */
-    private static ServerSocketChannel bind(InetSocketAddress address) throws IOException {
-        ServerSocketChannel socket = null;
-        try {
-            socket = ServerSocketChannel.open();
-            socket.configureBlocking(false);
-            socket.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            socket.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-            return socket.bind(address, BACKLOG);
-        } catch (IOException taken) {
-            closeQuietly(socket);
-            throw taken;
-        }
-    }
-
     private static boolean overlap(InetSocketAddress one, InetSocketAddress other) {
         return one.getPort() == other.getPort()
                 && (one.getAddress().isAnyLocalAddress() || other.getAddress().isAnyLocalAddress());
-    }
-
-    private static InetSocketAddress addressOf(Door door) throws IOException {
-        return (InetSocketAddress) door.socket().getLocalAddress();
-    }
-
-    private static void closeQuietly(ServerSocketChannel socketOrNull) {
-        try {
-            if (socketOrNull != null) {
-                socketOrNull.close();
-            }
-        } catch (IOException ignored) {
-            // It was never used, and its descriptor is gone either way.
-        }
     }
 
     /**
@@ -212,7 +179,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
         node = steered;
         node.tls().watch().afterReread(this::onCertificatesReread);
         service = new Service(node, new ReloadRoutes(node, reloads, guardThread));
-        loop = new SideLoop(THREAD_PREFIX, Transport.NIO);
+        loop = new SideLoop(THREAD_PREFIX, AdminSockets.TRANSPORT);
         Turns turns = new Turns(loop.loop());
         Unsent unsent = new Unsent();
         crew = new Crew(
@@ -237,7 +204,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
         InetSocketAddress address = door.config().bind();
         try {
             if (door.socket() == null) {
-                door = new Door(door.config(), door.tokens(), bind(address));
+                door = new Door(door.config(), door.tokens(), AdminSockets.bind(address));
             }
         } catch (IOException taken) {
             LOG.error("{}", cannotBind(address, taken));
@@ -262,11 +229,9 @@ public final class Admin implements AutoCloseable, UpgradePart {
 
     /** Where it listens; null where there is none. */
     public synchronized InetSocketAddress address() {
-        try {
-            return door == null || door.socket() == null ? null : addressOf(door);
-        } catch (IOException closed) {
-            return null;
-        }
+        return door == null || door.socket() == null || !door.socket().isOpen()
+                ? null
+                : door.socket().localAddress();
     }
 
     /** Puts a configuration in force together with all the rest of it: both or neither. */
@@ -278,7 +243,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
             rest.to(next);
         } catch (Exception refused) {
             if (after != null && !stays) {
-                closeQuietly(after.socket());
+                AdminSockets.closeUnused(after.socket());
             }
             throw refused;
         }
@@ -300,8 +265,9 @@ public final class Admin implements AutoCloseable, UpgradePart {
         RollbackUpgrade.offer(reloads, successor);
         if (server != null && door.socket() != null) {
             server.beginUpgrade();
-            List<Integer> descriptor = List.of(NioDescriptors.of(door.socket()));
-            successor.send(InheritedSockets.offer(key(door.config().bind()), false, addressOf(door), descriptor));
+            List<Integer> descriptor = List.of(AdminSockets.fileDescriptor(door.socket()));
+            successor.send(InheritedSockets.offer(
+                    key(door.config().bind()), false, door.socket().localAddress(), descriptor));
         }
     }
 
@@ -348,7 +314,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
         guardThread.shutdown();
         stopServing();
         if (door != null) {
-            closeQuietly(door.socket());
+            AdminSockets.closeUnused(door.socket());
         }
         if (loop != null) {
             loop.close();

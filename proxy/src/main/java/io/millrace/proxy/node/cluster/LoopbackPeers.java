@@ -1,6 +1,5 @@
 package io.millrace.proxy.node.cluster;
 
-import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.net.socket.SocketOwner;
 import io.millrace.proxy.net.socket.TrustedUsers;
 import io.millrace.sessionsync.engine.PlainPeers;
@@ -19,9 +18,6 @@ import org.slf4j.LoggerFactory;
 final class LoopbackPeers implements PlainPeers {
     private static final Logger LOG = LoggerFactory.getLogger(LoopbackPeers.class);
 
-    /** The threads of JGroups have no scope, and the lookup must know whether the node is embedded. */
-    private final ThreadScope scope = ThreadScope.current();
-
     private final AtomicBoolean logged = new AtomicBoolean();
 
     @Override
@@ -31,9 +27,9 @@ final class LoopbackPeers implements PlainPeers {
         }
         InetSocketAddress peer = (InetSocketAddress) connection.getRemoteSocketAddress();
         // A connection has no owner until it is accepted, so an outgoing one is judged by the listening socket.
-        OptionalLong owner = scope.call(() -> accepted
+        OptionalLong owner = accepted
                 ? SocketOwner.ofConnection(peer, (InetSocketAddress) connection.getLocalSocketAddress())
-                : SocketOwner.ofListener(peer));
+                : SocketOwner.ofListener(peer);
         long uid = owner.orElseThrow(() -> new SocketException(peer + " has no open socket on this machine"));
         boolean trusted = TrustedUsers.ofThisProcess().include(uid);
         if (!trusted && !logged.getAndSet(true)) {

@@ -116,7 +116,7 @@ record Rollout(
         }
         return "no reply from "
                 + Words.list(in(RolloutStep.ASKED).map(RolloutNode::name).toList())
-                + ": a node before 0.3.0 cannot take part; upgrade it, or reload each node with --guard";
+                + " within " + CHECK_PATIENCE.toSeconds() + " s";
     }
 
     /** @param reachable an unreachable node undoes its change by itself, so the report does not wait for it */

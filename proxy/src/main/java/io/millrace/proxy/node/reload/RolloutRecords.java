@@ -19,8 +19,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shared records of the latest {@link Rollout}. The next one reuses their keys, and all expire with the plan. Nodes
- * of older releases store and forward them, and do nothing else.
+ * The shared records of the latest {@link Rollout}. The next one reuses their keys, and all expire with the plan.
  *
  * <pre>
  *   plan                       1 ID WINDOW-MILLIS NODE,NODE SKIPPED,SKIPPED

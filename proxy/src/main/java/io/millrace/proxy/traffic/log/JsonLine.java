@@ -1,18 +1,17 @@
 package io.millrace.proxy.traffic.log;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.millrace.proxy.net.loop.WallClock;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /** One log event in the JSON format. */
 @NullMarked
@@ -45,19 +44,17 @@ public record JsonLine(
     /** The JSON object, followed by a line feed. */
     public String encode() {
         StringWriter line = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(line)) {
+        try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
             out.writeStartObject();
-            out.writeStringField("time", TIME.format(time));
-            out.writeStringField("level", level.toLowerCase(Locale.ROOT));
-            out.writeStringField("logger", logger);
-            out.writeStringField("thread", thread);
-            out.writeStringField("message", message);
+            out.writeStringProperty("time", TIME.format(time));
+            out.writeStringProperty("level", level.toLowerCase(Locale.ROOT));
+            out.writeStringProperty("logger", logger);
+            out.writeStringProperty("thread", thread);
+            out.writeStringProperty("message", message);
             if (stack != null) {
-                out.writeStringField("stack", stack);
+                out.writeStringProperty("stack", stack);
             }
             out.writeEndObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         return line.append('\n').toString();
     }

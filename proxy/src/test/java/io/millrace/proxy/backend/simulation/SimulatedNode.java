@@ -97,11 +97,12 @@ final class SimulatedNode {
     /** An operator sets the state of endpoints. */
     void override(List<Backend> backends, AdminState state) {
         AdminOverride.Origin origin = new AdminOverride.Origin("operator", "", "", Instant.EPOCH);
-        monitor.trySay(backends.stream()
+        List<AdminOverride> added = backends.stream()
                 .map(each -> AdminOverride.Scope.ofMember(
                         "p", pool.plan().members().get(each.place).name()))
                 .map(scope -> new AdminOverride(scope, state, null, origin, null))
-                .toList());
+                .toList();
+        monitor.setOverrides(monitor.preview(added).orElseThrow(), origin.toString());
     }
 
     LimitState limit(int place) {

@@ -27,14 +27,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * The agreement of the simulation with real nodes, on ten small worlds: the first two with a peak, and the first with each
  * fault, from the seed {@code millrace.test.seed} on.
  *
- * <p>A node makes random choices, so each world is simulated several times. The real served share must be within five
- * points of the range of those runs.
+ * <p>A node makes random choices, so only worlds take part in which those hardly matter: all of their seeded simulations
+ * must be within two points. The real served share must be within five points of their mean.
  */
 @Tag("overload")
 @ExtendWith(CleanState.class)
 @ExpectedLog(Replay.EVENTS)
 final class WorldReplayIT {
     private static final double TOLERANCE = 0.05;
+    private static final double MAX_SPREAD = 0.02;
     private static final int SIMULATIONS = 25;
     private static final int SECONDS = 160;
     private static final int MAX_BACKENDS = 8;
@@ -64,9 +65,7 @@ final class WorldReplayIT {
         List<String> disagreements = new ArrayList<>();
         worlds.forEach((seed, world) -> {
             double real = world.score.share();
-            DoubleSummaryStatistics simulated = IntStream.range(0, SIMULATIONS)
-                    .mapToDouble(run -> simulate(seed, OVERLOAD, run))
-                    .summaryStatistics();
+            DoubleSummaryStatistics simulated = simulations(seed);
             String row = String.format(
                     Locale.ROOT,
                     "| %.1f | %.1f to %.1f | %.1f | %s |",
@@ -76,7 +75,7 @@ final class WorldReplayIT {
                     100 * simulate(seed, OFF, 0),
                     world);
             System.out.println(row);
-            if (!(real >= simulated.getMin() - TOLERANCE && real <= simulated.getMax() + TOLERANCE)) {
+            if (!(Math.abs(real - simulated.getAverage()) <= TOLERANCE)) {
                 disagreements.add(row);
             }
         });
@@ -86,7 +85,17 @@ final class WorldReplayIT {
     private static LongStream first(int count, Predicate<World> wanted) {
         return LongStream.iterate(Long.getLong("millrace.test.seed", 1), seed -> seed + 1)
                 .filter(seed -> wanted.and(WorldReplayIT::isSmall).test(new World(seed)))
+                .filter(seed -> {
+                    DoubleSummaryStatistics simulated = simulations(seed);
+                    return simulated.getMax() - simulated.getMin() <= MAX_SPREAD;
+                })
                 .limit(count);
+    }
+
+    private static DoubleSummaryStatistics simulations(long seed) {
+        return IntStream.range(0, SIMULATIONS)
+                .mapToDouble(run -> simulate(seed, OVERLOAD, run))
+                .summaryStatistics();
     }
 
     /** Counts the arrivals without a node, so that no decision affects the choice of worlds. */

@@ -3,8 +3,6 @@ package io.millrace.proxy.behaviour.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.alarm.TestOutcome;
 import io.millrace.proxy.node.Node;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Alerts in Debian's Alertmanager, on loopback, under a path prefix and without clustering. */
 @Tag("lab")
@@ -79,8 +79,8 @@ class AlertmanagerIT {
             String json = client.exchange("GET /am/api/v2/alerts HTTP/1.1\r\nHost: localhost\r\n\r\n")
                     .text();
             for (JsonNode alert : MAPPER.readTree(json)) {
-                alerts.add((alert.at("/labels/alertname").asText() + " "
-                                + alert.at("/labels/subject").asText())
+                alerts.add((alert.at("/labels/alertname").asString() + " "
+                                + alert.at("/labels/subject").asString())
                         .strip());
             }
             return alerts;

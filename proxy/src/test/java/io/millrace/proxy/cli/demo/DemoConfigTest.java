@@ -51,13 +51,8 @@ class DemoConfigTest {
         assertThat(DemoConfig.isUnedited(text)).isTrue();
         assertThat(DemoConfig.isUnedited(DemoConfig.text(new DemoPorts(1, 2, 3, 4, 5))))
                 .isTrue();
-        assertThat(DemoConfig.isUnedited(text.replaceAll(" +(capacity|demand|overload): .*\n", "")))
-                .as("the file of an earlier version")
-                .isTrue();
         assertThat(DemoConfig.isUnedited(text.replace("capacity: 500/s", "capacity: 10/s")))
                 .isFalse();
-        assertThat(DemoConfig.isUnedited(text.replaceAll(" +overload: on\n", "")))
-                .isTrue();
         assertThat(DemoConfig.isUnedited(text.replace("overload: on", "overload: off")))
                 .isFalse();
         assertThat(DemoConfig.isUnedited(text + "\n")).isFalse();

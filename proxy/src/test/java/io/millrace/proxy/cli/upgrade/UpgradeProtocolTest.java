@@ -32,6 +32,13 @@ class UpgradeProtocolTest {
     }
 
     @Test
+    void onlyThePreviousReleaseAndLaterOnesCanHandOver() {
+        assertThat(List.of("0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.10.0", "1.0.0"))
+                .filteredOn(release -> new Greeting(1, release, Path.of("/f"), false).isTooOld())
+                .containsExactly("0.3.0", "0.4.0");
+    }
+
+    @Test
     void readsAndWritesVersion1() throws IOException {
         Request request = new Request(List.of("/m"), Map.of("A", "b"), Duration.ofMinutes(1), null);
         Greeting greeting = new Greeting(1, "0", Path.of("/f"), true);

@@ -3,9 +3,9 @@ package io.millrace.proxy.config.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.jna.Function;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ConfigReaderTest;
+import io.millrace.proxy.testing.CLibrary;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -85,26 +85,24 @@ final class ConfigFileTest {
         Path latin =
                 Files.write(folder.resolve("latin.yaml"), "\na: caf\u00e9\n".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(problems(latin))
-                .containsExactly(
-                        latin + ": is not UTF-8 text, byte 8 on line 2 (expected: a YAML file saved as UTF-8)");
+                .containsExactly(latin + ": is not UTF-8 text on line 2 (expected: a YAML file saved as UTF-8)");
     }
 
     @Test
     void refusesBinaryThatHappensToBeUtf8() throws IOException {
         Path binary = Files.write(folder.resolve("binary.yaml"), new byte[] {'a', ':', '\n', ' ', 'b', 0, 1});
-        assertThat(problems(binary)).containsExactly(binary + ":2:3: control character U+0000 (expected: text)");
+        assertThat(problems(binary)).containsExactly(binary + ":2:3: control character U+0000 (expected: UTF-8 text)");
     }
 
     /** Root reads every file, so this thread accesses files as another user for one call. */
     private List<String> problemsAsNobody(Path file) {
         // Loads the classes first, which that user may be unable to read.
         problems(folder.resolve("missing.yaml"));
-        Function setfsuid = Function.getFunction("c", "setfsuid");
-        int previous = setfsuid.invokeInt(new Object[] {NOBODY});
+        int previous = CLibrary.call("setfsuid", NOBODY);
         try {
             return problems(file);
         } finally {
-            setfsuid.invokeInt(new Object[] {previous});
+            CLibrary.call("setfsuid", previous);
         }
     }
 

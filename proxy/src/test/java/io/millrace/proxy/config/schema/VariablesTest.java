@@ -5,7 +5,6 @@ import static io.millrace.proxy.config.Samples.problems;
 import static io.millrace.proxy.config.Samples.valid;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.healthcheck.probe.Probe;
 import io.millrace.proxy.config.Samples;
 import io.millrace.proxy.config.Samples.Place;
@@ -15,6 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Where {@code ${...}} expands, where it does not, and what errors and the admin API reveal. */
 final class VariablesTest {

@@ -3,8 +3,8 @@ package io.millrace.proxy.config.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.networknt.schema.InputFormat;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion.VersionFlag;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.millrace.gtm.model.AccessPolicy;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
@@ -122,7 +122,7 @@ class NamedNetworksTest {
                 + "pools: [ { name: p, zones: [ { name: a, network: eu, endpoints: [ '10.1.0.1:80' ] } ] } ]\n"
                 + "bandwidth-groups: [ { name: g, rate: 1.5 Gbit/s } ]\n";
         assertThat(valid(text).warnings()).isEmpty();
-        assertThat(JsonSchemaFactory.getInstance(VersionFlag.V202012)
+        assertThat(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                         .getSchema(ConfigSchema.json(ConfigSpec.ROOT))
                         .validate(text, InputFormat.YAML))
                 .isEmpty();

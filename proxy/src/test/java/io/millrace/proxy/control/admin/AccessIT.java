@@ -85,7 +85,7 @@ class AccessIT {
             node.edit("admin: { bind: 127.0.0.1:0, token-file: tokens }\n"
                     + REST.replace("127.0.0.1:9 ", "{ address: 127.0.0.1:9, weight: 2 } "));
             assertThat(node.reloads().reload().problems()).isEmpty();
-            assertThat(bob.await(event -> true).at("/after").asText()).isEqualTo("READY weight 2");
+            assertThat(bob.await(event -> true).at("/after").asString()).isEqualTo("READY weight 2");
         }
     }
 

@@ -2,7 +2,6 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What is to be seen of a node. */
 @ExtendWith(CleanState.class)
@@ -66,11 +66,11 @@ class AdminIT {
     void tellsWhatAConsoleShows() throws Exception {
         sendRequestAndAwaitItsFigures();
         JsonNode status = node.json("/status");
-        assertThat(status.at("/node/name").asText()).isEqualTo("test");
+        assertThat(status.at("/node/name").asString()).isEqualTo("test");
         assertThat(status.at("/listeners/0/exchanges").asInt()).isPositive();
         JsonNode endpoint = status.at("/pools/0/zones/0/endpoints/0");
-        assertThat(endpoint.at("/name").asText()).isEqualTo(backend.address());
-        assertThat(endpoint.at("/state").asText()).isEqualTo("ready");
+        assertThat(endpoint.at("/name").asString()).isEqualTo(backend.address());
+        assertThat(endpoint.at("/state").asString()).isEqualTo("ready");
         assertThat(endpoint.at("/exchanges").asInt()).isPositive();
         assertThat(status.at("/pools/0/tiers/0/share").asDouble()).isEqualTo(100);
     }

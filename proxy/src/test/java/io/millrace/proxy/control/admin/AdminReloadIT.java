@@ -2,7 +2,6 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.CapturedLog;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Reloads by the API, and of the API. */
 @ExtendWith(CleanState.class)
@@ -59,10 +59,10 @@ class AdminReloadIT {
         WireResponse response = node.get("/config");
         assertThat(response.text()).doesNotContain("secret");
         JsonNode config = AdminNode.json(response);
-        assertThat(config.at("/file").asText())
+        assertThat(config.at("/file").asString())
                 .isEqualTo(folder.resolve("lb.yaml").toString());
-        assertThat(config.at("/sha256").asText()).hasSize(64);
-        assertThat(config.at("/configuration/alarms/0/webhook").asText()).isEqualTo("***");
+        assertThat(config.at("/sha256").asString()).hasSize(64);
+        assertThat(config.at("/configuration/alarms/0/webhook").asString()).isEqualTo("***");
         assertThat(config.at("/configuration/node/workers").asInt()).isOne();
         assertThat(config.has("lastReload")).isFalse();
     }
@@ -70,18 +70,18 @@ class AdminReloadIT {
     @Test
     @ExpectedLog({"reload refused", "lb.yaml:"})
     void tellsWhatCameOfAReload() throws Exception {
-        assertThat(AdminNode.json(node.post("/reload", "{}")).at("/outcome").asText())
+        assertThat(AdminNode.json(node.post("/reload", "{}")).at("/outcome").asString())
                 .isEqualTo("ok");
-        String before = node.json("/config").at("/sha256").asText();
+        String before = node.json("/config").at("/sha256").asString();
 
         node.edit("admin: { bind: 127.0.0.1:0 }\nlisteners: []\n");
         WireResponse refused = node.post("/reload", "{\"reason\": \"a try\"}");
         assertThat(refused.status()).isEqualTo(422);
-        assertThat(AdminNode.json(refused).at("/outcome").asText()).isEqualTo("invalid");
+        assertThat(AdminNode.json(refused).at("/outcome").asString()).isEqualTo("invalid");
         assertThat(refused.text()).contains("lb.yaml:3:12: listeners: empty list");
         JsonNode config = node.json("/config");
-        assertThat(config.at("/sha256").asText()).isEqualTo(before);
-        assertThat(config.at("/lastReload/outcome").asText()).isEqualTo("invalid");
+        assertThat(config.at("/sha256").asString()).isEqualTo(before);
+        assertThat(config.at("/lastReload/outcome").asString()).isEqualTo("invalid");
         assertThat(CapturedLog.attached().lines())
                 .anyMatch(line -> line.message().equals("admin: reload, by anybody from 127.0.0.1: a try"));
     }
@@ -98,7 +98,7 @@ class AdminReloadIT {
             assertThat(listening.reader().responseHead().status()).isEqualTo(200);
             node.edit("admin: { bind: 127.0.0.1:" + ReservedPort.next() + ", token-file: tokens }\n" + REST);
             WireResponse reloaded = operator.exchange(AdminNode.postOf("/reload", "{}"));
-            assertThat(AdminNode.json(reloaded).at("/outcome").asText()).isEqualTo("ok");
+            assertThat(AdminNode.json(reloaded).at("/outcome").asString()).isEqualTo("ok");
             assertThat(reloaded.fields().all("connection")).containsExactly("close");
             for (RawClient each : List.of(idle, operator, listening)) {
                 assertThat(each.ending()).isEqualTo(Ending.FIN);
@@ -180,10 +180,10 @@ class AdminReloadIT {
             node.edit("admin: { bind: 127.0.0.1:" + taken.getLocalPort() + " }\n"
                     + REST.replace("name: web", "name: other"));
             JsonNode result = AdminNode.json(node.post("/reload", "{}"));
-            assertThat(result.at("/outcome").asText()).isEqualTo("failed");
-            assertThat(result.at("/problems/0").asText())
+            assertThat(result.at("/outcome").asString()).isEqualTo("failed");
+            assertThat(result.at("/problems/0").asString())
                     .startsWith("admin: cannot bind 127.0.0.1:" + taken.getLocalPort());
-            assertThat(node.json("/status").at("/listeners/0/name").asText()).isEqualTo("web");
+            assertThat(node.json("/status").at("/listeners/0/name").asString()).isEqualTo("web");
         }
     }
 }

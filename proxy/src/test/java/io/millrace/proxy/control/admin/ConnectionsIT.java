@@ -2,7 +2,6 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Who is connected, since when, with whom, and what was carried. */
 @ExtendWith(CleanState.class)
@@ -90,17 +90,17 @@ class ConnectionsIT {
 
             JsonNode all = node.json("/connections");
             assertThat(all.at("/open").asInt()).isEqualTo(3);
-            assertThat(all.at("/connections").findValuesAsText("client"))
+            assertThat(all.at("/connections").findValuesAsString("client"))
                     .containsExactly(name(old), name(busy), name(waiting));
-            assertThat(all.at("/connections").findValuesAsText("listener")).containsExactly("web", "raw", "web");
-            assertThat(all.at("/connections").findValuesAsText("endpoint"))
+            assertThat(all.at("/connections").findValuesAsString("listener")).containsExactly("web", "raw", "web");
+            assertThat(all.at("/connections").findValuesAsString("endpoint"))
                     .containsExactly(backend.address(), backend.address());
             assertThat(all.at("/connections/0").has("endpoint")).isFalse();
 
             JsonNode first = list("?by=bytes&limit=1");
             assertThat(first.size()).isOne();
             if (!TestTransport.name().equals("nio")) {
-                assertThat(first.at("/0/client").asText()).isEqualTo(name(busy));
+                assertThat(first.at("/0/client").asString()).isEqualTo(name(busy));
                 assertThat(first.at("/0/receivedBytes").asInt()).isEqualTo(5 * GET.length());
                 assertThat(first.at("/0/sentBytes").asInt()).isGreaterThan(4000);
             }

@@ -274,7 +274,7 @@ public class ConsoleIT {
         awaitFinding("traffic returns step by step");
         assertThat(browser.run("return [...document.querySelectorAll('#findings button:not([hidden])')]"
                                 + ".map((button) => button.textContent).join()")
-                        .asText())
+                        .asString())
                 .as("what has begun needs no other word")
                 .contains("Show")
                 .doesNotContain("Fail back");
@@ -353,7 +353,7 @@ public class ConsoleIT {
         browser.run("document.querySelector('#now').focus()");
         steer("Restore", one.address());
         assertThat(browser.run("return document.querySelector('#findings').textContent")
-                        .asText())
+                        .asString())
                 .contains("Restore " + one.address());
         browser.press(Browser.ENTER);
         browser.await("document.querySelector('#findings').children.length === 0");
@@ -373,7 +373,7 @@ public class ConsoleIT {
             browser.press(Browser.TAB);
             String reached = browser.run(
                             "return document.activeElement.getAttribute('aria-label') ?? document.activeElement.textContent")
-                    .asText();
+                    .asString();
             if (reached.equals(button)) {
                 return;
             }
@@ -394,7 +394,7 @@ public class ConsoleIT {
         }
         return browser.run(
                         "return axe.run().then(found => found.violations.map(each => each.id + ' ' + each.nodes[0].html).join('\\n'))")
-                .asText();
+                .asString();
     }
 
     @Test
@@ -406,7 +406,7 @@ public class ConsoleIT {
         browser.await(
                 "document.querySelector('#silence').textContent.match(/No response for/) && !document.querySelector('#silence').hidden");
         assertThat(browser.run("return document.querySelector('#link').textContent")
-                        .asText())
+                        .asString())
                 .isEqualTo("no response");
         browser.await("document.querySelector('#now-title').textContent === 'What clients get is unknown'");
         browser.photograph(PICTURES.resolve("silence.png"));
@@ -476,7 +476,7 @@ public class ConsoleIT {
         browser.await("document.querySelector('#link').textContent === 'live'");
         browser.await(
                 "document.querySelector('[aria-labelledby=account-title]').textContent.includes('Sessions of shop')");
-        assertThat(browser.run("return location.href").asText()).isEqualTo(page());
+        assertThat(browser.run("return location.href").asString()).isEqualTo(page());
     }
 
     /** Texts of all kinds reach the page from servers, operators and other nodes; here each of them is a trap. */
@@ -498,7 +498,7 @@ public class ConsoleIT {
         browser.open(page() + "#traps");
         browser.await("document.querySelector('.channel')?.textContent.includes('<img src=x')");
         assertThat(browser.run("return document.querySelectorAll('img').length + ' ' + window.caught")
-                        .asText())
+                        .asString())
                 .isEqualTo("0 undefined");
         browser.photograph(PICTURES.resolve("traps.png"));
     }

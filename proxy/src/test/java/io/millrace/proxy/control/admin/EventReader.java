@@ -1,7 +1,5 @@
 package io.millrace.proxy.control.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.BufferedReader;
@@ -9,6 +7,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A client that is told of events as they happen. */
 final class EventReader implements AutoCloseable {

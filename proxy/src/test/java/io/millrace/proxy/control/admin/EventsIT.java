@@ -2,7 +2,6 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.CleanState;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Events as they happen, and those that a client has missed. */
 @ExtendWith(CleanState.class)
@@ -46,15 +46,15 @@ class EventsIT {
         String last;
         try (EventReader events = EventReader.open(node, "/events", "")) {
             reloadWithWeight(2);
-            JsonNode event = events.await(each -> each.at("/after").asText().equals("READY weight 2"));
-            assertThat(event.at("/event").asText()).isEqualTo("ADMIN_CHANGED");
+            JsonNode event = events.await(each -> each.at("/after").asString().equals("READY weight 2"));
+            assertThat(event.at("/event").asString()).isEqualTo("ADMIN_CHANGED");
             last = events.id();
         }
         reloadWithWeight(3);
         try (EventReader events = EventReader.open(node, "/events", "Last-Event-ID: " + last + "\r\n")) {
-            assertThat(events.await(each -> true).at("/after").asText()).isEqualTo("READY weight 3");
+            assertThat(events.await(each -> true).at("/after").asString()).isEqualTo("READY weight 3");
             reloadWithWeight(4);
-            assertThat(events.await(each -> true).at("/after").asText()).isEqualTo("READY weight 4");
+            assertThat(events.await(each -> true).at("/after").asString()).isEqualTo("READY weight 4");
         }
     }
 

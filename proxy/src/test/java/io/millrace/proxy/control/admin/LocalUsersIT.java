@@ -3,7 +3,6 @@ package io.millrace.proxy.control.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.Millrace;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.testing.RawClient;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What other local users may do with an admin API that has no tokens. */
 @Tag("lab")

@@ -45,7 +45,7 @@ class RefusalsIT {
         assertThat(response.status()).as(response.text()).isEqualTo(status);
         assertThat(response.fields().all("content-type")).containsExactly("application/problem+json");
         assertThat(AdminNode.json(response).at("/status").asInt()).isEqualTo(status);
-        assertThat(AdminNode.json(response).at("/detail").asText()).startsWith(detail);
+        assertThat(AdminNode.json(response).at("/detail").asString()).startsWith(detail);
         assertThat(node.json("/overrides").at("/overrides")).isEmpty();
         assertThat(node.get("/health").status()).isEqualTo(200);
     }

@@ -1,30 +1,29 @@
 package io.millrace.proxy.control.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion.VersionFlag;
-import com.networknt.schema.ValidationMessage;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** What the document that a node serves says of its own answers. */
 final class ServedSchema {
 
-    private static final JsonSchemaFactory FACTORY = JsonSchemaFactory.getInstance(VersionFlag.V202012);
+    private static final SchemaRegistry FACTORY = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
     private static final JsonNode DOCUMENT = document();
     private static final JsonNode REFUSED = DOCUMENT.at("/components/responses/Problem");
 
-    private static final Map<JsonNode, JsonSchema> COMPILED = new ConcurrentHashMap<>();
+    private static final Map<JsonNode, Schema> COMPILED = new ConcurrentHashMap<>();
 
     private ServedSchema() {}
 
@@ -52,7 +51,7 @@ final class ServedSchema {
                     .path(type)
                     .path("schema");
             String what = method + " " + target + ", " + answer.status() + " " + type;
-            require(what, schema, isJson ? read(answer.body()) : TextNode.valueOf(answer.text()));
+            require(what, schema, isJson ? read(answer.body()) : StringNode.valueOf(answer.text()));
         }
     }
 
@@ -65,25 +64,21 @@ final class ServedSchema {
         if (schema.isMissingNode()) {
             throw new AssertionError(what + " is not in the document: " + value);
         }
-        Set<ValidationMessage> breaches =
+        List<com.networknt.schema.Error> breaches =
                 COMPILED.computeIfAbsent(schema, ServedSchema::compile).validate(value);
         if (!breaches.isEmpty()) {
             throw new AssertionError(what + ": " + breaches + " in " + value);
         }
     }
 
-    private static JsonSchema compile(JsonNode schema) {
-        ObjectNode whole = schema.deepCopy();
+    private static Schema compile(JsonNode schema) {
+        ObjectNode whole = (ObjectNode) schema.deepCopy();
         whole.set("$defs", DOCUMENT.at("/components/schemas"));
         return FACTORY.getSchema(whole);
     }
 
     private static JsonNode read(byte[] json) {
-        try {
-            return new ObjectMapper().readTree(json);
-        } catch (IOException e) {
-            throw new AssertionError("no JSON: " + new String(json, StandardCharsets.UTF_8), e);
-        }
+        return new ObjectMapper().readTree(json);
     }
 
     private static JsonNode operationOrNull(String method, String path) {

@@ -2,7 +2,6 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Which client is bound to which endpoint. */
 @ExtendWith(CleanState.class)
@@ -52,7 +52,7 @@ class SessionsIT {
     private boolean isBound(String client) {
         try {
             JsonNode session = node.json("/sessions/app?client=" + client);
-            return session.at("/endpoint").asText().equals(backend.address());
+            return session.at("/endpoint").asString().equals(backend.address());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -66,8 +66,8 @@ class SessionsIT {
         Await.until("the client is known", () -> isBound("127.0.0.1"));
         assertThat(isBound("127.0.0.2")).isFalse();
         JsonNode table = node.json("/sessions").at("/tables/0");
-        assertThat(table.at("/pool").asText()).isEqualTo("app");
-        assertThat(table.at("/on").asText()).isEqualTo("source");
+        assertThat(table.at("/pool").asString()).isEqualTo("app");
+        assertThat(table.at("/on").asString()).isEqualTo("source");
         assertThat(table.at("/sessions").asInt()).isOne();
     }
 

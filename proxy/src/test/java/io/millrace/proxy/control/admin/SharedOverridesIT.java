@@ -5,7 +5,6 @@ import static io.millrace.proxy.control.admin.TwoZones.read;
 import static io.millrace.proxy.control.admin.TwoZones.whoServes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.ReservedPort;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Overrides and failback holds in a cluster of real nodes, none of which has a sticky pool. */
 @Tag("lab")
@@ -54,7 +54,7 @@ class SharedOverridesIT {
     }
 
     private String backupState(AdminNode node) {
-        return read(node, zones.backupPath(), "/state").asText();
+        return read(node, zones.backupPath(), "/state").asString();
     }
 
     @Test
@@ -66,8 +66,8 @@ class SharedOverridesIT {
         AdminNode n2 = startWithoutState(2);
         assertThat(backupState(n2)).as("before its first request").isEqualTo("maintenance");
         assertThat(read(n2, "/overrides", "/overrides")).hasSize(2).isEqualTo(read(n0, "/overrides", "/overrides"));
-        assertThat(read(n2, "/overrides", "/overrides/0/node").asText()).isEqualTo("n0");
-        assertThat(read(n2, "/overrides", "/overrides/0/reason").asText()).isEqualTo("new disk");
+        assertThat(read(n2, "/overrides", "/overrides/0/node").asString()).isEqualTo("n0");
+        assertThat(read(n2, "/overrides", "/overrides/0/reason").asString()).isEqualTo("new disk");
 
         JsonNode delivery = n1.change(zones.backupPath() + "/restore", "{}").at("/delivery");
         assertThat(delivery.at("/confirmed")).hasToString("[\"n0\",\"n1\",\"n2\"]");
@@ -77,7 +77,7 @@ class SharedOverridesIT {
         n0.change("/pools/extra/endpoints/127.0.0.1:9", DRAIN);
         n1.edit(text(1) + EXTRA_POOL);
         n1.change("/reload", "{}");
-        assertThat(read(n1, "/pools/extra/endpoints/127.0.0.1:9", "/state").asText())
+        assertThat(read(n1, "/pools/extra/endpoints/127.0.0.1:9", "/state").asString())
                 .isEqualTo("draining");
 
         n0.change("/zones/b", "{\"state\": \"draining\", \"expires\": \"4s\"}");
@@ -87,7 +87,7 @@ class SharedOverridesIT {
         assertThat(read(n2, "/events", "/events").toString()).contains("its time is over");
         assertThat(n1.change("/zones/b", DRAIN)
                         .at("/delivery/unconfirmed/0/node")
-                        .asText())
+                        .asString())
                 .isEqualTo("n0");
     }
 
@@ -100,7 +100,7 @@ class SharedOverridesIT {
 
         assertThat(n0.change(zones.backupPath(), "{\"weight\": 5}")
                         .at("/delivery/scope")
-                        .asText())
+                        .asString())
                 .isEqualTo("node");
         n0.change("/zones/b", "{\"state\": \"draining\", \"scope\": \"cluster\"}");
         assertThat(read(n1, "/overrides", "/overrides")).hasSize(1);

@@ -6,7 +6,6 @@ import static io.millrace.proxy.control.admin.TwoZones.whoServes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Overrides and failback holds survive the restart of a node without a cluster. */
 @ExtendWith(CleanState.class)
@@ -61,7 +61,7 @@ class StateDirectoryIT {
 
         node = restart(node);
         assertThat(read(node, "/overrides", "/overrides")).hasSize(2).isEqualTo(before);
-        assertThat(read(node, zones.backupPath(), "/state").asText()).isEqualTo("draining");
+        assertThat(read(node, zones.backupPath(), "/state").asString()).isEqualTo("draining");
         assertThat(read(node, zones.backupPath(), "/weight").asInt()).isEqualTo(7);
 
         node.change("/zones/b", "{\"state\": \"ready\"}");
@@ -130,7 +130,7 @@ class StateDirectoryIT {
         node = start();
 
         assertThat(read(node, "/overrides", "/overrides")).isEmpty();
-        assertThat(read(node, "/status", "/state/problems/0").asText()).contains(problem);
+        assertThat(read(node, "/status", "/state/problems/0").asString()).contains(problem);
         assertThat(node.get("/metrics").text()).contains("millrace_state_problems 1\n");
         try (Stream<Path> files = Files.list(file.getParent())) {
             assertThat(files.filter(each -> each.getFileName().toString().startsWith("state.json")))
@@ -146,12 +146,12 @@ class StateDirectoryIT {
         Files.createDirectories(state.getParent());
         Files.writeString(state, "a file");
         AdminNode node = start();
-        assertThat(read(node, "/status", "/state/problems/0").asText()).endsWith(state + ": not a directory");
+        assertThat(read(node, "/status", "/state/problems/0").asString()).endsWith(state + ": not a directory");
 
         JsonNode drained = node.change(zones.backupPath(), DRAIN);
-        assertThat(drained.at("/state").asText()).isEqualTo("draining");
+        assertThat(drained.at("/state").asString()).isEqualTo("draining");
         assertThat(drained.at("/delivery/stored").asBoolean()).isFalse();
-        assertThat(drained.at("/delivery/storeProblem").asText()).startsWith("cannot write to state directory");
+        assertThat(drained.at("/delivery/storeProblem").asString()).startsWith("cannot write to state directory");
 
         Files.delete(state);
         node.change(zones.backupPath(), "{\"weight\": 2}");

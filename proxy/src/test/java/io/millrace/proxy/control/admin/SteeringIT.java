@@ -2,7 +2,6 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** An operator moves traffic by hand. */
 @ExtendWith(CleanState.class)
@@ -90,9 +90,9 @@ class SteeringIT {
             Await.until("the request is under way", () -> inFlight() == 1);
             node.change("/zones/b", "{\"state\": \"ready\"}");
             JsonNode drained = node.change(endpoint, "{\"state\": \"draining\", \"reason\": \"new disk\"}");
-            assertThat(drained.at("/state").asText()).isEqualTo("draining");
-            assertThat(drained.at("/configuredState").asText()).isEqualTo("ready");
-            assertThat(drained.at("/availability").asText()).isEqualTo("closed");
+            assertThat(drained.at("/state").asString()).isEqualTo("draining");
+            assertThat(drained.at("/configuredState").asString()).isEqualTo("ready");
+            assertThat(drained.at("/availability").asString()).isEqualTo("closed");
             assertThat(whoAnswers()).containsExactly("other");
             assertThat(node.get("/metrics").text())
                     .contains(
@@ -120,11 +120,11 @@ class SteeringIT {
         assertThat(whoAnswers()).containsExactly("other");
 
         JsonNode override = node.json("/config").at("/overrides/0");
-        assertThat(override.at("/zone").asText()).isEqualTo("a");
-        assertThat(override.at("/reason").asText()).isEqualTo("power");
-        assertThat(override.at("/from").asText()).isEqualTo("127.0.0.1");
+        assertThat(override.at("/zone").asString()).isEqualTo("a");
+        assertThat(override.at("/reason").asString()).isEqualTo("power");
+        assertThat(override.at("/from").asString()).isEqualTo("127.0.0.1");
         assertThat(override.has("until")).isTrue();
-        assertThat(node.json("/events").at("/events/0/causes/0/words").asText())
+        assertThat(node.json("/events").at("/events/0/causes/0/words").asString())
                 .isEqualTo("anybody from 127.0.0.1: power");
         assertThat(CapturedLog.attached().lines())
                 .anyMatch(

@@ -1,6 +1,5 @@
 package io.millrace.proxy.control.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** A primary and a backup zone with manual failback, and the nodes in front of them. */
 public final class TwoZones implements AutoCloseable {
@@ -119,7 +119,7 @@ public final class TwoZones implements AutoCloseable {
     public static void awaitValue(AdminNode node, String path, String pointer, String value) {
         Await.until(
                 path + " has " + pointer + " = " + value,
-                () -> read(node, path, pointer).asText().equals(value));
+                () -> read(node, path, pointer).asString().equals(value));
     }
 
     @Override

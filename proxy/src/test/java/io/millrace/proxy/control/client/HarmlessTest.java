@@ -2,8 +2,8 @@ package io.millrace.proxy.control.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 class HarmlessTest {
 
@@ -21,7 +21,7 @@ class HarmlessTest {
         ObjectMapper mapper = new ObjectMapper();
         String json = Harmless.json("{\"name\": \"\u009b1m\u202e\u007f" + Character.toString(0xe0001) + "\"}\n");
         assertThat(json).isEqualTo("{\"name\": \"\\u009b1m\\u202e\\u007f\\udb40\\udc01\"}\n");
-        assertThat(mapper.readTree(json).path("name").asText())
+        assertThat(mapper.readTree(json).path("name").asString())
                 .isEqualTo("\u009b1m\u202e\u007f" + Character.toString(0xe0001));
     }
 }

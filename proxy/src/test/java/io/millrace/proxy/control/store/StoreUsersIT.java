@@ -2,8 +2,6 @@ package io.millrace.proxy.control.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.control.client.DeliveryLines;
@@ -39,6 +37,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node with every user of the store: decisions, peaks, drill reports, discovery and ACME. */
 @ExtendWith(CleanState.class)
@@ -140,7 +140,7 @@ class StoreUsersIT {
                 changeEverything(node);
                 assertThat(List.of("/state/problems/0", "/acme/storeProblem", "/discovery/storeProblem"))
                         .allSatisfy(member -> assertThat(
-                                        node.json("/status").at(member).asText())
+                                        node.json("/status").at(member).asString())
                                 .endsWith(disk.path() + ": Read-only file system"));
                 await(() -> node.json("/drills/reports"), text -> text.contains("Read-only file system"));
 
@@ -278,7 +278,7 @@ class StoreUsersIT {
             DeliveryReport full = JsonMappers.SHARED.treeToValue(
                     ((ObjectNode) first.change(endpoint, "{\"weight\": 2}").get("delivery")).put("scope", "CLUSTER"),
                     DeliveryReport.class);
-            assertThat(DeliveryLines.of(full, "").toString()).contains("not stored by n2: ", "No space left on device");
+            assertThat(DeliveryLines.of(full).toString()).contains("not stored by n2: ", "No space left on device");
             assertThat(second.json(endpoint).get("weight").asInt()).isEqualTo(2);
 
             disk.run("rm filler");

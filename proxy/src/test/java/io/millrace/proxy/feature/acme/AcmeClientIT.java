@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.acme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.healthcheck.http.OutgoingHttp;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** What a CA may do and Pebble does not, against a stub on loopback. */
 class AcmeClientIT {
@@ -79,7 +79,7 @@ class AcmeClientIT {
         String payload = new ObjectMapper()
                 .readTree(call.getRequestBody())
                 .path("payload")
-                .asText();
+                .asString();
         return new String(Base64.getUrlDecoder().decode(payload), StandardCharsets.UTF_8);
     }
 

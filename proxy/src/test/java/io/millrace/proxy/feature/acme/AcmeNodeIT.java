@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.acme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A node whose CA is down, through the admin API. */
 @ExtendWith(CleanState.class)
@@ -45,7 +45,7 @@ class AcmeNodeIT {
     void aReloadAddsANameThatFailsAndAnotherRemovesIt(@TempDir Path directory) throws Exception {
         Certificates.write(directory, "file", Certificates.ecdsa("file.test"));
         try (AdminNode node = AdminNode.start(directory, FILE.formatted("", ""))) {
-            assertThat(node.json("/certificates").findValuesAsText("source")).containsExactly("file");
+            assertThat(node.json("/certificates").findValuesAsString("source")).containsExactly("file");
             assertThat(node.post("/certificates/renew", "{\"name\": \"a.test\"}")
                             .status())
                     .isEqualTo(404);

@@ -235,18 +235,17 @@ class CertificateManagerTest {
                 .containsOnly(cluster.accountUrl);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void slowValidationsOverlapUnlessAPeerIsTooOldAndNoneIsRepeated(boolean old) {
+    @Test
+    void slowValidationsOverlapAndNoneIsRepeated() {
         cluster.accountUrl = "https://ca.test/account/1";
         SimulatedCluster.SimulatedNode node = cluster.start("one");
-        cluster.start("two").old = old;
+        cluster.start("two");
         cluster.after(NOW);
         cluster.delays.addAll(Collections.nCopies(3, Duration.ofMinutes(3)));
         cluster.names = Set.of("a.test", "b.test", "c.test", "d.test", "e.test", "f.test");
 
         cluster.run(Duration.ofSeconds(30));
-        assertThat(node.served).hasSize(old ? 1 : 3);
+        assertThat(node.served).hasSize(3);
 
         for (int minute = 0; minute < 7; minute++) {
             cluster.after(Duration.ofMinutes(1));
@@ -264,7 +263,7 @@ class CertificateManagerTest {
 
     @Test
     void aSlowOrderSurvivesARestartAndHoldsUpNoOtherName() {
-        cluster.start("one").old = true;
+        start("one");
         start("two");
         String holder = startSlowOrder();
         cluster.after(Duration.ofHours(1));

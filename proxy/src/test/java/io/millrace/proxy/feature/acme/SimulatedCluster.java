@@ -121,20 +121,6 @@ final class SimulatedCluster {
         }
     }
 
-    private static PeerReport withoutOrders(PeerReport report) {
-        return new PeerReport(
-                report.directory(),
-                report.account(),
-                report.able(),
-                report.renewals(),
-                report.ordering(),
-                report.challenge(),
-                report.answering(),
-                report.needs(),
-                report.gives(),
-                null);
-    }
-
     /** One process. */
     final class SimulatedNode implements CertificateManager.Host, AcmePeers, AcmeCa {
         final Map<String, X509Certificate> served = new HashMap<>();
@@ -144,9 +130,6 @@ final class SimulatedCluster {
 
         /** Whether it does nothing, while its last report stays. */
         boolean stalled;
-
-        /** Whether it sends and reads only the members that reports had in 0.3.0. */
-        boolean old;
 
         private final String name;
         private @Nullable PeerReport published;
@@ -220,7 +203,7 @@ final class SimulatedCluster {
             Map<String, PeerReport> reports = new TreeMap<>();
             nodes.forEach((other, node) -> {
                 if (!other.equals(name) && node.side == side && node.delivered != null) {
-                    reports.put(other, old || node.old ? withoutOrders(node.delivered) : node.delivered);
+                    reports.put(other, node.delivered);
                 }
             });
             return reports;

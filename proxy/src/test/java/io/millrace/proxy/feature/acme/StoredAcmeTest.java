@@ -2,8 +2,6 @@ package io.millrace.proxy.feature.acme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.compat.Baselines;
 import io.millrace.proxy.compat.ReleasedJson;
 import io.millrace.proxy.feature.acme.SimulatedCluster.SimulatedNode;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The ACME files of each release. The simulation has its own clock, so their certificates never expire here. */
 class StoredAcmeTest {

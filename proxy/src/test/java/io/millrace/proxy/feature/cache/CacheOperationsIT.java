@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.cache;
 import static io.millrace.proxy.control.admin.TwoZones.awaitValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.lab.Browser;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The cache as an operator sees it: status, metrics, purges, drills, upgrades and the console. */
 @Tag("lab")
@@ -199,7 +199,7 @@ class CacheOperationsIT {
 
         assertThat(node.change("/cache/purge", "{\"prefix\": \"/\"}")
                         .at("/warnings/0")
-                        .asText())
+                        .asString())
                 .contains("other nodes keep their responses", "--scope cluster");
         for (String scope : List.of("node", "cluster")) {
             JsonNode purged = node.change("/cache/purge", "{\"prefix\": \"/\", \"scope\": \"" + scope + "\"}");
@@ -244,7 +244,7 @@ class CacheOperationsIT {
 
         JsonNode report = node.json("/drills/reports/latest");
         assertThat(report.at("/requests/cache")).hasToString("{\"served\":100,\"staleOnError\":90}");
-        assertThat(report.at("/verdict").asText()).as(report.toString()).isEqualTo("passed");
+        assertThat(report.at("/verdict").asString()).as(report.toString()).isEqualTo("passed");
     }
 
     @Test

@@ -221,8 +221,8 @@ class CacheTransferTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Cache-Control   | public, max-age=60                   | 60 | 1
-            Cache-Control   | s-maxage=60                          | 60 | 1
+            Cache-Control   | public, max-age=60                   | 60 | 2
+            Cache-Control   | s-maxage=60                          | 60 | 2
             Cache-Control   | public, max-age=60, must-revalidate; | 60 | 2
             Cache-Control   | max-age=0                            | 0  | 3
             ETag            | a                                    | -1 | 3
@@ -250,13 +250,12 @@ class CacheTransferTest {
                                 StoredBody.begin(old.memory, 0),
                                 Timing.of(0, 0)))
                 .array();
-        int version1Bytes = head.length - 1 - 2 * Long.BYTES;
+        int versionAt = head.length - 1 - 2 * Long.BYTES;
 
-        assertThat(head[version1Bytes]).isEqualTo((byte) 4);
-        for (byte version = 1; version <= 4; version++) {
-            head[version1Bytes] = version;
-            DataInputStream in =
-                    new DataInputStream(new ByteArrayInputStream(head, 0, version == 1 ? version1Bytes : head.length));
+        assertThat(head[versionAt]).isEqualTo((byte) 4);
+        for (byte version = 2; version <= 4; version++) {
+            head[versionAt] = version;
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(head));
             assertThat(CacheTransfer.readHead(in) != null)
                     .as("version %d", version)
                     .isEqualTo(version >= firstVersion);

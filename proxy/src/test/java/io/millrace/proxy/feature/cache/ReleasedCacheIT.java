@@ -2,8 +2,6 @@ package io.millrace.proxy.feature.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.compat.Baselines;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.BackendScript;
@@ -32,6 +30,8 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node starts on the {@code cache.bin} that a release wrote at its stop. */
 @ParameterizedClass

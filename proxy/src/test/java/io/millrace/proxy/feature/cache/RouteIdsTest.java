@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class RouteIdsTest {
 
-    /** With another ID than in 0.3.0, an upgrade would empty the cache. */
+    /** With another ID than in earlier releases, a stored cache would be lost. */
     @Test
     void aRouteKeepsItsReleasedIdUnlessItUsesNewerKeys() {
         var valid = (ConfigReader.Valid) ConfigReader.read("a.yaml", """

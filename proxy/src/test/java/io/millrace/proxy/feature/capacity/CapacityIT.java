@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.backend.overload.LimitState;
 import io.millrace.proxy.backend.overload.Permit;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The capacity check of running nodes, through the admin API. */
 @ExtendWith(CleanState.class)
@@ -147,7 +147,7 @@ class CapacityIT {
 
             assertThat(node.change("/gtm/pools/east", "{\"state\": \"offline\"}")
                             .at("/warnings/0")
-                            .asText())
+                            .asString())
                     .contains("address pool west would be overloaded: 700 requests/s against a capacity of 500");
             assertThat(node.change("/gtm/pools/east", "{\"state\": \"auto\"}").has("warnings"))
                     .isFalse();
@@ -174,23 +174,23 @@ class CapacityIT {
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"))) {
             String text = "node: { name: test, workers: 1, state-dir: state }\n" + balancer(backend);
             try (AdminNode node = start("lb", text)) {
-                assertThat(node.json("/capacity").path("carried").asText()).isEqualTo("unknown");
+                assertThat(node.json("/capacity").path("carried").asString()).isEqualTo("unknown");
                 send(node);
                 await(node, "/events", events -> events.toString().contains("CAPACITY_SHORT"));
                 assertThat(node.change("/zones/a", "{\"state\": \"draining\"}")
                                 .at("/warnings/0")
-                                .asText())
+                                .asString())
                         .contains("zone b of pool web would be overloaded");
                 node.change("/zones/a", "{\"state\": \"ready\"}");
 
                 node.edit(text.replace("1/h", "1M"));
                 node.change("/reload", "{}");
                 await(node, "/events", events -> events.toString().contains("CAPACITY_RESTORED"));
-                assertThat(node.json("/capacity").path("carried").asText()).isEqualTo("yes");
+                assertThat(node.json("/capacity").path("carried").asString()).isEqualTo("yes");
             }
             try (AdminNode node = start("lb", text)) {
-                assertThat(node.json("/capacity").path("carried").asText()).isEqualTo("no");
-                assertThat(node.change("/capacity/reset", "{}").path("carried").asText())
+                assertThat(node.json("/capacity").path("carried").asString()).isEqualTo("no");
+                assertThat(node.change("/capacity/reset", "{}").path("carried").asString())
                         .isEqualTo("unknown");
             }
         }
@@ -211,10 +211,10 @@ class CapacityIT {
                         cluster.formatted(1, ports[1], ports[0]) + balancer(backend)
                                 + "demand-report: { address-pool: east, to: 'http://127.0.0.1:"
                                 + dns.admin().address().getPort() + "' }")) {
-            assertThat(dns.json("/capacity").path("carried").asText()).isEqualTo("unknown");
+            assertThat(dns.json("/capacity").path("carried").asString()).isEqualTo("unknown");
             awaitUnderLoad(busy, idle, "/pools/0/demand/requests");
             awaitUnderLoad(busy, dns, "/addressPools/1/loadNow/requests");
-            assertThat(dns.json("/capacity").path("carried").asText()).isEqualTo("yes");
+            assertThat(dns.json("/capacity").path("carried").asString()).isEqualTo("yes");
         }
     }
 }

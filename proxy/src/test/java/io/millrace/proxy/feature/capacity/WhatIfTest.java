@@ -64,7 +64,8 @@ class WhatIfTest {
                         0,
                         100,
                         0,
-                        null))
+                        null,
+                        false))
                 .toList();
         PoolStatus status = new PoolStatus("web", selection, heldBack, heldBack, members);
         Map<String, Workload> peaks = peak == 0 ? Map.of() : Map.of("web", new Workload(peak, 1.0, 1.0));
@@ -92,7 +93,9 @@ class WhatIfTest {
                 List.of(),
                 table,
                 config.find(CapacityConfig.class),
-                new DemandTracker().demand(config.find(CapacityConfig.class).demands())));
+                new DemandTracker().demand(config.find(CapacityConfig.class).demands()),
+                LinkHeadroom.NONE,
+                Map.of()));
     }
 
     private static DrillTarget endpoint(String ip) {

@@ -146,7 +146,7 @@ pools: [ { name: web, discovery: { file: %s, stale-after: 3s }, %s } ]
         node.change("/reload", "{}");
         assertThat(get().text()).isEqualTo("a");
         assertThat(a.connections()).hasSize(1);
-        assertThat(node.json("/pools/web/endpoints/" + a.address()).get("state").asText())
+        assertThat(node.json("/pools/web/endpoints/" + a.address()).get("state").asString())
                 .isEqualTo("draining");
         list(b);
         awaitEndpoints(b);

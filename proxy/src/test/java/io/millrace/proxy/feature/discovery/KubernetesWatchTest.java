@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.http.OutgoingHttp;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 class KubernetesWatchTest {
     private final List<String> calls = new ArrayList<>();
@@ -157,12 +157,12 @@ class KubernetesWatchTest {
 
         @Override
         public void put(JsonNode object) {
-            calls.add(object.get("name").asText());
+            calls.add(object.get("name").asString());
         }
 
         @Override
         public void remove(JsonNode object) {
-            calls.add("-" + object.get("name").asText());
+            calls.add("-" + object.get("name").asString());
         }
 
         @Override

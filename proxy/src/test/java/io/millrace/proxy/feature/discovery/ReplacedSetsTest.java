@@ -2,8 +2,6 @@ package io.millrace.proxy.feature.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.compat.Baselines;
 import io.millrace.proxy.compat.ReleasedJson;
 import io.millrace.proxy.control.store.StateDirectory;
@@ -20,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 final class ReplacedSetsTest {
     private Instant now = Instant.parse("2026-12-31T00:00:00Z");

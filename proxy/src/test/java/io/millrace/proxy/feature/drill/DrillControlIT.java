@@ -5,7 +5,6 @@ import static io.millrace.proxy.control.admin.TwoZones.read;
 import static io.millrace.proxy.control.admin.TwoZones.whoServes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.control.admin.TwoZones;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What ends a drill and what outlasts it, on a pool with manual failback. */
 @ExtendWith(CleanState.class)
@@ -58,7 +58,7 @@ final class DrillControlIT {
         List<String> names = new ArrayList<>();
         for (JsonNode event : read(node, "/events", "/events")) {
             if (event.has("drill") == marked) {
-                names.add(event.path("event").asText());
+                names.add(event.path("event").asString());
             }
         }
         return names;
@@ -201,7 +201,7 @@ final class DrillControlIT {
 
         assertThat(startOnAll(nodes)).containsExactlyInAnyOrder(200, 409, 409);
         for (AdminNode node : nodes) {
-            String id = read(nodes.get(0), "/drills", "/running/id").asText();
+            String id = read(nodes.get(0), "/drills", "/running/id").asString();
             awaitValue(node, "/drills", "/running/id", id);
             Await.until("the backup serves", () -> whoServes(node).equals("backup"));
         }

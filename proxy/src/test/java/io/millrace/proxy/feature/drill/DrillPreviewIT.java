@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.control.admin.Json;
 import io.millrace.proxy.testing.CleanState;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** For random configurations, overrides and plans, a run sends traffic where its preview said, and a stop undoes it. */
 @Tag("lab")
@@ -82,7 +82,7 @@ final class DrillPreviewIT {
             throws IOException {
         assertThat(impact.path("pools")).hasSize(2);
         for (JsonNode pool : impact.path("pools")) {
-            List<JsonNode> actual = node.json("/pools/" + pool.path("name").asText())
+            List<JsonNode> actual = node.json("/pools/" + pool.path("name").asString())
                     .path("zones")
                     .findParents("warmPercent");
             List<JsonNode> predicted = new ArrayList<>();
@@ -100,10 +100,10 @@ final class DrillPreviewIT {
             List<String> predicted = new ArrayList<>();
             for (JsonNode pool : policy.path("addressPools")) {
                 if (pool.path(share).asDouble() > 0) {
-                    predicted.add("192.0.2." + pool.path("name").asText().replaceFirst(".*-", ""));
+                    predicted.add("192.0.2." + pool.path("name").asString().replaceFirst(".*-", ""));
                 }
             }
-            assertThat(dns.resolve(policy.path("service").asText()))
+            assertThat(dns.resolve(policy.path("service").asString()))
                     .as("%s of %s in%n%s", share, policy.path("service"), description)
                     .containsExactlyInAnyOrderElementsOf(predicted);
         }

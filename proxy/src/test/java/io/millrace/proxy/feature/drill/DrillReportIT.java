@@ -5,7 +5,6 @@ import static io.millrace.proxy.control.admin.TwoZones.read;
 import static io.millrace.proxy.control.admin.TwoZones.whoServes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.control.admin.Console;
 import io.millrace.proxy.control.admin.TwoZones;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The reports of drills on real nodes, against what the test's own requests saw. */
 @Tag("drills")
@@ -93,13 +93,13 @@ class DrillReportIT {
         node.change("/drills/stop", "{}");
 
         JsonNode report = awaitVerdict(node);
-        assertThat(report.at("/summary").asText()).isEqualTo("Every expectation held.");
+        assertThat(report.at("/summary").asString()).isEqualTo("Every expectation held.");
         assertThat(report.at("/requests"))
                 .hasToString("{\"total\":40,\"failed\":0,\"retried\":0,\"toFailedTargets\":0,\"baselineShare\":1.0,"
                         + "\"failedDuringReturn\":0,\"dnsQueries\":1}");
         assertThat(report.at("/times/move90Millis").asLong(-1)).isZero();
-        assertThat(report.at("/dns/0/during/0").asText()).isEqualTo(GtmSetup.WEST);
-        assertThat(report.at("/addressPools").findValuesAsText("name")).containsExactly("east", "west");
+        assertThat(report.at("/dns/0/during/0").asString()).isEqualTo(GtmSetup.WEST);
+        assertThat(report.at("/addressPools").findValuesAsString("name")).containsExactly("east", "west");
         assertThat(report.at("/addressPools/1/peak/requests").asInt()).isEqualTo(70);
         assertThat(report.at("/addressPools/1/predicted/requests").asInt()).isEqualTo(70);
         assertThat(report.at("/addressPools/1/capacity/requests").asInt()).isEqualTo(900);
@@ -109,7 +109,7 @@ class DrillReportIT {
             return !read(node, LATEST, "/returning").asBoolean();
         });
         JsonNode finished = node.json(LATEST);
-        assertThat(finished.at("/times").fieldNames()).toIterable().contains("returnMillis", "dnsReturnMillis");
+        assertThat(finished.at("/times").propertyNames()).contains("returnMillis", "dnsReturnMillis");
         assertThat(node.exchange("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n")
                         .text())
                 .containsPattern("millrace_drill_verdicts_total\\{verdict=\"passed\"} 1");
@@ -140,7 +140,7 @@ class DrillReportIT {
             run(node, "{ fail: [ { zone: a } ], abort: { error-rate: 10%, window: 1m } }");
             send(node, 3, "oops");
             awaitValue(node, "/drills/reports", "/reports/0/verdict", "failed");
-            assertThat(node.json(LATEST).at("/summary").asText())
+            assertThat(node.json(LATEST).at("/summary").asString())
                     .isEqualTo("The drill was aborted: error rate 100 % (3 of 3 requests within 60 s) passed the limit"
                             + " of 10 %.");
         }
@@ -161,7 +161,7 @@ class DrillReportIT {
                 }
             }
             awaitValue(node, "/drills/reports", "/reports/0/verdict", "failed");
-            assertThat(node.json(LATEST).at("/summary").asText()).contains("aborted", "3 of 3 requests");
+            assertThat(node.json(LATEST).at("/summary").asString()).contains("aborted", "3 of 3 requests");
             assertThat(node.json(LATEST).at("/requests/failed").asInt()).isEqualTo(3);
         }
     }
@@ -181,8 +181,8 @@ class DrillReportIT {
         node.change("/drills/stop", "{}");
 
         JsonNode report = awaitVerdict(node);
-        assertThat(report.at("/summary").asText()).isEqualTo("Every expectation held.");
-        assertThat(report.at("/chart/links").findValuesAsText("name")).containsExactly("one", "vpn");
+        assertThat(report.at("/summary").asString()).isEqualTo("Every expectation held.");
+        assertThat(report.at("/chart/links").findValuesAsString("name")).containsExactly("one", "vpn");
         assertThat(report.at("/links/0/links")).hasToString("[\"vpn\"]");
         assertThat(report.at("/links/0/bandwidth").asLong()).isEqualTo(1_000_000_000);
     }
@@ -192,7 +192,7 @@ class DrillReportIT {
         AdminNode node = start("n0", text("n0", "links: [ { name: spare, source: 127.0.1.1 } ]"));
         run(node, "{ fail: [ { link: spare } ] }");
         node.change("/drills/stop", "{}");
-        assertThat(awaitVerdict(node).at("/summary").asText())
+        assertThat(awaitVerdict(node).at("/summary").asString())
                 .isEqualTo("Too little traffic to judge: no pool uses the targets.");
     }
 
@@ -222,7 +222,7 @@ class DrillReportIT {
             JsonNode report = awaitVerdict(node);
             assertThat(report.at("/requests/total").asInt()).isEqualTo(60);
             assertThat(report.at("/passed").asBoolean()).isFalse();
-            assertThat(report.at("/nodes/2/detail").asText()).startsWith("it was last heard");
+            assertThat(report.at("/nodes/2/detail").asString()).startsWith("it was last heard");
         }
         AdminNode restarted = zones.start("n2", texts.get(2));
         // It may hear of the stop before it gets the report of its peers.

@@ -59,17 +59,4 @@ final class NodeTargetsTest {
         assertThat(cluster.refusals(List.of("a"))).isEmpty();
         assertThat(cluster.refusals(List.of("gone"))).singleElement().asString().contains("gone is unreachable");
     }
-
-    @Test
-    void anOlderReleasePreventsOnlyDrillsOfNodes() {
-        cluster.reachable().put("old", true);
-
-        assertThat(cluster.refusals(List.of())).isEmpty();
-        for (String target : List.of("old", "a")) {
-            assertThat(cluster.refusals(List.of(target)))
-                    .singleElement()
-                    .asString()
-                    .contains("old is too old");
-        }
-    }
 }

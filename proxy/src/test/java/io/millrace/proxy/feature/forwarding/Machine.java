@@ -2,8 +2,8 @@ package io.millrace.proxy.feature.forwarding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.jna.NativeLibrary;
 import io.millrace.proxy.lab.Shell;
+import io.millrace.proxy.testing.CLibrary;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -22,8 +22,7 @@ final class Machine implements AutoCloseable {
     Machine(int number) throws Exception {
         this.number = number;
         Path self = call(() -> {
-            assertThat(NativeLibrary.getProcess().getFunction("unshare").invokeInt(new Object[] {CLONE_NEWNET}))
-                    .isZero();
+            assertThat(CLibrary.call("unshare", CLONE_NEWNET)).isZero();
             return Files.readSymbolicLink(Path.of("/proc/thread-self"));
         });
         Shell.HOST.run(

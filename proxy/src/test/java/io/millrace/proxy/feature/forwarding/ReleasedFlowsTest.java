@@ -29,7 +29,7 @@ class ReleasedFlowsTest {
             .toList();
 
     static List<Path> releases() throws IOException {
-        return Baselines.ofEveryRelease(FLOWS);
+        return List.of(Baselines.ofLatestRelease(FLOWS));
     }
 
     @BeforeAll

@@ -7,8 +7,6 @@ import static io.millrace.proxy.testing.udp.GtmSetup.client;
 import static io.millrace.proxy.testing.udp.GtmSetup.twoRegions;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
@@ -18,8 +16,6 @@ import io.millrace.proxy.testing.SwitchableCheck;
 import io.millrace.proxy.testing.WireResponse;
 import io.millrace.proxy.testing.udp.DnsClient;
 import io.millrace.proxy.testing.udp.GtmSetup;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The traffic manager's admin routes, and its alarms. */
 @ExtendWith(CleanState.class)
@@ -50,26 +48,26 @@ class GtmAdminIT {
             JsonNode forced = node.change(
                     "/gtm/pools/east/addresses/" + EAST,
                     "{\"state\": \"offline\", \"reason\": \"rack\", \"expires\": \"1h\"}");
-            assertThat(forced.at("/pools/0/addresses/0/override/reason").asText())
+            assertThat(forced.at("/pools/0/addresses/0/override/reason").asString())
                     .isEqualTo("rack");
             assertThat(dns.resolve(WWW)).containsExactly(WEST);
             node.change("/reload", "{}");
             assertThat(dns.resolve(WWW)).containsExactly(WEST);
             assertThat(node.json("/gtm/overrides").at("/overrides/0").has("until"))
                     .isTrue();
-            assertThat(node.json("/status").at("/gtm/problems").findValuesAsText("summary"))
+            assertThat(node.json("/status").at("/gtm/problems").findValuesAsString("summary"))
                     .containsExactly("address pool east is unavailable", WWW + " (policy anyone) is on backup west");
-            assertThat(node.json("/events").findValuesAsText("event"))
+            assertThat(node.json("/events").findValuesAsString("event"))
                     .containsExactly("ADMIN_CHANGED", "POOL_EMPTY", "FAILOVER");
             assertThat(node.post(SERVICE + "/failback", "{}").status()).isEqualTo(409);
 
             node.change("/gtm/pools/east/addresses/" + EAST, "{\"state\": \"auto\"}");
-            assertThat(node.json(SERVICE).at("/policies/1/state").asText()).isEqualTo("held");
+            assertThat(node.json(SERVICE).at("/policies/1/state").asString()).isEqualTo("held");
             node.change(SERVICE + "/failback", "{}");
             assertThat(dns.resolve(WWW)).containsExactly(EAST);
 
             node.change(SERVICE, "{\"state\": \"backup\", \"policy\": \"2\", \"expires\": \"1h\"}");
-            assertThat(node.json("/events").findValuesAsText("words"))
+            assertThat(node.json("/events").findValuesAsString("words"))
                     .anyMatch(cause -> cause.startsWith("pinned to backup"));
             assertThat(dns.resolve(WWW)).containsExactly(WEST);
             node.change(SERVICE, "{\"state\": \"backup\", \"policy\": \"2\", \"expires\": \"1s\"}");
@@ -108,8 +106,8 @@ class GtmAdminIT {
     void explainsAndRefusesMistakes() throws Exception {
         try (AdminNode node = AdminNode.start(directory, ADMIN + twoRegions())) {
             JsonNode explained = node.json("/gtm/explain?name=WWW.gtm.example.&from=203.0.113.0/24");
-            assertThat(explained.at("/answers/0").asText()).isEqualTo(WEST);
-            assertThat(explained.path("policy").asText()).isEqualTo("203.0.113.0/24");
+            assertThat(explained.at("/answers/0").asString()).isEqualTo(WEST);
+            assertThat(explained.path("policy").asString()).isEqualTo("203.0.113.0/24");
             assertThat(node.json("/gtm/explain?name=" + WWW + "&from=::1&type=aaaa")
                             .path("answers"))
                     .isEmpty();
@@ -148,15 +146,15 @@ class GtmAdminIT {
             JsonNode first = node.json("/gtm/services");
             assertThat(first.path("total").asInt()).isEqualTo(151);
             assertThat(first.path("services")).hasSize(100);
-            assertThat(first.at("/services/0/name").asText()).isEqualTo("s149.gtm.example");
+            assertThat(first.at("/services/0/name").asString()).isEqualTo("s149.gtm.example");
             assertThat(node.json("/gtm/services?offset=100").path("services")).hasSize(51);
             assertThat(node.json("/gtm/services?filter=S14").path("total").asInt())
                     .isEqualTo(11);
-            assertThat(node.json("/gtm/pools?filter=198.51").at("/pools/0/name").asText())
+            assertThat(node.json("/gtm/pools?filter=198.51").at("/pools/0/name").asString())
                     .isEqualTo("west");
 
             node.change("/gtm/pools/east", "{\"state\": \"offline\"}");
-            assertThat(node.json("/gtm").path("problems").findValuesAsText("summary"))
+            assertThat(node.json("/gtm").path("problems").findValuesAsString("summary"))
                     .containsExactly("address pool east is unavailable", "150 policies are on their backup pools");
         }
     }
@@ -223,14 +221,10 @@ class GtmAdminIT {
 
     private static Set<String> firing(String body) {
         Set<String> names = new TreeSet<>();
-        try {
-            for (JsonNode alert : new ObjectMapper().readTree(body)) {
-                if (Instant.parse(alert.path("endsAt").asText()).isAfter(Instant.now())) {
-                    names.add(alert.at("/labels/alertname").asText());
-                }
+        for (JsonNode alert : new ObjectMapper().readTree(body)) {
+            if (Instant.parse(alert.path("endsAt").asString()).isAfter(Instant.now())) {
+                names.add(alert.at("/labels/alertname").asString());
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return names;
     }

@@ -3,10 +3,9 @@ package io.millrace.proxy.feature.gtm;
 import static io.millrace.proxy.config.ConfigReaderTest.invalid;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.InputFormat;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion.VersionFlag;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.millrace.gtm.model.AccessPolicy;
 import io.millrace.gtm.model.AddressPool;
 import io.millrace.gtm.model.GtmService;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 final class GtmConfigTest {
     private static final String TWO_REGIONS = """
@@ -100,7 +100,7 @@ final class GtmConfigTest {
         assertThat(shown.toString())
                 .contains("country:CN", "weight=3", "Authorization=***")
                 .doesNotContain("hunter2");
-        assertThat(JsonSchemaFactory.getInstance(VersionFlag.V202012)
+        assertThat(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                         .getSchema(ConfigSchema.json(ConfigSpec.ROOT))
                         .validate(new ObjectMapper().valueToTree(shown).toString(), InputFormat.JSON))
                 .isEmpty();

@@ -91,7 +91,7 @@ class SharedTrafficIT {
         for (AdminNode node : nodes) {
             Await.until(
                     "the votes are " + expected,
-                    () -> String.join(" ", read(node, EXPLAIN, "/votes").findValuesAsText("health"))
+                    () -> String.join(" ", read(node, EXPLAIN, "/votes").findValuesAsString("health"))
                             .equals(expected));
         }
     }
@@ -106,7 +106,7 @@ class SharedTrafficIT {
         checks.get(0).passes(false);
         awaitVotes("down up up", n0, n1, n2);
         assertThat(List.of(answer(n0), answer(n1), answer(n2))).containsOnly(EAST);
-        assertThat(read(n1, EXPLAIN, "/votes/0/nodes/0/node").asText()).isEqualTo("n0");
+        assertThat(read(n1, EXPLAIN, "/votes/0/nodes/0/node").asString()).isEqualTo("n0");
 
         checks.get(1).passes(false);
         awaitAnswer(WEST, n0, n1, n2);
@@ -158,7 +158,7 @@ class SharedTrafficIT {
         rig.stop(n1);
         n1 = join(1);
         assertThat(answer(n1)).isEqualTo(WEST);
-        assertThat(read(n1, EXPLAIN, "/state").asText()).isEqualTo("held");
+        assertThat(read(n1, EXPLAIN, "/state").asString()).isEqualTo("held");
 
         n1.change(FAILBACK, "{}");
         awaitAnswer(EAST, n0, n1);

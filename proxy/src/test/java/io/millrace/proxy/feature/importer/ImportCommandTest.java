@@ -75,7 +75,7 @@ final class ImportCommandTest {
         assertThat(millrace("import", file("lb", "\ufeff" + KEEPALIVED.replace("\n", "\r\n"))))
                 .isEqualTo(plain);
         Path wide = Files.writeString(directory.resolve("lb"), "\ufeff" + KEEPALIVED, StandardCharsets.UTF_16LE);
-        assertThat(millrace("import", wide.toString())).isEqualTo(plain);
+        assertThat(millrace("import", wide.toString()).err()).contains("is not a text file in UTF-8");
     }
 
     @Test

@@ -9,8 +9,6 @@ import static io.millrace.proxy.feature.kubernetes.Manifests.slice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** A node that follows a {@link FakeApi}. */
 class ControllerIT {
@@ -91,7 +91,7 @@ class ControllerIT {
         Await.until(
                 Duration.ofSeconds(20),
                 () -> reason + " in " + api.get(manifest),
-                () -> api.get(manifest).findValuesAsText("reason").contains(reason));
+                () -> api.get(manifest).findValuesAsString("reason").contains(reason));
     }
 
     @Test
@@ -191,7 +191,8 @@ class ControllerIT {
         node = TestNode.start(file(""));
         awaitReason(APP, "Accepted");
         Await.until(
-                "a problem",
+                Duration.ofSeconds(10),
+                () -> "a problem with the Gateway in " + part().report().statusProblem(),
                 () -> String.valueOf(part().report().statusProblem()).contains("Gateway shop/edge"));
     }
 

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.proxy.config.value.JsonMappers;
@@ -21,6 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Enough of an API server for quick tests: lists, watches, status, Events and a Lease. It neither validates nor sets defaults. */
 public final class FakeApi implements AutoCloseable {
@@ -68,11 +68,11 @@ public final class FakeApi implements AutoCloseable {
             ObjectNode object = Manifests.parse(manifest);
             JsonNode before = get(manifest);
             object.withObject("/metadata")
-                    .put("uid", before.at("/metadata/uid").asText("uid" + changes.size()))
+                    .put("uid", before.at("/metadata/uid").asString("uid" + changes.size()))
                     .put(
                             "creationTimestamp",
                             before.at("/metadata/creationTimestamp")
-                                    .asText(Instant.ofEpochSecond(changes.size())
+                                    .asString(Instant.ofEpochSecond(changes.size())
                                             .toString()))
                     .put("generation", before.at("/metadata/generation").asInt() + 1);
             if (before.has("status")) {
@@ -97,8 +97,8 @@ public final class FakeApi implements AutoCloseable {
     public synchronized List<String> events() {
         return byPath.values().stream()
                 .filter(each -> each.has("involvedObject"))
-                .map(each -> each.at("/involvedObject/name").asText() + ": "
-                        + each.path("message").asText())
+                .map(each -> each.at("/involvedObject/name").asString() + ": "
+                        + each.path("message").asString())
                 .toList();
     }
 
@@ -182,7 +182,7 @@ public final class FakeApi implements AutoCloseable {
                     200, Map.of("metadata", Map.of("resourceVersion", String.valueOf(changes.size())), "items", items));
         }
         String place = method.equals("POST")
-                ? path + "/" + body.at("/metadata/name").asText()
+                ? path + "/" + body.at("/metadata/name").asString()
                 : path.replaceFirst("/status$", "");
         ObjectNode stored = byPath.get(place);
         JsonNode version = body.at("/metadata/resourceVersion");

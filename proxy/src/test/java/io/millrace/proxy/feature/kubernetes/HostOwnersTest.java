@@ -82,7 +82,7 @@ class HostOwnersTest {
                 secureIngress("bank/own", "*.test", GUARD, "/admin"),
                 GUEST,
                 route("HTTPRoute", "guest/wide", "*.test", "/"));
-        assertThat(cluster.status(GUEST).findValuesAsText("reason")).contains("NotAllowedByListeners");
+        assertThat(cluster.status(GUEST).findValuesAsString("reason")).contains("NotAllowedByListeners");
         assertThat(List.of(get("a.test", "/"), get("b.test", "/"))).containsExactly(Outcomes.CLOSED, "guest.app");
     }
 
@@ -201,7 +201,8 @@ class HostOwnersTest {
         cluster.apply(edge("infra", "").replace("443", "8443"), edge("bank", ""))
                 .recordHosts();
         cluster.apply(edge("infra", "")).recordHosts().apply(edge("bank", "a.test"));
-        assertThat(cluster.status(edge("infra", "")).findValuesAsText("reason")).contains("PortUnavailable");
+        assertThat(cluster.status(edge("infra", "")).findValuesAsString("reason"))
+                .contains("PortUnavailable");
         cluster.delete(Manifests.CLASS);
         cluster.recordHosts().apply(Manifests.CLASS);
         assertThat(new Outcomes(cluster.restarted(new Random(1)).translate()).certificates("a.test"))

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
@@ -12,6 +10,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Objects for tests, in YAML. The namespace defaults to {@code shop}. */
 public final class Manifests {
@@ -27,7 +27,7 @@ public final class Manifests {
     public static ObjectNode parse(String yaml) {
         ObjectNode object =
                 JsonMappers.SHARED.valueToTree(new Load(LoadSettings.builder().build()).loadFromString(yaml));
-        if (!object.path("kind").asText().matches(".*Class|Namespace")
+        if (!object.path("kind").asString().matches(".*Class|Namespace")
                 && !object.path("metadata").has("namespace")) {
             object.withObject("/metadata").put("namespace", "shop");
         }

@@ -10,7 +10,6 @@ import static io.millrace.proxy.feature.kubernetes.Manifests.service;
 import static io.millrace.proxy.feature.kubernetes.Manifests.slice;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.HealthCheckConfig;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 class TranslationTest {
 
@@ -42,7 +42,7 @@ class TranslationTest {
             .apply(CLASS, gateway("edge", HTTP), service("app"));
 
     private List<String> reasons(String manifest) {
-        return cluster.status(manifest).findValuesAsText("reason");
+        return cluster.status(manifest).findValuesAsString("reason");
     }
 
     private List<RouteConfig> routes() {
@@ -79,7 +79,7 @@ class TranslationTest {
         assertThat(reserved.config().listeners())
                 .flatMap(ListenerConfig::routes)
                 .hasSize(served ? 1 : 0);
-        assertThat(reserved.status(route).findValuesAsText("reason"))
+        assertThat(reserved.status(route).findValuesAsString("reason"))
                 .startsWith(served ? "Accepted" : "NotAllowedByListeners");
     }
 
@@ -233,7 +233,7 @@ class TranslationTest {
         assertThat(own.listener("gateway.shop.a_80").binds())
                 .containsExactly(new InetSocketAddress(IpLiteral.parseOrNull("10.0.5.2"), 80));
         assertThat(own.listener("gateway.shop.b_80").maxConnections()).isEqualTo(7);
-        assertThat(own.status(gateway("c", HTTP)).findValuesAsText("reason")).contains("AddressNotAssigned");
+        assertThat(own.status(gateway("c", HTTP)).findValuesAsString("reason")).contains("AddressNotAssigned");
     }
 
     @Test
@@ -300,9 +300,9 @@ class TranslationTest {
                   { parentRef: { name: theirs }, controllerName: a.test/other } ] }""");
         JsonNode status = cluster.apply(route, gateway("second", HTTP).replace("millrace", "internal"))
                 .status(route);
-        assertThat(status.findValuesAsText("name")).containsExactly("edge", "second", "theirs");
-        assertThat(status.findValuesAsText("lastTransitionTime")).containsExactly("then", "now");
-        assertThat(status.findValuesAsText("type")).containsExactly("Accepted", "ResolvedRefs", "Audited");
+        assertThat(status.findValuesAsString("name")).containsExactly("edge", "second", "theirs");
+        assertThat(status.findValuesAsString("lastTransitionTime")).containsExactly("then", "now");
+        assertThat(status.findValuesAsString("type")).containsExactly("Accepted", "ResolvedRefs", "Audited");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.links;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Links in {@code ctl}, in the capacity check and in drills. The links are loopback source addresses. */
 @Tag("lab")
@@ -132,7 +132,7 @@ class LinksCtlIT {
     @Test
     void tooMuchLoadForOneLineWarnsAndRefusesADrill() throws Exception {
         start("");
-        String address = node.json("/status").at("/listeners/0/addresses/0").asText();
+        String address = node.json("/status").at("/listeners/0/addresses/0").asString();
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         Await.until("the alarm", () -> {
             fetch(port);
@@ -151,8 +151,8 @@ class LinksCtlIT {
             return json("/links").at("/links/2/received").asLong() > 0;
         });
         assertThat(json("/events").findParents("subject"))
-                .filteredOn(event -> event.path("subject").asText().equals("link line-1"))
-                .extracting(event -> event.path("after").asText())
+                .filteredOn(event -> event.path("subject").asString().equals("link line-1"))
+                .extracting(event -> event.path("after").asString())
                 .contains("not redundant")
                 .doesNotContain("redundant");
     }
@@ -181,7 +181,7 @@ class LinksCtlIT {
         List<String> active = new ArrayList<>();
         for (JsonNode link : json("/links").path("links")) {
             if (link.at("/zones/0/active").asBoolean()) {
-                active.add(link.path("name").asText());
+                active.add(link.path("name").asString());
             }
         }
         return active;

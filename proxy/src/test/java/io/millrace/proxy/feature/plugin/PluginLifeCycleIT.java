@@ -141,7 +141,7 @@ final class PluginLifeCycleIT extends PluginFixture {
         Files.writeString(directory.resolve("1.jar"), "overwritten");
 
         assertThat(get("/java.sql.Driver").status()).isEqualTo(200);
-        assertThat(get("/com.fasterxml.jackson.databind.ObjectMapper").status()).isEqualTo(404);
+        assertThat(get("/tools.jackson.databind.ObjectMapper").status()).isEqualTo(404);
         assertThat(get("/io.millrace.proxy.Millrace").status()).isEqualTo(404);
         assertThat(admin("GET /status")).contains("1.jar has changed");
         millrace.reload(withJars("2.jar"));

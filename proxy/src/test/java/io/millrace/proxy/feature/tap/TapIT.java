@@ -356,10 +356,4 @@ final class TapIT {
         assertThat(tap.failure()).contains("tokens or TLS settings have changed");
         assertThat(new Run("tap").failure()).contains("--token-file");
     }
-
-    @Test
-    void namesANodeThatIsTooOld() throws Exception {
-        bad.script(BackendScript.once("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"));
-        assertThat(new Run("tap --address " + bad.address()).failure()).contains("too old for ctl tap");
-    }
 }

@@ -2,8 +2,6 @@ package io.millrace.proxy.lab.acme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.lab.ChildProcess;
 import io.millrace.proxy.lab.CommandProcess;
 import io.millrace.proxy.lab.Poll;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Millrace processes behind one address share a certificate from a real Pebble. The test forwards that address. */
 @Tag("acme")
@@ -61,7 +61,7 @@ class AcmeClusterIT {
             for (AcmeNode node : three) {
                 assertThat(node.awaitCertificate(WWW)).isEqualTo(fingerprint);
                 assertThat(node.served(ca, WWW)).isEqualTo(fingerprint);
-                assertThat(node.entry(WWW).path("orderedBy").asText()).isEqualTo(ordering.name());
+                assertThat(node.entry(WWW).path("orderedBy").asString()).isEqualTo(ordering.name());
             }
             site.nodes.get(ordering).awaitCount("acme: " + WWW + " validated by http-01", 1);
 
@@ -121,8 +121,8 @@ class AcmeClusterIT {
                 }
                 if (Files.isRegularFile(file) && secret) {
                     JsonNode stored = json.readTree(file.toFile());
-                    keys.addAll(stored.findValuesAsText("privateKey"));
-                    keys.addAll(stored.findValuesAsText("key"));
+                    keys.addAll(stored.findValuesAsString("privateKey"));
+                    keys.addAll(stored.findValuesAsString("key"));
                 } else if (Files.isRegularFile(file)) {
                     visible.append(Files.readString(file));
                 }

@@ -3,7 +3,6 @@ package io.millrace.proxy.lab.acme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.Poll;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.testing.CapturedLog;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** One node gets and renews certificates from a real Pebble. */
 @Tag("lab")
@@ -145,7 +145,7 @@ class AcmeIT {
             try (AutoCloseable running = node.start(LISTENERS.formatted(WWW))) {
                 assertThat(node.await(WWW, entry -> entry.has("error"))
                                 .get("error")
-                                .asText())
+                                .asString())
                         .containsIgnoringCase("external");
             }
             try (AutoCloseable running = node.start(binding + LISTENERS.formatted(WWW))) {
@@ -194,7 +194,7 @@ class AcmeIT {
                 JsonNode entry = node.entry(WWW);
                 assertThat(entry.has("error")).as("%s", entry).isFalse();
                 if (entry.path("renewalByAri").asBoolean()) {
-                    scheduledByAri.add(entry.get("fingerprint").asText());
+                    scheduledByAri.add(entry.get("fingerprint").asString());
                 }
                 return served.size() > 3;
             });
@@ -220,14 +220,15 @@ class AcmeIT {
         try (AutoCloseable running = node.start(LISTENERS.formatted(WWW))) {
             assertThat(node.served(first, WWW)).isEqualTo(stored);
             JsonNode failing = node.entry(WWW);
-            assertThat(failing.path("error").asText()).contains("cannot reach the CA");
+            assertThat(failing.path("error").asString()).contains("cannot reach the CA");
             assertThat(failing.path("failures").asInt()).isPositive();
 
             try (Pebble second = new Pebble(directory, Pebble.DAYS_90, false)) {
                 JsonNode renewed = node.await(
-                        WWW, entry -> !entry.path("fingerprint").asText(stored).equals(stored));
+                        WWW,
+                        entry -> !entry.path("fingerprint").asString(stored).equals(stored));
                 assertThat(node.served(second, WWW))
-                        .isEqualTo(renewed.get("fingerprint").asText());
+                        .isEqualTo(renewed.get("fingerprint").asString());
                 assertThat(renewed.has("error")).as("%s", renewed).isFalse();
             }
         }

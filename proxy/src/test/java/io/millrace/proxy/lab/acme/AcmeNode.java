@@ -2,9 +2,6 @@ package io.millrace.proxy.lab.acme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.lab.Poll;
 import io.millrace.proxy.node.Node;
@@ -27,6 +24,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSocket;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** The configuration of a node that orders from a {@link LabCa}, and the clients of its admin API and of port 443. */
 record AcmeNode(Path directory, String name, String address, String caPath) {
@@ -112,23 +112,19 @@ record AcmeNode(Path directory, String name, String address, String caPath) {
     }
 
     JsonNode entry(String host) {
-        try {
-            for (JsonNode entry :
-                    new ObjectMapper().readTree(admin("/certificates")).get("certificates")) {
-                if (entry.get("name").asText().equals(host)
-                        && entry.get("source").asText().equals("acme")) {
-                    return entry;
-                }
+        for (JsonNode entry :
+                new ObjectMapper().readTree(admin("/certificates")).get("certificates")) {
+            if (entry.get("name").asString().equals(host)
+                    && entry.get("source").asString().equals("acme")) {
+                return entry;
             }
-            return MissingNode.getInstance();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return MissingNode.getInstance();
     }
 
     /** The fingerprint that the admin API reports, once the node has stored a certificate and serves it. */
     String awaitCertificate(String host) {
-        return await(host, entry -> entry.has("orderedBy")).get("fingerprint").asText();
+        return await(host, entry -> entry.has("orderedBy")).get("fingerprint").asString();
     }
 
     /** The fingerprint of the certificate on a new, verified connection that has served a request. */

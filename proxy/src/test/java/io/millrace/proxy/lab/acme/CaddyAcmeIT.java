@@ -53,7 +53,7 @@ class CaddyAcmeIT {
                 ChildProcess process = start(node, HTTPS.formatted(WWW))) {
             String first = node.awaitCertificate(WWW);
             node.renew(WWW);
-            node.await(WWW, entry -> !entry.path("fingerprint").asText().equals(first));
+            node.await(WWW, entry -> !entry.path("fingerprint").asString().equals(first));
 
             assertThat(node.served(ca, WWW)).isNotEqualTo(first);
             process.awaitCount("validated by tls-alpn-01", 2);
@@ -78,7 +78,7 @@ class CaddyAcmeIT {
             assertThat(node.served(ca, WWW)).isEqualTo(first);
 
             node.renew(WWW);
-            node.await(WWW, entry -> !entry.path("fingerprint").asText().equals(first));
+            node.await(WWW, entry -> !entry.path("fingerprint").asString().equals(first));
 
             assertThat(node.served(ca, WWW)).isNotEqualTo(first);
             assertThat(process.count("ordering a certificate")).isOne();
@@ -103,7 +103,7 @@ class CaddyAcmeIT {
 
             assertThat(node.await("silent.example.test", entry -> entry.has("error"))
                             .path("error")
-                            .asText())
+                            .asString())
                     .startsWith("http-01 failed: The server could not connect");
         }
     }

@@ -53,10 +53,11 @@ class JupyterIT {
             application.reloadAndUpgrade();
             browser.run("return api('PUT', 'contents/note.txt', { type: 'file', format: 'text', content: 'saved' })");
             browser.await("output.endsWith('!')");
-            assertThat(browser.run("return output").asText().replace(".", "")).isEqualTo("saved".repeat(100_000) + "!");
+            assertThat(browser.run("return output").asString().replace(".", ""))
+                    .isEqualTo("saved".repeat(100_000) + "!");
             assertThat(browser.run("return api('GET', 'contents/note.txt')")
                             .path("content")
-                            .asText())
+                            .asString())
                     .isEqualTo("saved");
             // Jupyter sends Last-Modified, so Chromium may reuse that response without asking the server.
             browser.clearCache();

@@ -1,8 +1,5 @@
 package io.millrace.proxy.lab.applications;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.lab.Packages;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +10,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A configuration from the manual's page of recipes. It has one listener and one pool. */
 @NullMarked
@@ -59,7 +59,7 @@ record Recipe(ObjectNode file) {
     }
 
     String protocol() {
-        return file.at("/listeners/0/protocol").asText();
+        return file.at("/listeners/0/protocol").asString();
     }
 
     int listenerPort() {
@@ -71,7 +71,7 @@ record Recipe(ObjectNode file) {
     }
 
     private int port(String pointer) {
-        String address = file.at(pointer).asText();
+        String address = file.at(pointer).asString();
         return Integer.parseInt(address.substring(address.indexOf(':') + 1));
     }
 }

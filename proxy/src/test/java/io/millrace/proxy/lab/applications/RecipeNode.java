@@ -2,7 +2,6 @@ package io.millrace.proxy.lab.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.lab.ChildProcess;
 import io.millrace.proxy.lab.MillraceProgram;
 import io.millrace.proxy.lab.Packages;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A Millrace process that runs a recipe, and its successor after an upgrade. */
 @NullMarked
@@ -50,7 +50,7 @@ final class RecipeNode implements AutoCloseable {
     }
 
     void awaitStart() {
-        awaitLog("listener " + file.at("/listeners/0/name").asText() + " (", 1);
+        awaitLog("listener " + file.at("/listeners/0/name").asString() + " (", 1);
     }
 
     void reloadAndUpgrade() throws IOException, InterruptedException {

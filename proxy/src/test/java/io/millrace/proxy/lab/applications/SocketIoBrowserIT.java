@@ -73,7 +73,7 @@ class SocketIoBrowserIT {
             browser.run("window.pollsOnly = false");
             awaitEchoes(browser);
             assertThat(browser.run("return sessions.map(each => each.socket.io.engine.transport.name).join()")
-                            .asText())
+                            .asString())
                     .isEqualTo("polling,websocket,websocket");
         }
     }

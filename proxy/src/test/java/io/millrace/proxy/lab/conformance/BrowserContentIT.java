@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.aayushatharva.brotli4j.Brotli4jLoader;
 import com.aayushatharva.brotli4j.encoder.Encoder;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.github.luben.zstd.Zstd;
 import io.millrace.proxy.lab.Browser;
 import io.millrace.proxy.testing.Answers;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Chromium loads a page through precompressed files, compression and the cache, also after the backend has stopped. */
 @Tag("conformance")
@@ -109,8 +109,8 @@ final class BrowserContentIT {
         browser.await("window.seen");
         JsonNode seen = browser.run("return seen");
 
-        assertThat(seen.path("files").asText()).isEqualTo("from .gz,from-br,from .zst");
-        assertThat(seen.path("image").asText()).isEqualTo("3x2");
+        assertThat(seen.path("files").asString()).isEqualTo("from .gz,from-br,from .zst");
+        assertThat(seen.path("image").asString()).isEqualTo("3x2");
         assertJson(seen.path("orders"), "zstd");
         assertJson(seen.path("stock"), "br");
         return seen;
@@ -118,12 +118,12 @@ final class BrowserContentIT {
 
     private static void assertJson(JsonNode response, String encoding) {
         assertThat(response.path("status").asInt()).as("%.300s", response).isEqualTo(200);
-        assertThat(response.path("encoding").asText()).isEqualTo(encoding);
-        assertThat(response.path("body").asText()).isEqualTo(JSON);
+        assertThat(response.path("encoding").asString()).isEqualTo(encoding);
+        assertThat(response.path("body").asString()).isEqualTo(JSON);
     }
 
     private static String cacheStatus(JsonNode seen, String resource) {
-        return seen.path(resource).path("cache").asText();
+        return seen.path(resource).path("cache").asString();
     }
 
     private String respond(WireRequest request) {

@@ -2,7 +2,6 @@ package io.millrace.proxy.lab.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.lab.ChildProcess;
 import io.millrace.proxy.lab.NpmPackages;
 import io.millrace.proxy.lab.Programs;
@@ -16,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 /** The npm package {@code http-cache-tests} against a route with {@code cache: on}, in a network namespace. */
 @Tag("conformance")

@@ -1,6 +1,5 @@
 package io.millrace.proxy.lab.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.JsonApi;
 import io.millrace.proxy.lab.MillraceProgram;
 import io.millrace.proxy.lab.Poll;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /** A Millrace process whose pool {@code shop} discovers its endpoints, and what its admin API reports of them. */
 final class DiscoveringNode implements AutoCloseable {
@@ -49,7 +49,7 @@ final class DiscoveringNode implements AutoCloseable {
     Map<String, JsonNode> endpoints() {
         Map<String, JsonNode> all = new TreeMap<>();
         for (JsonNode zone : admin.get("/pools/shop").get("zones")) {
-            zone.get("endpoints").forEach(each -> all.put(each.get("name").asText(), each));
+            zone.get("endpoints").forEach(each -> all.put(each.get("name").asString(), each));
         }
         return all;
     }
@@ -76,7 +76,7 @@ final class DiscoveringNode implements AutoCloseable {
             JsonNode pool = status.at("/discovery/pools/0");
             String events = admin.get("/events").toString();
             return pool.get("stale").asBoolean() == stale
-                    && pool.get("state").asText().equals(stale ? "failing" : "ok")
+                    && pool.get("state").asString().equals(stale ? "failing" : "ok")
                     && status.get("problems").toString().contains("discovery") == stale
                     && events.contains("DISCOVERY_STALE")
                     && (events.lastIndexOf("DISCOVERY_STALE") > events.lastIndexOf("DISCOVERY_BACK")) == stale

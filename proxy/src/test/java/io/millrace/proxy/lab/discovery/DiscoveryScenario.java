@@ -159,7 +159,7 @@ final class DiscoveryScenario implements AutoCloseable {
 
     private static Set<String> storedAddresses(Path file) {
         try {
-            return Set.copyOf(JsonApi.parse(Files.readString(file)).findValuesAsText("address"));
+            return Set.copyOf(JsonApi.parse(Files.readString(file)).findValuesAsString("address"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -203,7 +203,7 @@ final class DiscoveryScenario implements AutoCloseable {
                 all -> all.keySet().equals(addresses())
                         && all.values().stream()
                                 .allMatch(each ->
-                                        each.get("availability").asText().equals("available")));
+                                        each.get("availability").asString().equals("available")));
     }
 
     /** SRV records have no states, so there the endpoint disappears. */
@@ -216,7 +216,7 @@ final class DiscoveryScenario implements AutoCloseable {
                         : all.containsKey(address)
                                 && !all.get(address)
                                         .get("availability")
-                                        .asText()
+                                        .asString()
                                         .equals("available"));
     }
 

@@ -70,9 +70,9 @@ final class Http3ClientsIT {
         browser.open("about:blank");
         browser.open(site.url("/"));
         browser.await("window.digest && performance.getEntriesByType('resource').length == 2");
-        assertThat(browser.run("return digest").asText()).isEqualTo(Http3Site.digest(Http3Site.MEDIUM));
+        assertThat(browser.run("return digest").asString()).isEqualTo(Http3Site.digest(Http3Site.MEDIUM));
         return browser.run("return performance.getEntries().flatMap(entry => entry.nextHopProtocol ?? []).join()")
-                .asText();
+                .asString();
     }
 
     @ParameterizedTest

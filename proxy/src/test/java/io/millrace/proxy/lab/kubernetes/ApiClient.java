@@ -2,8 +2,8 @@ package io.millrace.proxy.lab.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.JsonApi;
+import tools.jackson.databind.JsonNode;
 
 /** An administrator's client of a Kubernetes API server. */
 public class ApiClient {
@@ -55,6 +55,6 @@ public class ApiClient {
                         "/api/v1/namespaces/" + namespace + "/serviceaccounts/" + serviceAccount + "/token",
                         "{ spec: { expirationSeconds: 86400 } }")
                 .at("/status/token")
-                .asText();
+                .asString();
     }
 }

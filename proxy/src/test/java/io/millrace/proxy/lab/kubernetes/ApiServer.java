@@ -71,10 +71,10 @@ public final class ApiServer extends ApiClient implements AutoCloseable {
         return log.substring(0, log.lastIndexOf('\n') + 1)
                 .lines()
                 .map(JsonApi::parse)
-                .map(call -> call.get("verb").asText() + " "
-                        + call.at("/objectRef/resource").asText()
+                .map(call -> call.get("verb").asString() + " "
+                        + call.at("/objectRef/resource").asString()
                         + (call.path("objectRef").has("subresource") ? "/" : "")
-                        + call.at("/objectRef/subresource").asText()
+                        + call.at("/objectRef/subresource").asString()
                         + " " + call.at("/responseStatus/code"))
                 .toList();
     }

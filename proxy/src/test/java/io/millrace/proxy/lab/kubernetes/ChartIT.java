@@ -2,10 +2,6 @@ package io.millrace.proxy.lab.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.proxy.lab.MillraceProgram;
 import io.millrace.proxy.lab.Shell;
 import java.io.IOException;
@@ -20,6 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** What {@code helm template} renders and refuses. */
 @Tag("kubernetes")
@@ -34,7 +34,7 @@ class ChartIT {
         String version = between(Path.of("../pom.xml"), "<version>", "</version>");
 
         assertThat(Helm.CHART.resolve("Chart.yaml")).content().contains("\nversion: " + version + "\n");
-        assertThat(render("").get("Deployment/edge").findValuesAsText("image"))
+        assertThat(render("").get("Deployment/edge").findValuesAsString("image"))
                 .containsExactly(Helm.IMAGE + ":" + version);
     }
 
@@ -44,10 +44,10 @@ class ChartIT {
                 between(MANUAL.resolveSibling("CHART-VALUES.md"), "<<'EOF'\n", "EOF") + "existingSecret: edge-keys");
 
         assertThat(objects).doesNotContainKeys("Secret/edge", "GatewayClass/millrace");
-        assertThat(objects.get("Deployment/edge").findValuesAsText("secretName"))
+        assertThat(objects.get("Deployment/edge").findValuesAsString("secretName"))
                 .containsExactly("edge-keys");
-        assertThat(objects.get("Service/edge").findValuesAsText("port")).containsExactly("80", "443", "8443");
-        assertThat(config(objects).at("/kubernetes/pool-defaults/overload").asText())
+        assertThat(objects.get("Service/edge").findValuesAsString("port")).containsExactly("80", "443", "8443");
+        assertThat(config(objects).at("/kubernetes/pool-defaults/overload").asString())
                 .isEqualTo("on");
         check(objects, "10.0.0.1");
     }
@@ -65,11 +65,11 @@ class ChartIT {
                   pools: [ { name: db, endpoints: [ "127.0.0.1:9" ] } ]
                 """);
 
-        assertThat(config(objects).get("listeners").findValuesAsText("bind"))
+        assertThat(config(objects).get("listeners").findValuesAsString("bind"))
                 .containsExactly("[::]:80", "[::]:443", "5432");
-        assertThat(config(objects).at("/kubernetes/pool-defaults/overload").asText())
+        assertThat(config(objects).at("/kubernetes/pool-defaults/overload").asString())
                 .isEqualTo("false");
-        assertThat(config(objects).at("/kubernetes/ingress/shared-logins").findValuesAsText("url"))
+        assertThat(config(objects).at("/kubernetes/ingress/shared-logins").findValuesAsString("url"))
                 .containsExactly("http://a.b.svc/c", "https://sso.test/c");
         check(objects, "2001:db8::1");
     }
@@ -83,14 +83,14 @@ class ChartIT {
                 nodeSelector: { sample: %1$s }
                 service: { annotations: { sample: %1$s } }
                 listeners: { web: { request-headers: { set: { sample: %1$s } } } }
-                """.formatted(new TextNode(text)));
+                """.formatted(new StringNode(text)));
 
         assertThat(Stream.of(objects.get("Deployment/edge"), objects.get("Service/edge"), config(objects))
                         .flatMap(object -> object.findValues("sample").stream())
-                        .map(JsonNode::textValue))
+                        .map(JsonNode::stringValue))
                 .hasSize(4)
                 .containsOnly(text);
-        assertThat(objects.get("IngressClass/123").at("/metadata/name").textValue())
+        assertThat(objects.get("IngressClass/123").at("/metadata/name").stringValue())
                 .isEqualTo("123");
     }
 
@@ -126,7 +126,7 @@ class ChartIT {
             jvmOptions: -Xss1m                            | -XX:MaxRAMPercentage=60 -XX:MaxDirectMemorySize=256m -Xss1m
             """)
     void theHeapAndTheDirectMemoryFollowTheLimit(String values, String options) throws Exception {
-        assertThat(render(values).get("Deployment/edge").findValue("env").findValuesAsText("value"))
+        assertThat(render(values).get("Deployment/edge").findValue("env").findValuesAsString("value"))
                 .containsExactly(options);
     }
 
@@ -146,7 +146,7 @@ class ChartIT {
                   secure: { request-headers: [ { set: { X-Real-IP: two } } ] }
                 """);
 
-        assertThat(config(objects).findValuesAsText("X-Real-IP"))
+        assertThat(config(objects).findValuesAsString("X-Real-IP"))
                 .containsExactly("%{real_client}", "one", "%{real_client}", "two");
         check(objects, "10.0.0.1");
     }
@@ -154,7 +154,7 @@ class ChartIT {
     @Test
     void pathsAreDecodedUnlessAListenerSetsAnotherForm() throws Exception {
         assertThat(config(render("listeners: { secure: { path-form: normalized } }"))
-                        .findValuesAsText("path-form"))
+                        .findValuesAsString("path-form"))
                 .containsExactly("decoded", "normalized");
     }
 
@@ -170,7 +170,7 @@ class ChartIT {
             service: { targetPorts: { https: http } } | Service/edge    | targetPort      | 80 80
             """)
     void aValueSetsItsField(String values, String object, String field, String expected) throws Exception {
-        assertThat(String.join(" ", render(values).get(object).findValuesAsText(field)))
+        assertThat(String.join(" ", render(values).get(object).findValuesAsString(field)))
                 .isEqualTo(expected);
     }
 
@@ -180,7 +180,7 @@ class ChartIT {
 
         assertThat(render("image: { tag: a, digest: '" + digest + "' }")
                         .get("Deployment/edge")
-                        .findValuesAsText("image"))
+                        .findValuesAsString("image"))
                 .containsExactly(Helm.IMAGE + ":a@" + digest);
     }
 
@@ -198,7 +198,7 @@ class ChartIT {
 
     private static void replaceEmptyWithNull(JsonNode values) {
         for (Map.Entry<String, JsonNode> entry : values.properties()) {
-            if (entry.getValue().isEmpty() && entry.getValue().asText().isEmpty()) {
+            if (entry.getValue().isEmpty() && entry.getValue().asString().isEmpty()) {
                 entry.setValue(NullNode.instance);
             }
             replaceEmptyWithNull(entry.getValue());
@@ -248,8 +248,8 @@ class ChartIT {
         String name = objects.get("Deployment/edge")
                 .findValue("configMap")
                 .get("name")
-                .asText();
-        return objects.get("ConfigMap/" + name).at("/data/millrace.yaml").asText();
+                .asString();
+        return objects.get("ConfigMap/" + name).at("/data/millrace.yaml").asString();
     }
 
     private static JsonNode config(Map<String, JsonNode> objects) {

@@ -1,6 +1,5 @@
 package io.millrace.proxy.lab.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.ChildProcess;
 import io.millrace.proxy.lab.JsonApi;
 import io.millrace.proxy.lab.MillraceProgram;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A pod of the chart as a process of this build. It has its own network namespace on a bridge, a read-only root file
@@ -76,15 +76,15 @@ final class ChartPod implements Pod {
         for (JsonNode sysctl : security.path("sysctls")) {
             add(
                     "sysctl",
-                    sysctl.get("name").asText().replace('.', '/'),
-                    sysctl.get("value").asText());
+                    sysctl.get("name").asString().replace('.', '/'),
+                    sysctl.get("value").asString());
         }
         PodVolumes volumes = new PodVolumes(api, pod);
         for (JsonNode mount : container.get("volumeMounts")) {
             add(
                     "mount",
-                    volumes.write(mount.get("name").asText(), directory),
-                    mount.get("mountPath").asText(),
+                    volumes.write(mount.get("name").asString(), directory),
+                    mount.get("mountPath").asString(),
                     mount.path("readOnly").asBoolean() ? "ro" : "rw");
         }
         // From the kubelet, from the image, and in place of the image's Java, the cgroup and the cluster's DNS server.
@@ -92,17 +92,17 @@ final class ChartPod implements Pod {
         add("MILLRACE_STATE_DIR=/var/lib/millrace");
         add("MILLRACE_JAVA=" + System.getProperty("java.home"));
         String labOptions = " " + MillraceProgram.QUICK_START + " -XX:MaxRAM="
-                + container.at("/resources/limits/memory").asText().replace("i", "") + " -Djdk.net.hosts.file="
+                + container.at("/resources/limits/memory").asString().replace("i", "") + " -Djdk.net.hosts.file="
                 + clusterDirectory.resolve("hosts");
         for (JsonNode variable : container.get("env")) {
-            add(variable.get("name").asText() + "="
+            add(variable.get("name").asString() + "="
                     + (variable.has("valueFrom")
                             ? volumes.field(variable.get("valueFrom"))
-                            : variable.path("value").asText())
-                    + (variable.get("name").asText().equals("MILLRACE_JVM_OPTS") ? labOptions : ""));
+                            : variable.path("value").asString())
+                    + (variable.get("name").asString().equals("MILLRACE_JVM_OPTS") ? labOptions : ""));
         }
         add(Path.of("..", "bin", "millrace"));
-        container.get("args").forEach(each -> add(each.asText()));
+        container.get("args").forEach(each -> add(each.asString()));
         String tokens = Files.readString(directory.resolve("secrets/tokens")).strip();
         admin = new JsonApi(url("admin"), tokens.substring(tokens.lastIndexOf(' ') + 1));
         start();
@@ -144,8 +144,8 @@ final class ChartPod implements Pod {
     /** The status that the probe of this kind gets; 0 without a response. */
     int probe(String kind) {
         JsonNode get = container.at("/" + kind + "Probe/httpGet");
-        return new JsonApi(url(get.get("port").asText()), null)
-                .status(get.get("path").asText());
+        return new JsonApi(url(get.get("port").asString()), null)
+                .status(get.get("path").asString());
     }
 
     private String url(String portName) {
@@ -156,7 +156,7 @@ final class ChartPod implements Pod {
     /** Whether the backend has a share of some pool, or active requests. */
     boolean sendsTo(Pod backend) {
         return admin.get("/pools").findParents("inFlight").stream()
-                .filter(endpoint -> endpoint.path("name").asText().startsWith(backend.address() + ":"))
+                .filter(endpoint -> endpoint.path("name").asString().startsWith(backend.address() + ":"))
                 .anyMatch(endpoint -> endpoint.get("share").asDouble() > 0
                         || endpoint.get("inFlight").asInt() > 0);
     }

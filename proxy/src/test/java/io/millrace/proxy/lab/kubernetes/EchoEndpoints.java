@@ -1,6 +1,5 @@
 package io.millrace.proxy.lab.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.Shell;
 import java.io.IOException;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** Backends for a real node: an {@link EchoPod} in this JVM for each label {@code app} that a Service selects. */
 final class EchoEndpoints {
@@ -33,14 +33,14 @@ final class EchoEndpoints {
     /** Writes an EndpointSlice for each new Service. */
     void sync() {
         for (JsonNode service : api.get("/api/v1/services").get("items")) {
-            String app = service.at("/spec/selector/app").asText();
+            String app = service.at("/spec/selector/app").asString();
             if (app.isEmpty() || !serviceUids.add(service.at("/metadata/uid"))) {
                 continue;
             }
             List<String> ports = service.at("/spec/ports")
                     .valueStream()
                     .map(port -> "{ name: '%s', protocol: %s, port: %s }"
-                            .formatted(port.path("name").asText(), port.get("protocol"), port.get("targetPort")))
+                            .formatted(port.path("name").asString(), port.get("protocol"), port.get("targetPort")))
                     .toList();
             api.apply(Manifests.namespace(service), """
                     apiVersion: discovery.k8s.io/v1

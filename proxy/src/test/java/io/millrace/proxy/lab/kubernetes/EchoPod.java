@@ -1,6 +1,5 @@
 package io.millrace.proxy.lab.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.millrace.proxy.testing.tls.TlsClients;
 import io.netty.bootstrap.ServerBootstrap;
@@ -41,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A backend with HTTP/1.1, h2c and gRPC on ports 3000 and 3001, and HTTPS on 8443.
@@ -67,7 +67,7 @@ final class EchoPod implements Pod {
 
     EchoPod(JsonNode pod, String address, String zone) {
         this.name = Manifests.name(pod);
-        this.app = pod.at("/metadata/labels/app").asText();
+        this.app = pod.at("/metadata/labels/app").asString();
         this.address = address;
         this.zone = zone;
         for (int port : new int[] {3000, 3001, TLS_PORT}) {

@@ -2,12 +2,12 @@ package io.millrace.proxy.lab.kubernetes;
 
 import static io.millrace.proxy.lab.kubernetes.Eventually.eventually;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** The Gateway API's CRDs and test manifests, which are not part of this project. See KUBERNETES-TESTS.md. */
 final class GatewayApiFiles {
@@ -31,7 +31,7 @@ final class GatewayApiFiles {
     static List<JsonNode> ofCase(String name) throws IOException {
         List<JsonNode> objects = new ArrayList<>();
         for (JsonNode file : index().findValue(name)) {
-            objects.addAll(read("conformance/" + file.asText()));
+            objects.addAll(read("conformance/" + file.asString()));
         }
         return objects;
     }

@@ -2,7 +2,6 @@ package io.millrace.proxy.lab.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.kubernetes.Scenario.Case;
 import io.millrace.proxy.testing.OwnNetwork;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The Gateway API's test manifests, with expectations derived from the specification. This is not the official

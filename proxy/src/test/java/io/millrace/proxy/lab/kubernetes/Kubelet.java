@@ -1,6 +1,5 @@
 package io.millrace.proxy.lab.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A stand-in for the scheduler, the kubelets and the DNS server. It has one Node in each of two zones, and acts only in
@@ -70,13 +70,13 @@ final class Kubelet {
 
     private void start(String path, JsonNode object) throws IOException {
         int number = 10 + started++;
-        String zone = object.at("/spec/nodeSelector").path(ZONE_LABEL).asText(ZONES.get(number % ZONES.size()));
+        String zone = object.at("/spec/nodeSelector").path(ZONE_LABEL).asString(ZONES.get(number % ZONES.size()));
         api.post(
                 path + "/binding",
                 "{ metadata: { name: %s }, target: { name: %s } }".formatted(Manifests.name(object), zone));
         pods.put(
                 path,
-                object.at("/spec/containers/0/image").asText().startsWith(Helm.IMAGE)
+                object.at("/spec/containers/0/image").asString().startsWith(Helm.IMAGE)
                         ? new ChartPod(api, object.deepCopy(), "10.2.0." + number, directory)
                         : new EchoPod(object, "10.1.0." + number, zone));
     }
@@ -86,7 +86,7 @@ final class Kubelet {
         boolean ready = pod.ready();
         String status = ready ? "True" : "False";
         if (!object.get("status").has("podIP")
-                || !object.at("/status/conditions/0/status").asText().equals(status)) {
+                || !object.at("/status/conditions/0/status").asString().equals(status)) {
             api.patch(path + "/status", """
                     status: { phase: Running, podIP: %s, podIPs: [ { ip: %1$s } ], conditions: [ { type: Ready, status: "%s" } ] }
                     """.formatted(pod.address(), status));
@@ -120,10 +120,10 @@ final class Kubelet {
         StringBuilder hosts = new StringBuilder();
         for (JsonNode slice : api.get(slices.formatted(Helm.NAMESPACE)).get("items")) {
             String service =
-                    slice.at("/metadata/labels/kubernetes.io~1service-name").asText();
+                    slice.at("/metadata/labels/kubernetes.io~1service-name").asString();
             for (JsonNode endpoint : slice.path("endpoints")) {
                 if (endpoint.at("/conditions/ready").asBoolean()) {
-                    hosts.append(endpoint.at("/addresses/0").asText() + " " + service + "\n");
+                    hosts.append(endpoint.at("/addresses/0").asString() + " " + service + "\n");
                 }
             }
         }

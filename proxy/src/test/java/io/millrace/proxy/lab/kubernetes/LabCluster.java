@@ -3,12 +3,12 @@ package io.millrace.proxy.lab.kubernetes;
 import static io.millrace.proxy.lab.kubernetes.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.Programs;
 import io.millrace.proxy.lab.Shell;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A real API server and controller manager, a stand-in for the kubelets, and a namespace for the chart that enforces the

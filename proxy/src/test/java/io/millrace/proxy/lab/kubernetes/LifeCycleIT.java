@@ -3,7 +3,6 @@ package io.millrace.proxy.lab.kubernetes;
 import static io.millrace.proxy.lab.kubernetes.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.JsonApi;
 import io.millrace.proxy.testing.Fields;
 import io.millrace.proxy.testing.OwnNetwork;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The life of one release with two replicas, from the default values on. The steps share a cluster and run in order. */
 @Tag("kubernetes")
@@ -111,7 +111,7 @@ class LifeCycleIT {
                                 "spec: { ports: [ { name: " + name + ", port: 80, targetPort: echo } ] }");
                 eventually(() -> assertThat(api().get("/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices")
                                 .at("/items/0/ports/0/name")
-                                .asText())
+                                .asString())
                         .isEqualTo(name));
             }
             catchUp("restored");
@@ -126,7 +126,7 @@ class LifeCycleIT {
                     "snippet", "shop", "nginx.ingress.kubernetes.io/server-snippet: 'auth_request /check;'"));
             eventually(() -> assertThat(
                             api().get("/api/v1/namespaces/shop/events?fieldSelector=involvedObject.name=snippet")
-                                    .findValuesAsText("message"))
+                                    .findValuesAsString("message"))
                     .anyMatch(message -> message.contains("server-snippet")));
             awaitOnEveryPod("snippet.test/ -> 503");
         });
@@ -175,7 +175,7 @@ class LifeCycleIT {
         new Client(before.get(0).address(), 8080, false).expect("stock.test/ -> stock\nshop.test/ -> 404");
         eventually(() -> assertThat(api().get(GATEWAY_API + "shop/gateways/shop")
                         .at("/status/addresses")
-                        .findValuesAsText("value"))
+                        .findValuesAsString("value"))
                 .containsExactly(LabCluster.PUBLISHED_ADDRESS));
 
         String route = GATEWAY_API + "shop/httproutes/stock";
@@ -329,7 +329,7 @@ class LifeCycleIT {
     }
 
     private static ChartPod leader() throws Exception {
-        String holder = api().get(LEASE).at("/spec/holderIdentity").asText();
+        String holder = api().get(LEASE).at("/spec/holderIdentity").asString();
         return proxies().stream()
                 .filter(pod -> holder.startsWith(pod.name()))
                 .findFirst()
@@ -365,14 +365,14 @@ class LifeCycleIT {
 
     private static void awaitRecorded(String claim) throws Exception {
         eventually(() -> assertThat(
-                        api().get("/api/v1/namespaces/millrace/configmaps").findValuesAsText("hosts.v1"))
+                        api().get("/api/v1/namespaces/millrace/configmaps").findValuesAsString("hosts.v1"))
                 .singleElement()
                 .asString()
                 .contains(claim));
     }
 
     private static void awaitPublished(String ingress) throws Exception {
-        eventually(() -> assertThat(api().get(INGRESSES + ingress).get("status").findValuesAsText("ip"))
+        eventually(() -> assertThat(api().get(INGRESSES + ingress).get("status").findValuesAsString("ip"))
                 .containsExactly(LabCluster.PUBLISHED_ADDRESS));
     }
 

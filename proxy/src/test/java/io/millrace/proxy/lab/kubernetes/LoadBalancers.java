@@ -1,9 +1,9 @@
 package io.millrace.proxy.lab.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.Shell;
 import java.io.IOException;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A stand-in for a cloud's load balancers and kube-proxy, which acts only in {@link #sync}. A Service's address leads to the
@@ -31,7 +31,7 @@ final class LoadBalancers {
     void sync() throws IOException, InterruptedException {
         String leader = api.get("/apis/coordination.k8s.io/v1/namespaces/" + Helm.NAMESPACE + "/leases")
                 .findPath("holderIdentity")
-                .asText();
+                .asString();
         JsonNode slices = api.get("/apis/discovery.k8s.io/v1/namespaces/" + Helm.NAMESPACE + "/endpointslices")
                 .get("items");
         StringBuilder next = new StringBuilder();
@@ -40,14 +40,14 @@ final class LoadBalancers {
             String address = addressOf(service);
             for (JsonNode slice : slices) {
                 if (slice.at("/metadata/labels/kubernetes.io~1service-name")
-                        .asText()
+                        .asString()
                         .equals(Manifests.name(service))) {
                     slice.path("endpoints")
                             .valueStream()
                             .filter(pod -> pod.at("/conditions/ready").asBoolean())
                             .forEach(pod -> next.append(rules(
                                     service,
-                                    leader.startsWith(pod.at("/targetRef/name").asText()) ? address : twin(address),
+                                    leader.startsWith(pod.at("/targetRef/name").asString()) ? address : twin(address),
                                     pod)));
                 }
             }
@@ -63,9 +63,9 @@ final class LoadBalancers {
     }
 
     private String addressOf(JsonNode service) {
-        String address = service.at("/status/loadBalancer/ingress/0/ip").asText();
+        String address = service.at("/status/loadBalancer/ingress/0/ip").asString();
         if (address.isEmpty()) {
-            address = service.at("/spec/loadBalancerIP").asText(BLOCK + nextHost++);
+            address = service.at("/spec/loadBalancerIP").asString(BLOCK + nextHost++);
             api.patch(
                     SERVICES + "/" + Manifests.name(service) + "/status",
                     "status: { loadBalancer: { ingress: [ { ip: %s } ] } }".formatted(address));
@@ -80,7 +80,7 @@ final class LoadBalancers {
                         .formatted(
                                 address,
                                 port.get("port"),
-                                pod.at("/addresses/0").asText(),
+                                pod.at("/addresses/0").asString(),
                                 port.get("targetPort")))
                 .collect(Collectors.joining());
     }

@@ -1,15 +1,13 @@
 package io.millrace.proxy.lab.kubernetes;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.netty.pkitesting.X509Bundle;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Kubernetes objects as JSON trees, and their paths in the API. */
 final class Manifests {
@@ -23,29 +21,27 @@ final class Manifests {
     static List<JsonNode> parse(String yaml) {
         try (JsonParser parser = YAML.createParser(yaml)) {
             return YAML.readValues(parser, JsonNode.class).readAll().stream()
-                    .filter(JsonNode::isContainerNode)
+                    .filter(JsonNode::isContainer)
                     .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
     static String kind(JsonNode object) {
-        return object.path("kind").asText();
+        return object.path("kind").asString();
     }
 
     static String name(JsonNode object) {
-        return object.at("/metadata/name").asText();
+        return object.at("/metadata/name").asString();
     }
 
     static String namespace(JsonNode object) {
-        return object.at("/metadata/namespace").asText();
+        return object.at("/metadata/namespace").asString();
     }
 
     static String path(JsonNode object, String defaultNamespace) {
-        String version = object.get("apiVersion").asText();
+        String version = object.get("apiVersion").asString();
         String kind = kind(object);
-        String namespace = object.at("/metadata/namespace").asText(defaultNamespace);
+        String namespace = object.at("/metadata/namespace").asString(defaultNamespace);
         return (version.contains("/") ? "/apis/" : "/api/")
                 + version
                 + (CLUSTER_SCOPED.contains(kind) ? "/" : "/namespaces/" + namespace + "/")
@@ -57,7 +53,7 @@ final class Manifests {
     /** The first item of a list that has this value at the JSON pointer. */
     static JsonNode find(JsonNode list, String pointer, String value) {
         return list.valueStream()
-                .filter(each -> each.at(pointer).asText().equals(value))
+                .filter(each -> each.at(pointer).asString().equals(value))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no item with " + pointer + " " + value + " in " + list));
     }
@@ -67,6 +63,8 @@ final class Manifests {
                 { apiVersion: v1, kind: Secret, metadata: { name: %s }, type: kubernetes.io/tls,
                   stringData: { tls.crt: %s, tls.key: %s } }
                 """.formatted(
-                name, new TextNode(certificate.getCertificatePathPEM()), new TextNode(certificate.getPrivateKeyPEM()));
+                        name,
+                        new StringNode(certificate.getCertificatePathPEM()),
+                        new StringNode(certificate.getPrivateKeyPEM()));
     }
 }

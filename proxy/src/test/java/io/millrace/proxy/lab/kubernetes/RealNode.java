@@ -45,11 +45,11 @@ record RealNode(ApiClient api, Path directory) {
         String version = Manifests.parse(Files.readString(chart.resolve("Chart.yaml")))
                 .get(0)
                 .get("appVersion")
-                .asText();
+                .asString();
         run("kubectl", "rollout status deployment/edge --timeout 8m");
-        eventually(
-                () -> assertThat(api.get(PODS).findValuesAsText("restartCount")).containsExactly("0", "0"));
-        assertThat(api.get(PODS).findValuesAsText("image")).containsOnly(Helm.IMAGE + ":" + version);
+        eventually(() ->
+                assertThat(api.get(PODS).findValuesAsString("restartCount")).containsExactly("0", "0"));
+        assertThat(api.get(PODS).findValuesAsString("image")).containsOnly(Helm.IMAGE + ":" + version);
     }
 
     /** Checks that no Service and no pod remains. */

@@ -2,7 +2,6 @@ package io.millrace.proxy.lab.kubernetes;
 
 import static io.millrace.proxy.lab.kubernetes.Eventually.eventually;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.OwnNetwork;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** The cases of {@link GatewayApiIT} on the image and the chart's default values, through kube-proxy. */
 @Tag("kubelet")

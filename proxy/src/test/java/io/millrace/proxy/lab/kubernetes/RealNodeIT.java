@@ -3,7 +3,6 @@ package io.millrace.proxy.lab.kubernetes;
 import static io.millrace.proxy.lab.kubernetes.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.testing.tls.Certificates;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The image and the chart's default values under a real kubelet, with clients that come through kube-proxy. */
 @Tag("kubelet")
@@ -159,7 +159,7 @@ class RealNodeIT {
     }
 
     private String ingressAddress() {
-        List<String> addresses = node.api().get(INGRESSES).findValuesAsText("ip");
+        List<String> addresses = node.api().get(INGRESSES).findValuesAsString("ip");
         assertThat(addresses).hasSize(1);
         return addresses.get(0);
     }

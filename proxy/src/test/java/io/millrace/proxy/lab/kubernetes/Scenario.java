@@ -3,7 +3,6 @@ package io.millrace.proxy.lab.kubernetes;
 import static io.millrace.proxy.lab.kubernetes.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.X509Bundle;
@@ -17,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The objects of one Gateway API case in the cluster, and waits for their status.
@@ -80,9 +80,9 @@ final class Scenario {
     void remove() throws Exception {
         objects.forEach(object -> api.delete(Manifests.path(object, INFRA)));
         eventually(() -> assertThat(
-                        api.get("/apis/gateway.networking.k8s.io/v1/gateways").findValuesAsText("attachedRoutes"))
+                        api.get("/apis/gateway.networking.k8s.io/v1/gateways").findValuesAsString("attachedRoutes"))
                 .containsOnly("0"));
-        eventually(() -> assertThat(api.get(LoadBalancers.SERVICES).findValuesAsText(GatewayService.OWNER))
+        eventually(() -> assertThat(api.get(LoadBalancers.SERVICES).findValuesAsString(GatewayService.OWNER))
                 .map(owner -> owner.split("/", -1)[1])
                 .containsExactlyInAnyOrder("all-namespaces", "backend-namespaces"));
     }
@@ -167,7 +167,7 @@ final class Scenario {
     private static List<String> listenerNames(JsonNode section) {
         return section.path("listeners")
                 .valueStream()
-                .map(each -> each.get("name").asText())
+                .map(each -> each.get("name").asString())
                 .toList();
     }
 
@@ -187,7 +187,7 @@ final class Scenario {
                 gateway,
                 object -> assertThat(Manifests.find(object.at("/status/listeners"), "/name", listener)
                                 .path("supportedKinds")
-                                .findValuesAsText("kind"))
+                                .findValuesAsString("kind"))
                         .as("supportedKinds of %s", gateway)
                         .containsExactlyInAnyOrder(kinds));
     }
@@ -200,7 +200,7 @@ final class Scenario {
                     .as("parents of %s", name)
                     .containsExactlyInAnyOrderElementsOf(route.at("/spec/parentRefs"));
             for (JsonNode parent : parents) {
-                assertThat(parent.get("controllerName").asText()).isEqualTo(LabCluster.CONTROLLER);
+                assertThat(parent.get("controllerName").asString()).isEqualTo(LabCluster.CONTROLLER);
                 assertConditions(route, parent, conditions);
             }
         });
@@ -213,10 +213,10 @@ final class Scenario {
             assertThat(condition.path("observedGeneration"))
                     .as("%s", description)
                     .isEqualTo(object.at("/metadata/generation"));
-            String state = condition.get("type").asText() + "="
-                    + condition.get("status").asText();
+            String state = condition.get("type").asString() + "="
+                    + condition.get("status").asString();
             Collections.addAll(
-                    found, state, state + "/" + condition.get("reason").asText());
+                    found, state, state + "/" + condition.get("reason").asString());
         }
         for (String condition : expected) {
             assertThat(found)
@@ -247,7 +247,7 @@ final class Scenario {
     }
 
     private List<String> addresses(String gateway) {
-        return api.get(path("Gateway", gateway)).at("/status/addresses").findValuesAsText("value");
+        return api.get(path("Gateway", gateway)).at("/status/addresses").findValuesAsString("value");
     }
 
     /** Checks a split of 70 to 30, within six standard deviations of a random choice. */

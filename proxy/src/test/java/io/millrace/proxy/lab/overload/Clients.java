@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** Clients that arrive as a Poisson process, whatever the responses do. Each sends one request and waits a while. */
@@ -32,8 +33,9 @@ final class Clients implements AutoCloseable {
 
     /** Sends requests for random targets to random nodes. Returns when the time is over, before the last responses. */
     Period send(int perSecond, int seconds, List<String> targets) {
+        AtomicInteger turn = new AtomicInteger();
         return new Period(seconds, arrive(perSecond, seconds, () -> {
-            String target = targets.get(random.nextInt(targets.size()));
+            String target = targets.get(turn.getAndIncrement() % targets.size());
             InetSocketAddress node = nodes.get(random.nextInt(nodes.size()));
             return CompletableFuture.supplyAsync(() -> request(node, target), threads);
         }));

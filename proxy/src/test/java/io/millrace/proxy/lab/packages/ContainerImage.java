@@ -1,6 +1,5 @@
 package io.millrace.proxy.lab.packages;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.lab.ChildProcess;
 import io.millrace.proxy.lab.Shell;
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
 
 /** A stand-in for a container engine that applies the Containerfile's steps to a Debian root. */
 final class ContainerImage {

@@ -66,6 +66,7 @@ final class DebianPackagesIT {
             assertThat(root.file(CONFIG)).hasContent(Packages.configuration(port, first));
             serveAndReload(root, port, second);
         }
+        refuseAnOldJava(root);
         surviveAFailedClassArchive(root);
         removeAndPurge(root);
     }
@@ -185,12 +186,29 @@ final class DebianPackagesIT {
 
     /** Both after a change of Java and when the package is configured again, which must not enable a disabled unit. */
     private static void surviveAFailedClassArchive(DebianRoot root) throws Exception {
-        root.write("/etc/default/millrace", "MILLRACE_JAVA=\"/no such java\"\n");
+        useFakeJava(root, "25.0.1");
         Files.delete(root.file(ENABLED));
         assertThat(root.shell().run("dpkg-trigger --by-package=dpkg /usr/lib/jvm; dpkg --triggers-only --pending"))
-                .contains("\"/no such java\"", "cannot build the class archive");
+                .contains("/fake java", "cannot build the class archive");
         assertThat(root.shell().run("dpkg --install /tmp/next.deb")).contains("cannot build the class archive");
         assertThat(Files.isSymbolicLink(root.file(ENABLED))).isFalse();
+    }
+
+    private static void refuseAnOldJava(DebianRoot root) throws Exception {
+        String installed =
+                "dpkg-query -W -f '${Status} ${Version}' millrace; stat -c %i /usr/share/millrace/bin/millrace";
+        String before = root.shell().run(installed);
+        useFakeJava(root, "17.0.15");
+
+        assertThat(root.shell().run("! dpkg --install /tmp/next.deb")).contains("(Java 17)", "needs Java 25");
+        assertThat(root.shell().run(installed)).isEqualTo(before);
+    }
+
+    /** Gives the service a Java that can only print its version. */
+    private static void useFakeJava(DebianRoot root, String version) throws Exception {
+        root.write("/fake java", "#!/bin/sh\necho 'openjdk version \"%s\"' >&2\n".formatted(version));
+        root.shell().run("chmod +x '/fake java'");
+        root.write("/etc/default/millrace", "MILLRACE_JAVA=\"/fake java\"\n");
     }
 
     private static void removeAndPurge(DebianRoot root) throws Exception {

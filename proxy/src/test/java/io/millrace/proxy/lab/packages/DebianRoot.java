@@ -14,7 +14,7 @@ import java.nio.file.Path;
 record DebianRoot(Path directory) {
     static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    /** Installs this machine's Debian release, from the mirror and through the proxy that its apt uses. */
+    /** Installs Debian 13, which has Java 25, from the mirror and through the proxy that this machine's apt uses. */
     static DebianRoot bootstrap(Path directory) throws IOException, InterruptedException {
         Shell.HOST
                 .through("unshare", "--mount", "--pid", "--kill-child", "--mount-proc")
@@ -24,7 +24,7 @@ record DebianRoot(Path directory) {
                 : "${mirror:?apt has no source for $VERSION_CODENAME}"
                 eval "$(apt-config shell http_proxy Acquire::http::Proxy https_proxy Acquire::https::Proxy)"
                 export http_proxy https_proxy
-                debootstrap --variant=minbase "$VERSION_CODENAME" "$1" "$mirror"
+                debootstrap --variant=minbase trixie "$1" "$mirror"
                 apt-config dump Acquire::http Acquire::https Acquire::Check-Valid-Until >"$1/etc/apt/apt.conf.d/host"
                 cp /etc/hosts "$1/etc/hosts"
                 echo force-unsafe-io >"$1/etc/dpkg/dpkg.cfg.d/no-fsync"

@@ -3,8 +3,6 @@ package io.millrace.proxy.lab.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.lab.Packages;
 import io.millrace.proxy.lab.Programs;
 import io.millrace.proxy.lab.Shell;
@@ -18,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The files that {@code packaging/make-release} builds from the last commit. */
 @Tag("packages")
@@ -94,12 +94,12 @@ final class ReleaseIT {
         JsonNode sbom = new ObjectMapper()
                 .readTree(directory.resolve("release/" + NAME + ".cdx.json").toFile());
         List<String> hashes = sbom.get("components").findParents("alg").stream()
-                .filter(hash -> hash.get("alg").asText().equals("SHA-256"))
-                .map(hash -> hash.get("content").asText())
+                .filter(hash -> hash.get("alg").asString().equals("SHA-256"))
+                .map(hash -> hash.get("content").asString())
                 .toList();
         String shipped = shell.run("sha256sum $name/lib/*.jar | grep -v /millrace-proxy.jar");
 
-        assertThat(sbom.at("/metadata/component/purl").asText()).contains("millrace-proxy@" + VERSION);
+        assertThat(sbom.at("/metadata/component/purl").asString()).contains("millrace-proxy@" + VERSION);
         assertThat(shipped).doesNotContain("windows");
         assertThat(shipped.lines().map(line -> line.substring(0, 64)))
                 .as(shipped)

@@ -54,7 +54,7 @@ final class SystemdUpgradeIT {
         root.shell().run("""
                 cd /srv
                 apt-get update
-                DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends systemd default-jre-headless adduser procps curl socat nftables iproute2
+                DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends systemd openjdk-25-jre-headless adduser procps curl socat nftables iproute2
                 apt-get download $(dpkg-query -Wf '${db:Status-Status} ${Package}\\n' 'openjdk-*-jre-headless' | sed -n 's/^installed //p')
                 mv openjdk-*.deb java.deb
                 """);

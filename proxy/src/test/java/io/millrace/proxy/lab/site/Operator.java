@@ -2,7 +2,6 @@ package io.millrace.proxy.lab.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.control.store.SmallDisk;
 import io.millrace.proxy.feature.policy.auth.TestSigner;
 import io.millrace.proxy.lab.Shell;
@@ -10,6 +9,7 @@ import io.millrace.proxy.testing.Pace;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
 
 /** Carries out events, and records how long they lasted. A node gets one command at a time. */
 record Operator(Site site, History history) {
@@ -86,7 +86,7 @@ record Operator(Site site, History history) {
     /** A node rightly refuses an upgrade while a guard watches, or while the file is one that the guard reverted. */
     private static boolean refusesUpgrade(SiteNode node) throws Exception {
         JsonNode reload = node.get("/reload/status");
-        return reload.at("/guard/state").asText().equalsIgnoreCase("watching")
+        return reload.at("/guard/state").asString().equalsIgnoreCase("watching")
                 || reload.required("fileDiffers").asBoolean();
     }
 

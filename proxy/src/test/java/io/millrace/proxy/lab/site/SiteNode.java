@@ -2,8 +2,6 @@ package io.millrace.proxy.lab.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.control.store.SmallDisk;
 import io.millrace.proxy.lab.MillraceProgram;
 import io.millrace.proxy.lab.Poll;
@@ -19,6 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A node in a process of its own, with its own disk. The {@link Operator} holds its monitor for each command. */
 final class SiteNode implements Closeable {
@@ -156,7 +156,8 @@ final class SiteNode implements Closeable {
     List<String> problems() throws IOException {
         List<String> problems = new ArrayList<>();
         for (JsonNode item : get("/status").requiredAt("/problems/items")) {
-            problems.add(item.get("severity").asText() + ": " + item.get("text").asText());
+            problems.add(
+                    item.get("severity").asString() + ": " + item.get("text").asString());
         }
         return problems;
     }

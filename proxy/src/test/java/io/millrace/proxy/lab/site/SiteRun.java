@@ -1,6 +1,5 @@
 package io.millrace.proxy.lab.site;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.Pace;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** One run: start a site, measure its base, run the events under traffic, let it settle, and judge. */
 final class SiteRun {
@@ -165,7 +165,7 @@ final class SiteRun {
         Set<List<String>> certificates = new HashSet<>();
         for (SiteNode node : site.nodes) {
             new Excuses(history).mustEnd(node.problems()).forEach(problem -> troubles.add(node.name + ": " + problem));
-            certificates.add(node.get("/certificates").findValuesAsText("fingerprint"));
+            certificates.add(node.get("/certificates").findValuesAsString("fingerprint"));
             String pool = node.get("/pools/cart").toString();
             Backend.ALL.stream()
                     .filter(name -> !pool.contains(Backend.host(name) + ":" + Backend.PORT))

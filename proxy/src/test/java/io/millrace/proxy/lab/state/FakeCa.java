@@ -3,7 +3,6 @@ package io.millrace.proxy.lab.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.millrace.proxy.lab.JsonApi;
 import io.millrace.proxy.testing.tls.Certificates;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.bouncycastle.pkcs.PKCS10CertificationRequest;
+import tools.jackson.databind.JsonNode;
 
 /** An ACME CA without challenges. Unlike Pebble, it can be down for one name, also in the middle of an order. */
 final class FakeCa {
@@ -46,7 +46,7 @@ final class FakeCa {
         String[] path = call.getRequestURI().getPath().split("/", -1);
         String encoded = JsonApi.parse(new String(call.getRequestBody().readAllBytes(), UTF_8))
                 .path("payload")
-                .asText();
+                .asString();
         JsonNode payload = JsonApi.parse(new String(Base64.getUrlDecoder().decode(encoded), UTF_8));
         call.getResponseHeaders().set("Replay-Nonce", "abcd");
         switch (path[2]) {
@@ -54,7 +54,7 @@ final class FakeCa {
                 sendJson(call, "", "{'newNonce':'@/nonce','newAccount':'@/account','newOrder':'@/new'}");
             case "account" -> sendJson(call, "/account", "{'status':'valid'}");
             case "new" -> {
-                orderedNames.add(payload.at("/identifiers/0/value").asText());
+                orderedNames.add(payload.at("/identifiers/0/value").asString());
                 serveOrder(call, "order", orderedNames.size() - 1, payload);
             }
             default -> serveOrder(call, path[2], Integer.parseInt(path[3]), payload);
@@ -72,7 +72,7 @@ final class FakeCa {
             if (resource.equals("finalize")) {
                 chains.put(
                         order,
-                        assertDoesNotThrow(() -> issue(name, payload.get("csr").asText())));
+                        assertDoesNotThrow(() -> issue(name, payload.get("csr").asString())));
                 if (downOnceFinalized.remove(name)) {
                     down.add(name);
                 }

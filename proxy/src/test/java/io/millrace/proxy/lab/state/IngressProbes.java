@@ -2,7 +2,6 @@ package io.millrace.proxy.lab.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.feature.kubernetes.FakeApi;
 import io.millrace.proxy.feature.kubernetes.Manifests;
 import io.millrace.proxy.lab.state.Probe.Observer;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
 import javax.net.ssl.SSLException;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the Kubernetes controller remembers of earlier versions of its objects. */
 final class IngressProbes {

@@ -33,7 +33,7 @@ final class OperatorProbes {
                         "Drill reports",
                         "report",
                         sample -> node -> node.get("/drills/reports")
-                                .findValuesAsText("name")
+                                .findValuesAsString("name")
                                 .contains("earlier")),
                 new Probe("A running tap", "tap", OperatorProbes::tap)
                         .listener(RESPOND)

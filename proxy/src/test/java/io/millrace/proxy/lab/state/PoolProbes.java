@@ -3,7 +3,6 @@ package io.millrace.proxy.lab.state;
 import static io.millrace.proxy.lab.state.Probe.ONE_ENDPOINT;
 import static io.millrace.proxy.lab.state.Probe.TWO_ZONES;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.state.Probe.Observer;
 import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.WireResponse;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /** What a node has learned about its backends. They then behave so that it cannot learn the same again. */
 final class PoolProbes {
@@ -153,7 +153,7 @@ final class PoolProbes {
 
     private static JsonNode element(JsonNode array, String key, String value) {
         return StreamSupport.stream(array.spliterator(), false)
-                .filter(each -> each.path(key).asText().equals(value))
+                .filter(each -> each.path(key).asString().equals(value))
                 .findFirst()
                 .orElseThrow();
     }

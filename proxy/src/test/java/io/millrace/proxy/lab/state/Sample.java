@@ -114,7 +114,7 @@ final class Sample {
     }
 
     String read(StateNode node, String path, String pointer) {
-        return node.get(expand(path)).at(pointer).asText();
+        return node.get(expand(path)).at(pointer).asString();
     }
 
     void await(String what, Probe.Observer condition) {

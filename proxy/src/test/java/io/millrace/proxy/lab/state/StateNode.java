@@ -3,7 +3,6 @@ package io.millrace.proxy.lab.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.lab.JsonApi;
 import io.millrace.proxy.lab.MillraceProgram;
 import io.millrace.proxy.lab.Poll;
@@ -23,6 +22,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** A node in a process of its own, and its files. */
 final class StateNode implements Closeable {

@@ -3,12 +3,11 @@ package io.millrace.proxy.net.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.jna.NativeLibrary;
-import com.sun.jna.Platform;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.CLibrary;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
 import io.netty.buffer.Unpooled;
@@ -309,9 +308,7 @@ class EpollSocketIT {
         try {
             FileDescriptor devNull = FileDescriptor.from("/dev/null");
             int number = socket.fd().intValue();
-            int result = NativeLibrary.getInstance(Platform.C_LIBRARY_NAME)
-                    .getFunction("dup2")
-                    .invokeInt(new Object[] {devNull.intValue(), number});
+            int result = CLibrary.call("dup2", devNull.intValue(), number);
             devNull.close();
             assertThat(result).isEqualTo(number);
         } catch (IOException e) {

@@ -2,6 +2,9 @@ package io.millrace.proxy.net.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.transfer.NioDescriptors;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
@@ -11,6 +14,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,12 +36,12 @@ final class SocketOwnerTest {
                 InetSocketAddress to = (InetSocketAddress) accepted.getLocalAddress();
                 try (client) {
                     assertThat(SocketDiag.find(from, to)).isNotNull().isEqualTo(ProcNetTcp.find(from, to));
-                    assertThat(SocketOwner.ofPeer(accepted)).hasValue(ownUid());
+                    assertThat(ownerOfPeer(accepted)).hasValue(ownUid());
 
                     client.shutdownOutput();
-                    assertThat(SocketOwner.ofPeer(accepted)).hasValue(ownUid());
+                    assertThat(ownerOfPeer(accepted)).hasValue(ownUid());
                 }
-                assertThat(SocketOwner.ofPeer(accepted)).isEmpty();
+                assertThat(ownerOfPeer(accepted)).isEmpty();
                 assertThat(ProcNetTcp.find(from, to)).matches(entry -> entry == null || !entry.isOpenConnection());
             }
         }
@@ -55,8 +59,8 @@ final class SocketOwnerTest {
                 first.setOption(StandardSocketOptions.SO_LINGER, 0).close();
                 second.bind(accepted.getRemoteAddress()).connect(server.getLocalAddress());
                 try (SocketChannel later = accept(server)) {
-                    assertThat(SocketOwner.ofPeer(later)).hasValue(ownUid());
-                    assertThat(SocketOwner.ofPeer(accepted)).isEmpty();
+                    assertThat(ownerOfPeer(later)).hasValue(ownUid());
+                    assertThat(ownerOfPeer(accepted)).isEmpty();
                 }
             }
         }
@@ -69,6 +73,14 @@ final class SocketOwnerTest {
             assertThat(SocketDiag.find(address, new InetSocketAddress(address.getAddress(), 9)))
                     .matches(entry -> entry == null || !entry.isOpenConnection());
         }
+    }
+
+    /** Asks through both transports that the admin server can run on. */
+    private static OptionalLong ownerOfPeer(SocketChannel accepted) throws IOException {
+        OptionalLong owner = SocketOwner.ofPeer(new NioSocketChannel(accepted));
+        assertThat(SocketOwner.ofPeer(new EpollSocketChannel(NioDescriptors.of(accepted))))
+                .isEqualTo(owner);
+        return owner;
     }
 
     private long ownUid() throws IOException {

@@ -2,8 +2,6 @@ package io.millrace.proxy.node.admin;
 
 import com.fasterxml.classmate.ResolvedType;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.victools.jsonschema.generator.CustomDefinition;
 import com.github.victools.jsonschema.generator.FieldScope;
 import com.github.victools.jsonschema.generator.Option;
@@ -13,7 +11,7 @@ import com.github.victools.jsonschema.generator.SchemaGenerationContext;
 import com.github.victools.jsonschema.generator.SchemaGenerator;
 import com.github.victools.jsonschema.generator.SchemaGeneratorConfigBuilder;
 import com.github.victools.jsonschema.generator.SchemaVersion;
-import com.github.victools.jsonschema.module.jackson.JacksonModule;
+import com.github.victools.jsonschema.module.jackson.JacksonSchemaModule;
 import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
@@ -25,6 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The API's document (OpenAPI 3.1), made from the routes and from the records that they take and give. */
 final class ApiDocument {
@@ -33,7 +33,7 @@ final class ApiDocument {
 
     private final SchemaBuilder schemas = new SchemaGenerator(
                     new SchemaGeneratorConfigBuilder(SchemaVersion.DRAFT_2020_12, OptionPreset.PLAIN_JSON)
-                            .with(new JacksonModule())
+                            .with(new JacksonSchemaModule())
                             .with(Option.DEFINITIONS_FOR_ALL_OBJECTS, Option.FORBIDDEN_ADDITIONAL_PROPERTIES_BY_DEFAULT)
                             .without(Option.SCHEMA_VERSION_INDICATOR)
                             .with(ApiDocument::withNames)
@@ -117,7 +117,7 @@ final class ApiDocument {
                 definitions
                         .withObjectProperty(route.gives().getSimpleName())
                         .withObjectProperty("properties")
-                        .<ObjectNode>set("delivery", delivery)
+                        .set("delivery", delivery)
                         .putObject("warnings")
                         .put("type", "array")
                         .put("description", "What the change overloads or leaves with nothing; missing if nothing")

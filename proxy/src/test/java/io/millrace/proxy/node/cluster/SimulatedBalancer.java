@@ -231,11 +231,6 @@ final class SimulatedBalancer implements Network {
     }
 
     @Override
-    public boolean isLegacy(Member other) {
-        return false;
-    }
-
-    @Override
     public boolean send(Member to, Lane lane, byte[] frame) {
         site.send(this, to, frame);
         return true;

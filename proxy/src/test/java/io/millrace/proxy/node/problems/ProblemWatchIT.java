@@ -46,7 +46,7 @@ class ProblemWatchIT {
     }
 
     private static List<String> problems(AdminNode node) throws IOException {
-        return node.json("/status").at("/problems/items").findValuesAsText("text");
+        return node.json("/status").at("/problems/items").findValuesAsString("text");
     }
 
     @Test

@@ -74,7 +74,7 @@ final class RolloutTest {
 
         assertThat(rollout.next("n0", Rollout.CHECK_PATIENCE)).isEqualTo(RolloutAction.WAIT);
         assertThat(rollout.next("n0", Rollout.CHECK_PATIENCE.plusMillis(1))).isEqualTo(RolloutAction.ABORT);
-        assertThat(rollout.overdue()).startsWith("no reply from n1: a node before 0.3.0 cannot take part");
+        assertThat(rollout.overdue()).isEqualTo("no reply from n1 within 10 s");
     }
 
     @Test

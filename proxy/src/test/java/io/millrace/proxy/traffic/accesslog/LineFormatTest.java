@@ -2,8 +2,6 @@ package io.millrace.proxy.traffic.accesslog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.value.LogFormat;
 import io.millrace.proxy.stats.tally.Course;
@@ -16,6 +14,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class LineFormatTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -83,8 +83,8 @@ class LineFormatTest {
         record.end(Ending.of(By.BACKEND, Phase.CONNECT), "unavailable");
         JsonNode line = JSON.readTree(Records.line(format, record));
         assertThat(line.get("status").asInt()).isEqualTo(503);
-        assertThat(line.get("ended").asText()).isEqualTo("SC");
-        assertThat(line.get("failure").asText()).isEqualTo("unavailable");
+        assertThat(line.get("ended").asString()).isEqualTo("SC");
+        assertThat(line.get("failure").asString()).isEqualTo("unavailable");
         for (String absent : new String[] {"pool", "endpoint", "queue_ms", "connect_ms", "response_ms", "data_ms"}) {
             assertThat(line.get(absent).isNull()).as(absent).isTrue();
         }
@@ -135,7 +135,7 @@ class LineFormatTest {
         record.end(Ending.COMPLETE, null);
         JsonNode line = JSON.readTree(Records.line(format, record));
         assertThat(line.has("method")).isFalse();
-        assertThat(line.get("protocol").asText()).isEqualTo("tcp");
+        assertThat(line.get("protocol").asString()).isEqualTo("tcp");
         LineFormat haproxy = new LineFormat(LogFormat.of("haproxy", Protocol.TCP));
         assertThat(Records.line(haproxy, record))
                 .isEqualTo("192.0.2.7:40123 [23/Nov/2026:15:04:05.120] web -/10.0.0.9:8080 0/1/3 0 -- 0/0/0/0/0 0/0\n");
@@ -153,7 +153,7 @@ class LineFormatTest {
             String request = "GET / HTTP/1.1\r\nHost: a\r\nUser-Agent: " + value + "\r\n\r\n";
             String line = Records.line(json, Records.complete(json, request));
             assertThat(line).as("seed %d, round %d", seed, round).matches("[\\x20-\\x7e]+\n");
-            assertThat(JSON.readTree(line).get("user_agent").asText("")).isEqualTo(value.strip());
+            assertThat(JSON.readTree(line).get("user_agent").asString("")).isEqualTo(value.strip());
             String common = Records.line(clf, Records.complete(clf, request));
             assertThat(common).as("seed %d, round %d", seed, round).matches("(?:[^\"]*\"){6}\n");
         }

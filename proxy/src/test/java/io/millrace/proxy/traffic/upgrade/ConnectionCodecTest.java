@@ -40,7 +40,7 @@ class ConnectionCodecTest {
     private static final List<Integer> DESCRIPTORS =
             List.of(Integer.MAX_VALUE - 2, Integer.MAX_VALUE - 1, Integer.MAX_VALUE);
 
-    /** {@code batch(new Random(0))} as release 0.3.0 sends it. */
+    /** {@code batch(new Random(0))} as releases have sent it. */
     private static final String RELEASED = """
             AAAAAgAAASkAAAADd2ViAAAABDrwHU+M6QAAABA+uviYbacSyCvNTVVL8LVAYpsAAAAA/////wAAAAG+/////5zv6Uz8HpMvAAAQ
             AAEAAAABKgAAAANhcHAAAAABYQAAABBwkhxQWGf/IPaoM16Yr4cltIYAAAAAAAAAAAAAAAAAAAAAAARfj1wC9ugAAAAFy+a/GucA

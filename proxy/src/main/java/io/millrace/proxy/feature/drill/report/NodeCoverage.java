@@ -28,15 +28,8 @@ final class NodeCoverage {
         return switch (presence) {
             case UNREACHABLE ->
                 new NodeResult(name, Coverage.UNREACHABLE, "it was unreachable before the drill began", null, null);
-            case UNSUPPORTED ->
-                new NodeResult(name, Coverage.MISSING, "it runs an older release without drills", null, null);
-            case CONFIRMED, PENDING ->
-                new NodeResult(
-                        name,
-                        Coverage.MISSING,
-                        "it sent no measurements; it may be cut off or run an older release",
-                        null,
-                        null);
+            case CONFIRMED, PENDING, UNSUPPORTED ->
+                new NodeResult(name, Coverage.MISSING, "it sent no measurements; it may be cut off", null, null);
         };
     }
 

@@ -1,9 +1,5 @@
 package io.millrace.proxy.feature.drill.report;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.config.value.JsonMappers;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +12,11 @@ import java.util.List;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON form of stored reports and of the messages between nodes. Members that a later release adds are ignored. */
 @NullMarked
@@ -31,14 +32,10 @@ final class ReportJson {
     private ReportJson() {}
 
     static byte[] write(Object value) {
-        try {
-            return MAPPER.writeValueAsBytes(value);
-        } catch (IOException bug) {
-            throw new UncheckedIOException(bug);
-        }
+        return MAPPER.writeValueAsBytes(value);
     }
 
-    static JsonNode tree(byte[] json) throws IOException {
+    static JsonNode tree(byte[] json) {
         return MAPPER.readTree(json);
     }
 
@@ -86,6 +83,8 @@ final class ReportJson {
         message.duplicate().get(bytes);
         try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
             return read(tree(in.readNBytes(MAX_BYTES)), type);
+        } catch (JacksonException malformed) {
+            throw new IOException(malformed.getOriginalMessage(), malformed);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.drill.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.control.store.StoredFiles;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The recent reports, in memory and in the {@code drills} directory of the state directory if there is one.
@@ -55,7 +55,7 @@ final class ReportStore {
 
     private static DrillReport parse(byte[] content) throws IOException {
         JsonNode json = ReportJson.tree(content);
-        int format = json.required("format").asInt();
+        int format = json.required("format").asInt(0);
         if (format != FORMAT) {
             throw new IOException("of format " + format + " (expected: " + FORMAT + ")");
         }

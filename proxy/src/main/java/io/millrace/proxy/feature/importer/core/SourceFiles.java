@@ -5,7 +5,6 @@ import io.millrace.proxy.config.foreign.ImportException;
 import io.millrace.proxy.config.foreign.SourceFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
@@ -58,11 +57,9 @@ public final class SourceFiles {
     public SourceFile read(Path name, InputStream in) throws IOException, ImportException {
         byte[] bytes = in.readNBytes(bytesLeft + 1);
         count(name, bytes.length);
-        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        boolean utf16 = mark == 0xfeff || mark == 0xfffe;
-        String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+        String text = new String(bytes, StandardCharsets.UTF_8);
         if (text.indexOf(0) >= 0) {
-            throw new ImportException(name + " is not a text file");
+            throw new ImportException(name + " is not a text file in UTF-8");
         }
         text = text.substring(text.startsWith("\ufeff") ? 1 : 0).replace("\r\n", "\n");
         checkLineEnds(name, text.strip());

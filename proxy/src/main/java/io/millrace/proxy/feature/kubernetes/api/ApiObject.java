@@ -1,13 +1,11 @@
 package io.millrace.proxy.feature.kubernetes.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.discovery.RegistryJson;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The part of one object that can affect traffic. It keeps its identity until that part changes. It is held as JSON text,
@@ -37,23 +35,23 @@ public final class ApiObject {
     ApiObject(ObjectKey key, JsonNode whole, @Nullable ApiObject before) {
         JsonNode metadata = whole.path("metadata");
         this.key = key;
-        this.uid = metadata.path("uid").asText();
-        this.generation = metadata.path("generation").asLong();
-        this.seniority = metadata.path("creationTimestamp").asText() + key.namespace() + "/" + key.name();
+        this.uid = metadata.path("uid").asString("");
+        this.generation = metadata.path("generation").asLong(0);
+        this.seniority = metadata.path("creationTimestamp").asString("") + key.namespace() + "/" + key.name();
         this.group = key.kind() == ObjectKind.ENDPOINT_SLICE
                 ? key.namespace() + "/"
                         + metadata.path("labels")
                                 .path("kubernetes.io/service-name")
-                                .asText()
+                                .asString("")
                 : key.namespace();
         this.className = key.kind() == ObjectKind.GATEWAY
-                ? whole.at("/spec/gatewayClassName").asText()
+                ? whole.at("/spec/gatewayClassName").asString("")
                 : whole.at("/spec/ingressClassName")
-                        .asText(metadata.at("/annotations/kubernetes.io~1ingress.class")
-                                .asText());
+                        .asString(metadata.at("/annotations/kubernetes.io~1ingress.class")
+                                .asString(""));
         this.json = RelevantFields.of(key.kind(), whole, before).toString();
         String aliases = metadata.at("/annotations/nginx.ingress.kubernetes.io~1server-alias")
-                .asText();
+                .asString("");
         boolean redirects = metadata.path("annotations").has("nginx.ingress.kubernetes.io/from-to-www-redirect");
         this.derivedBytes = (redirects ? 2 : 1) * derivedBytes(key.kind(), whole.path("spec"))
                 + snippetBytes(whole.at("/metadata/annotations"))
@@ -82,11 +80,7 @@ public final class ApiObject {
 
     /** Parses what this process has written. */
     public static JsonNode parse(String json) {
-        try {
-            return RegistryJson.MAPPER.readTree(json);
-        } catch (IOException bug) {
-            throw new UncheckedIOException(bug);
-        }
+        return RegistryJson.MAPPER.readTree(json);
     }
 
     /** That of an Ingress or a Gateway; empty if it names none. */
@@ -97,7 +91,7 @@ public final class ApiObject {
     /** Whether this IngressClass gets the Ingresses that name none. */
     public boolean isDefaultClass() {
         return json().at("/metadata/annotations/ingressclass.kubernetes.io~1is-default-class")
-                .asText()
+                .asString("")
                 .equals("true");
     }
 
@@ -147,13 +141,14 @@ public final class ApiObject {
                 .propertyStream()
                 .filter(each -> each.getKey().endsWith("-snippet"))
                 .mapToLong(each -> Math.min(
-                        256 * REFERENCE_BYTES, 32L * each.getValue().asText().length()))
+                        256 * REFERENCE_BYTES,
+                        32L * each.getValue().asString("").length()))
                 .sum();
     }
 
     /** Each route of a wildcard has a regular expression for it. */
     private static long ruleBytes(JsonNode rule, boolean hasCatchAll) {
-        String host = rule.path("host").asText();
+        String host = rule.path("host").asString("");
         long regexBytes = host.startsWith("*") ? 128L * host.length() : 0;
         return HOST_BYTES
                 + regexBytes

@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /** The kinds of objects that are watched. */
 @NullMarked
@@ -47,8 +47,8 @@ public enum ObjectKind {
 
     /** Whether a reference names this kind. Its group and kind default to these. */
     public boolean isNamedBy(JsonNode reference) {
-        return reference.path("group").asText(group).equals(group)
-                && reference.path("kind").asText(title).equals(title);
+        return reference.path("group").asString(group).equals(group)
+                && reference.path("kind").asString(title).equals(title);
     }
 
     public boolean isRoute() {

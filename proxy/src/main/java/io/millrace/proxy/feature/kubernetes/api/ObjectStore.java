@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -16,6 +15,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The watched objects, within a limit on their size. Unused ones get only the room that used ones leave.
@@ -175,7 +175,7 @@ public final class ObjectStore {
                 : "";
         Stored next = new Stored(
                 before != null && same ? before.object() : object,
-                whole.at("/metadata/resourceVersion").asText(),
+                whole.at("/metadata/resourceVersion").asString(""),
                 status);
         boolean isGrowth = kind == ObjectKind.ENDPOINT_SLICE && groups.containsKey(new Group(kind, object.group()));
         // The only ConfigMap is the controller's own, which no tenant may crowd out.

@@ -1,8 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +7,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A Service and each of its EndpointSlices rename a port at different times. The former name connects them meanwhile. */
 @NullMarked
@@ -65,7 +65,7 @@ public final class PortRenames {
     }
 
     private static boolean hadNameOf(JsonNode port, JsonNode other) {
-        return name(other).equals(port.path(FORMER_NAME).textValue());
+        return name(other).equals(port.path(FORMER_NAME).stringValue(null));
     }
 
     private static List<JsonNode> identity(JsonNode port) {
@@ -77,6 +77,6 @@ public final class PortRenames {
     }
 
     private static String name(JsonNode port) {
-        return port.path("name").asText();
+        return port.path("name").asString("");
     }
 }

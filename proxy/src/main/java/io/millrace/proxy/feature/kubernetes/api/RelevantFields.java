@@ -1,15 +1,15 @@
 package io.millrace.proxy.feature.kubernetes.api;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.config.value.JsonMappers;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Drops the fields of an object that cannot affect traffic. They then cost no memory, and their changes no work. */
 @NullMarked
@@ -72,7 +72,7 @@ final class RelevantFields {
     private static ObjectNode secret(JsonNode whole) {
         ObjectNode kept = copy(whole, "/data/tls.crt", "/data/tls.key", "/data/auth");
         whole.path("data").forEachEntry((name, value) -> {
-            if (PASSWORD_HASH.matcher(value.asText()).matches()) {
+            if (PASSWORD_HASH.matcher(value.asString("")).matches()) {
                 kept.withObject("/data").set(name, value);
             }
         });
@@ -110,7 +110,7 @@ final class RelevantFields {
         for (JsonNode endpoint : whole.path("endpoints")) {
             JsonNode conditions = endpoint.path("conditions");
             if (conditions.path("ready").asBoolean(true)
-                    || conditions.path("serving").asBoolean()
+                    || conditions.path("serving").asBoolean(false)
                     || known.contains(endpoint.path("addresses"))) {
                 endpoints.add(copy(endpoint, "/addresses", "/conditions", "/zone"));
             }

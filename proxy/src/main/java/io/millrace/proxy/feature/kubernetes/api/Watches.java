@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.thread.Backoff;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.schema.Refused;
@@ -26,6 +25,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** Keeps a store current, with one watch and one thread for each kind. A failed watch leaves the objects as they were. */
 @NullMarked

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
@@ -9,6 +8,7 @@ import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A listener of a Gateway, as routes see it. It has no certificates, so that a renewal touches no route.
@@ -40,13 +40,13 @@ record AttachmentPoint(
     }
 
     boolean isNamedBy(JsonNode parentRef) {
-        return parentRef.path("sectionName").asText(name).equals(name)
+        return parentRef.path("sectionName").asString(name).equals(name)
                 && parentRef.path("port").asInt(port) == port;
     }
 
     boolean allows(ObjectKey route, Inputs inputs) {
         return kinds.contains(route.kind())
-                && switch (namespaces.path("from").asText("Same")) {
+                && switch (namespaces.path("from").asString("Same")) {
                     case "All" -> true;
                     case "Same" -> route.namespace().equals(gateway.namespace());
                     case "Selector" ->
@@ -66,12 +66,12 @@ record AttachmentPoint(
                         .allMatch(label -> label.getValue().equals(labels.path(label.getKey())))
                 && selector.path("matchExpressions")
                         .valueStream()
-                        .allMatch(each -> meets(labels.path(each.path("key").asText()), each));
+                        .allMatch(each -> meets(labels.path(each.path("key").asString("")), each));
     }
 
     private static boolean meets(JsonNode label, JsonNode expression) {
         JsonNode values = expression.path("values");
-        return switch (expression.path("operator").asText()) {
+        return switch (expression.path("operator").asString("")) {
             case "In" -> values.valueStream().anyMatch(label::equals);
             case "NotIn" -> !values.isEmpty() && values.valueStream().noneMatch(label::equals);
             case "Exists" -> !label.isMissingNode();
@@ -86,7 +86,7 @@ record AttachmentPoint(
                 ? List.of(hostname)
                 : hostnames
                         .valueStream()
-                        .map(JsonNode::asText)
+                        .map(value -> value.asString(""))
                         .filter(host -> covers(hostname, host) || covers(host, hostname))
                         .map(host -> covers(hostname, host) ? host : hostname)
                         .distinct()

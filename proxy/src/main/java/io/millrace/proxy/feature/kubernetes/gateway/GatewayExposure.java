@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
@@ -14,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Decides how clients reach each Gateway. A Gateway stays on the Service that it has. A new one shares {@code publish-service}
@@ -177,9 +177,9 @@ final class GatewayExposure {
     private boolean hasPublishedPort(int port) {
         return publishedPorts
                 .valueStream()
-                .filter(each -> each.path("protocol").asText("TCP").equals("TCP"))
+                .filter(each -> each.path("protocol").asString("TCP").equals("TCP"))
                 .anyMatch(
-                        each -> each.path("targetPort").asInt(each.path("port").asInt()) == port);
+                        each -> each.path("targetPort").asInt(each.path("port").asInt(0)) == port);
     }
 
     private void share(ObjectKey gateway, int port, List<GatewayListener> listeners, boolean hadPort) {
@@ -228,7 +228,7 @@ final class GatewayExposure {
                 .map(ApiObject::json)
                 .filter(slice -> slice.path("ports")
                         .valueStream()
-                        .anyMatch(each -> each.path("port").asInt() == target))
+                        .anyMatch(each -> each.path("port").asInt(0) == target))
                 .flatMap(slice -> slice.path("endpoints").valueStream())
                 .anyMatch(endpoint -> endpoint.at("/conditions/ready").asBoolean(true));
     }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.schema.Refused;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** One listener of a Gateway while it is translated. */
 @NullMarked
@@ -38,11 +38,11 @@ final class GatewayListener {
     GatewayListener(Inputs inputs, ObjectKey gateway, JsonNode gatewaySpec, JsonNode spec) {
         this.gateway = gateway;
         this.spec = spec;
-        String written = spec.path("protocol").asText();
+        String written = spec.path("protocol").asString("");
         this.protocol = switch (written) {
             case "HTTP" -> Protocol.HTTP;
             case "HTTPS" -> Protocol.HTTPS;
-            case "TLS" -> spec.at("/tls/mode").asText().equals("Passthrough") ? Protocol.TLS_PASSTHROUGH : null;
+            case "TLS" -> spec.at("/tls/mode").asString("").equals("Passthrough") ? Protocol.TLS_PASSTHROUGH : null;
             default -> null;
         };
         this.kinds = allowedKinds();
@@ -96,7 +96,7 @@ final class GatewayListener {
     }
 
     int port() {
-        return spec.path("port").asInt();
+        return spec.path("port").asInt(0);
     }
 
     /** Only of an accepted listener. */
@@ -105,7 +105,7 @@ final class GatewayListener {
     }
 
     private String hostname() {
-        return spec.path("hostname").asText(AttachmentPoint.ANY_HOST);
+        return spec.path("hostname").asString(AttachmentPoint.ANY_HOST);
     }
 
     boolean isAccepted() {
@@ -170,7 +170,7 @@ final class GatewayListener {
                 .toList();
         return new AttachmentPoint(
                 gateway,
-                spec.path("name").asText(),
+                spec.path("name").asString(""),
                 port(),
                 hostname(),
                 narrower,

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
@@ -28,6 +27,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Gives free addresses and ports to Gateways, oldest first. Two Gateways never share a socket. */
 @NullMarked
@@ -76,7 +76,7 @@ final class GatewaySockets {
     }
 
     static List<String> values(JsonNode list) {
-        return list.findValuesAsText("value").stream()
+        return list.findValuesAsString("value").stream()
                 .filter(value -> !value.isEmpty())
                 .toList();
     }

@@ -1,13 +1,13 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.DesiredStatus;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** The status of a Gateway. */
 @NullMarked
@@ -49,7 +49,7 @@ record GatewayStatus(
 
     private Map<String, Object> entry(OfListener listener, JsonNode current, String now) {
         JsonNode before = current.valueStream()
-                .filter(each -> each.path("name").asText().equals(listener.name()))
+                .filter(each -> each.path("name").asString("").equals(listener.name()))
                 .findFirst()
                 .orElse(MissingNode.getInstance());
         return Map.of(

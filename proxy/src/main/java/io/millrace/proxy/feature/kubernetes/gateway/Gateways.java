@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
@@ -21,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Our GatewayClass and its Gateways, without their routes.
@@ -82,8 +82,10 @@ record Gateways(
         public Gateways compute(Inputs inputs) {
             String name = inputs.settings().className();
             List<ApiObject> ours = inputs.all(ObjectKind.GATEWAY).stream()
-                    .filter(each ->
-                            each.json().at("/spec/gatewayClassName").asText().equals(name))
+                    .filter(each -> each.json()
+                            .at("/spec/gatewayClassName")
+                            .asString("")
+                            .equals(name))
                     .toList();
             OwnServices services = new OwnServices(inputs, ours);
             PortOwners ports = new PortOwners(
@@ -91,7 +93,11 @@ record Gateways(
                     ours.stream().filter(each -> services.of(each) == null).toList());
             ApiObject gatewayClass = inputs.object(new ObjectKey(ObjectKind.GATEWAY_CLASS, "", name));
             if (gatewayClass == null
-                    || !gatewayClass.json().at("/spec/controllerName").asText().equals(KubernetesConfig.CONTROLLER)) {
+                    || !gatewayClass
+                            .json()
+                            .at("/spec/controllerName")
+                            .asString("")
+                            .equals(KubernetesConfig.CONTROLLER)) {
                 return new Gateways(null, Map.of(), List.of(), ports.lines(), services.plan());
             }
             StatusCondition accepted = checkParameters(gatewayClass.json().path("spec"));
@@ -128,7 +134,7 @@ record Gateways(
 
     private static StatusCondition checkSpec(JsonNode spec) {
         return Set.of("IPAddress", "Hostname")
-                        .containsAll(spec.path("addresses").findValuesAsText("type"))
+                        .containsAll(spec.path("addresses").findValuesAsString("type"))
                 ? checkParameters(spec.path("infrastructure"))
                 : StatusCondition.failed(
                         StatusCondition.ACCEPTED,

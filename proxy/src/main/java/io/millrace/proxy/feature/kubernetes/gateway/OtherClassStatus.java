@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.DesiredStatus;
@@ -9,6 +8,7 @@ import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The status of a GatewayClass that names our controller, but is not this node's class. The specification requires a
@@ -24,7 +24,8 @@ record OtherClassStatus(long generation) implements DesiredStatus {
     static List<Contribution> reports(Inputs inputs) {
         return inputs.all(ObjectKind.GATEWAY_CLASS).stream()
                 .filter(each -> !each.key().name().equals(inputs.settings().className()))
-                .filter(each -> each.json().at("/spec/controllerName").asText().equals(KubernetesConfig.CONTROLLER))
+                .filter(each ->
+                        each.json().at("/spec/controllerName").asString("").equals(KubernetesConfig.CONTROLLER))
                 .map(each -> Contribution.report(each, new OtherClassStatus(each.generation()), List.of()))
                 .toList();
     }
@@ -33,8 +34,8 @@ record OtherClassStatus(long generation) implements DesiredStatus {
     public Map<String, Object> over(JsonNode current, String now) {
         boolean judged = current.path("conditions")
                 .valueStream()
-                .anyMatch(each -> each.path("type").asText().equals(StatusCondition.ACCEPTED)
-                        && each.path("observedGeneration").asLong() >= generation);
+                .anyMatch(each -> each.path("type").asString("").equals(StatusCondition.ACCEPTED)
+                        && each.path("observedGeneration").asLong(0) >= generation);
         return judged ? Map.of() : new GatewayStatus.OfClass(generation, UNSERVED, List.of()).over(current, now);
     }
 }

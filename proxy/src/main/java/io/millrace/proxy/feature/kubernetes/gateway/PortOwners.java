@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.NamespaceQuota;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The namespace that has each port. It keeps a port while one of its Gateways names it, because an older Gateway could
@@ -68,7 +68,7 @@ public final class PortOwners {
         Set<String> stored = recordsHolders ? Set.copyOf(inputs.get(new StoredLines())) : Set.of();
         for (ApiObject gateway : gateways) {
             for (JsonNode listener : gateway.json().at("/spec/listeners")) {
-                int port = listener.path("port").asInt();
+                int port = listener.path("port").asInt(0);
                 if (stored.contains(holderLine(port, gateway.key()))) {
                     holders.putIfAbsent(port, gateway.key());
                 }
@@ -79,7 +79,7 @@ public final class PortOwners {
                         .at("/spec/listeners")
                         .valueStream()
                         .map(listener -> new Claim(
-                                listener.path("port").asInt(), gateway.key().namespace())))
+                                listener.path("port").asInt(0), gateway.key().namespace())))
                 .distinct()
                 .collect(Collectors.toMap(Claim::line, claim -> claim));
         inputs.get(new StoredLines()).stream()

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.feature.kubernetes.model.DesiredStatus;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
 import java.util.ArrayList;
@@ -11,6 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The status of a route. Entries keep their order, so that two controllers do not rewrite it in turns.
@@ -28,7 +28,7 @@ record RouteStatus(long generation, Map<JsonNode, List<StatusCondition>> parents
         List<Object> entries = new ArrayList<>();
         for (JsonNode entry : current.path("parents")) {
             JsonNode reference = entry.path("parentRef");
-            if (!entry.path("controllerName").asText().equals(KubernetesConfig.CONTROLLER)
+            if (!entry.path("controllerName").asString("").equals(KubernetesConfig.CONTROLLER)
                     || foreign.contains(reference)) {
                 entries.add(entry);
             } else if (left.containsKey(reference)) {

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
@@ -30,6 +28,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Attaches one HTTPRoute, GRPCRoute or TLSRoute to the listeners of its Gateways, and translates its rules. */
 @NullMarked

@@ -1,12 +1,12 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One entry in the {@code matches} of a rule.
@@ -37,9 +37,9 @@ record RuleMatch(Map<String, Object> keys, long rank) {
 
     /** Exact paths go first, then regular expressions, then the longest prefix. */
     private static long addPathAndMethod(JsonNode match, Map<String, Object> keys) throws Fragments.InvalidException {
-        String path = match.at("/path/value").asText("/");
+        String path = match.at("/path/value").asString("/");
         long rank;
-        if (match.at("/path/type").asText("PathPrefix").equals("PathPrefix")) {
+        if (match.at("/path/type").asString("PathPrefix").equals("PathPrefix")) {
             keys.put("path", path);
             rank = (long) path.length() - (path.endsWith("/") ? 1 : 0);
         } else if (isRegex(match.path("path"))) {
@@ -50,14 +50,14 @@ record RuleMatch(Map<String, Object> keys, long rank) {
             rank = LENGTH_LIMIT + 1;
         }
         if (match.has("method")) {
-            keys.put("method", match.get("method").asText());
+            keys.put("method", match.get("method").asString(""));
         }
         return rank * LENGTH_LIMIT + (match.has("method") ? 1 : 0);
     }
 
     private static long addGrpcMethod(JsonNode match, Map<String, Object> keys) throws Fragments.InvalidException {
-        String service = match.path("service").asText();
-        String method = match.path("method").asText();
+        String service = match.path("service").asString("");
+        String method = match.path("method").asString("");
         if (isRegex(match)) {
             keys.put("path-regex", "^/" + segment(service) + "/" + segment(method) + "$");
         } else if (!service.isEmpty()) {
@@ -79,8 +79,8 @@ record RuleMatch(Map<String, Object> keys, long rank) {
         Map<String, Object> byName =
                 key.equals("headers") ? new TreeMap<>(String.CASE_INSENSITIVE_ORDER) : new TreeMap<>();
         for (JsonNode entry : entries) {
-            String value = entry.path("value").asText();
-            byName.putIfAbsent(entry.path("name").asText(), isRegex(entry) ? Map.of("regex", whole(value)) : value);
+            String value = entry.path("value").asString("");
+            byName.putIfAbsent(entry.path("name").asString(""), isRegex(entry) ? Map.of("regex", whole(value)) : value);
         }
         if (!byName.isEmpty()) {
             keys.put(key, byName);
@@ -89,7 +89,7 @@ record RuleMatch(Map<String, Object> keys, long rank) {
     }
 
     private static boolean isRegex(JsonNode match) throws Fragments.InvalidException {
-        return switch (match.path("type").asText("Exact")) {
+        return switch (match.path("type").asString("Exact")) {
             case "Exact" -> false;
             case "RegularExpression" -> true;
             default -> throw new Fragments.InvalidException("unsupported type of match " + match.path("type"));

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.value.EditableHeaders;
 import java.util.HashMap;
@@ -14,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /** Translates the filters, timeouts and backends of a rule into the keys of a route. */
 @NullMarked
@@ -44,7 +44,7 @@ final class RulePolicies {
         }
         Map<String, Object> keys = new HashMap<>();
         for (JsonNode filter : rule.path("filters")) {
-            String type = filter.path("type").asText();
+            String type = filter.path("type").asString("");
             switch (type) {
                 case "RequestHeaderModifier" ->
                     add(keys, "request-headers", headerEdits(filter.path("requestHeaderModifier")));
@@ -80,8 +80,8 @@ final class RulePolicies {
             Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             filter.path(operation)
                     .forEach(each -> headers.putIfAbsent(
-                            each.path("name").asText(),
-                            Fragments.literal(each.path("value").asText())));
+                            each.path("name").asString(""),
+                            Fragments.literal(each.path("value").asString(""))));
             edits.put(operation, headers);
         }
         // A final asterisk would be a wildcard. Hop-by-hop headers are never passed on.
@@ -96,7 +96,7 @@ final class RulePolicies {
     private static Map<String, Object> redirect(JsonNode filter, int listenerPort) {
         Map<String, Object> keys = hostAndPrefix(filter);
         keys.put("status", filter.path("statusCode").asInt(302));
-        String scheme = filter.path("scheme").asText();
+        String scheme = filter.path("scheme").asString("");
         keys.put(
                 "port", filter.path("port").asInt(scheme.isEmpty() ? listenerPort : scheme.equals("https") ? 443 : 80));
         if (!scheme.isEmpty()) {
@@ -118,7 +118,7 @@ final class RulePolicies {
     private static Map<String, Object> hostAndPrefix(JsonNode filter) {
         Map<String, Object> keys = new HashMap<>();
         if (filter.has("hostname")) {
-            keys.put("host", Fragments.literal(filter.get("hostname").asText()));
+            keys.put("host", Fragments.literal(filter.get("hostname").asString("")));
         }
         // The specification ignores a final slash.
         path(filter, "replacePrefixMatch").ifPresent(prefix -> keys.put("prefix", prefix.replaceFirst("(?<=.)/$", "")));
@@ -127,7 +127,7 @@ final class RulePolicies {
 
     private static Optional<String> path(JsonNode filter, String field) {
         return Optional.ofNullable(filter.path("path").get(field))
-                .map(JsonNode::asText)
+                .map(value -> value.asString(""))
                 .map(path -> path.startsWith("/") ? path : "/" + path);
     }
 
@@ -141,7 +141,7 @@ final class RulePolicies {
         }
         double percent = filter.has("fraction")
                 ? 100.0
-                        * filter.at("/fraction/numerator").asInt()
+                        * filter.at("/fraction/numerator").asInt(0)
                         / filter.at("/fraction/denominator").asInt(100)
                 : filter.path("percent").asInt(100);
         return pool == null || percent < 0.005
@@ -152,7 +152,7 @@ final class RulePolicies {
     private static Map<String, Object> cors(JsonNode filter) {
         Map<String, Object> keys = new HashMap<>();
         CORS_LISTS.forEach((field, key) -> keys.put(key, texts(filter.path(field))));
-        keys.put("credentials", filter.path("allowCredentials").asBoolean());
+        keys.put("credentials", filter.path("allowCredentials").asBoolean(false));
         keys.put("unsafe-any-origin", true);
         keys.put("max-age", filter.path("maxAge").asInt(5) + "s");
         return keys;
@@ -164,7 +164,7 @@ final class RulePolicies {
             return Map.of();
         }
         OptionalLong shortest = timeouts.valueStream()
-                .mapToLong(each -> millis(each.asText()))
+                .mapToLong(each -> millis(each.asString("")))
                 .filter(millis -> millis > 0)
                 .min();
         String limit = Math.min(MAX_TIMEOUT_MILLIS, shortest.orElse(MAX_TIMEOUT_MILLIS)) + "ms";
@@ -187,6 +187,6 @@ final class RulePolicies {
     }
 
     private static List<String> texts(JsonNode list) {
-        return list.valueStream().map(JsonNode::asText).toList();
+        return list.valueStream().map(value -> value.asString("")).toList();
     }
 }

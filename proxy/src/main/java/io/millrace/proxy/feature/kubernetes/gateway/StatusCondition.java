@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /** One condition in the status of an object. */
 @NullMarked
@@ -58,9 +58,9 @@ record StatusCondition(String type, boolean holds, String reason, String message
         for (StatusCondition condition : wanted) {
             String status = condition.holds ? "True" : "False";
             String since = current.valueStream()
-                    .filter(each -> each.path("type").asText().equals(condition.type)
-                            && each.path("status").asText().equals(status))
-                    .map(each -> each.path("lastTransitionTime").asText(now))
+                    .filter(each -> each.path("type").asString("").equals(condition.type)
+                            && each.path("status").asString("").equals(status))
+                    .map(each -> each.path("lastTransitionTime").asString(now))
                     .findFirst()
                     .orElse(now);
             merged.add(Map.of(
@@ -78,7 +78,7 @@ record StatusCondition(String type, boolean holds, String reason, String message
                     since));
         }
         current.valueStream()
-                .filter(each -> !OWN_TYPES.contains(each.path("type").asText()))
+                .filter(each -> !OWN_TYPES.contains(each.path("type").asString("")))
                 .forEach(merged::add);
         return merged;
     }

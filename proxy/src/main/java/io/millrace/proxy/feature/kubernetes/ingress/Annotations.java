@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The ingress-nginx annotations of one Ingress. Only what could be a guard is refused; the rest is ignored with a warning.
@@ -110,7 +110,7 @@ record Annotations(
         annotations.forEachEntry((key, value) -> {
             boolean isCurrent = key.startsWith(PREFIX);
             String name = key.substring(key.indexOf('/') + 1);
-            String text = value.asText().strip();
+            String text = value.asString("").strip();
             // Many charts write an annotation with both prefixes.
             boolean counts = isCurrent || (key.startsWith(OLD_PREFIX) && !annotations.has(PREFIX + name));
             if (!counts || asksForNothing(name, text)) {

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.feature.kubernetes.ingress.HostShare.Claim;
 import io.millrace.proxy.feature.kubernetes.ingress.HostShare.Entry;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
@@ -14,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Divides one host between its Ingresses. A tenant is a namespace, or all those that the operator lists for the host. Between

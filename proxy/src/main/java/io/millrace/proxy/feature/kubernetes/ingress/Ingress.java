@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.model.HostClaim;
@@ -15,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** One version of an Ingress, by itself. It is compared by identity, which keeps the steps that hold it cheap. Immutable. */
 @NullMarked
@@ -70,9 +70,9 @@ final class Ingress {
         this.aliases = aliases;
         annotations = Annotations.of(json.at("/metadata/annotations"));
         String legacy =
-                json.at("/metadata/annotations/kubernetes.io~1ingress.class").asText();
+                json.at("/metadata/annotations/kubernetes.io~1ingress.class").asString("");
         hasLegacyClass = !legacy.isEmpty() && !spec.hasNonNull("ingressClassName");
-        className = spec.path("ingressClassName").asText(legacy);
+        className = spec.path("ingressClassName").asString(legacy);
         isCanary = annotations.isTrue("canary");
         readPaths(spec);
         forbiddenHosts = pathsByHost.keySet().stream()
@@ -122,7 +122,7 @@ final class Ingress {
 
     private void readPaths(JsonNode spec) {
         for (JsonNode rule : spec.path("rules")) {
-            String host = rule.path("host").asText();
+            String host = rule.path("host").asString("");
             List<IngressPath> paths = pathsByHost.computeIfAbsent(host, unused -> new ArrayList<>());
             rule.at("/http/paths").forEach(entry -> paths.add(IngressPath.of(host, entry)));
         }

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.config.foreign.Pcre;
 import io.millrace.proxy.config.schema.Refused;
 import java.net.URLDecoder;
@@ -12,6 +10,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * One path of an Ingress, or its default backend for one host.
@@ -44,9 +44,10 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
     private static final int MAX_LENGTH = 1025;
 
     static IngressPath of(String host, JsonNode entry) {
-        String text =
-                entry.path("path").asText().isEmpty() ? "/" : entry.path("path").asText();
-        Type type = switch (entry.path("pathType").asText()) {
+        String text = entry.path("path").asString("").isEmpty()
+                ? "/"
+                : entry.path("path").asString("");
+        Type type = switch (entry.path("pathType").asString("")) {
             case "Exact" -> Type.EXACT;
             case "Prefix" -> Type.PREFIX;
             default -> text.equals("/") ? Type.PREFIX : Type.TEXT;
@@ -60,7 +61,7 @@ record IngressPath(String host, Type type, String text, String service, JsonNode
                 host,
                 type,
                 text,
-                backend.at("/service/name").asText(),
+                backend.at("/service/name").asString(""),
                 port.path(port.has("name") ? "name" : "number"));
     }
 

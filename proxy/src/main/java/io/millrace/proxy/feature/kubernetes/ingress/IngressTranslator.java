@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.PathForm;
@@ -30,6 +28,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Builds the routes, certificates and status of one Ingress. If any part is not valid, all its paths refuse requests. */
 @NullMarked

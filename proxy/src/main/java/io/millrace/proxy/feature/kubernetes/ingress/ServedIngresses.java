@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
@@ -23,6 +21,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The Ingresses of our class, oldest first, and who owns their hosts.
@@ -43,7 +43,7 @@ record ServedIngresses(List<Ingress> all, Map<String, List<Ingress>> byHost, Hos
             String name = inputs.settings().className();
             ApiObject object = inputs.object(new ObjectKey(ObjectKind.INGRESS_CLASS, "", name));
             JsonNode ingressClass = object == null ? MissingNode.getInstance() : object.json();
-            boolean isOurs = ingressClass.at("/spec/controller").asText().equals(KubernetesConfig.CONTROLLER);
+            boolean isOurs = ingressClass.at("/spec/controller").asString("").equals(KubernetesConfig.CONTROLLER);
             boolean isDefault = object != null && object.isDefaultClass();
             List<Ingress> all = new ArrayList<>();
             List<Ingress> others = new ArrayList<>();

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The Secrets in the {@code tls} of one Ingress. */
 @NullMarked
@@ -49,13 +49,13 @@ final class TlsSecrets {
 
     TlsSecrets(JsonNode tls) {
         for (JsonNode entry : tls) {
-            String secret = entry.path("secretName").asText();
-            entry.path("hosts").forEach(host -> byHost.putIfAbsent(host.asText(), secret));
+            String secret = entry.path("secretName").asString("");
+            entry.path("hosts").forEach(host -> byHost.putIfAbsent(host.asString(""), secret));
             if (entry.path("hosts").isEmpty()) {
                 byHost.putIfAbsent("", secret);
             }
         }
-        names = tls.findValuesAsText("secretName").stream()
+        names = tls.findValuesAsString("secretName").stream()
                 .distinct()
                 .limit(MAX_SEARCHED)
                 .toList();

@@ -86,7 +86,7 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
             case "namespace" -> Fragments.literal(entry.ingress().namespace());
             case "ingress_name" -> Fragments.literal(entry.ingress().key().name());
             case "service_name" -> Fragments.literal(entry.path().service());
-            case "service_port" -> Fragments.literal(entry.path().port().asText());
+            case "service_port" -> Fragments.literal(entry.path().port().asString(""));
             case "upstream_cache_status",
                     "upstream_addr",
                     "upstream_status",

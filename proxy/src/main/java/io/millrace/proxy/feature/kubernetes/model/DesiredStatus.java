@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /** What this controller reports in the status of an object. Write it as a record, so that equal ones cause no work. */
 @NullMarked

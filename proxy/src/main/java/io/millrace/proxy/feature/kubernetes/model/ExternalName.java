@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.PoolConfig;
@@ -18,6 +17,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The target of an ExternalName Service, which the operator has allowed. A tenant may control its DNS records, so each address is
@@ -76,7 +76,7 @@ record ExternalName(String name, int port, boolean isListed) {
     /** @param port an entry of the Service's ports */
     static ExternalName of(Set<String> allowed, ObjectKey service, JsonNode spec, JsonNode port)
             throws UnresolvedException {
-        String name = EndpointConfig.withoutFinalDot(spec.path("externalName").asText());
+        String name = EndpointConfig.withoutFinalDot(spec.path("externalName").asString(""));
         boolean isValid = NAME.matcher(name).matches();
         boolean inCluster = IN_CLUSTER.matcher(name).matches();
         boolean isListed = isValid
@@ -90,8 +90,8 @@ record ExternalName(String name, int port, boolean isListed) {
                     service + " is an ExternalName for " + Refused.quoted(name)
                             + ", which kubernetes.external-names does not list");
         }
-        int number = port.path(port.path("targetPort").asInt() > 0 ? "targetPort" : "port")
-                .asInt();
+        int number = port.path(port.path("targetPort").asInt(0) > 0 ? "targetPort" : "port")
+                .asInt(0);
         if (number < 1 || number > 65_535) {
             throw new UnresolvedException("BackendNotFound", service + " has no TCP port " + number);
         }

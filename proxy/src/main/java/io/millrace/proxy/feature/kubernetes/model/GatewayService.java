@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
@@ -10,6 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A Service that the controller has created for one Gateway. It is the only record of the Gateway's private ports, so all
@@ -62,7 +62,7 @@ public record GatewayService(ObjectKey key, Owner owner, Map<Integer, Integer> p
     /** Returns null for any other Service, including a copy of ours and one of another release. */
     public static @Nullable GatewayService read(ObjectKey key, JsonNode service, ObjectKey published) {
         String[] parts =
-                service.at("/metadata/annotations").path(OWNER).asText().split("/", -1);
+                service.at("/metadata/annotations").path(OWNER).asString("").split("/", -1);
         Owner owner =
                 parts.length == 3 ? new Owner(new ObjectKey(ObjectKind.GATEWAY, parts[0], parts[1]), parts[2]) : null;
         if (owner == null || !owner.serviceName(published).equals(key.name())) {
@@ -76,7 +76,7 @@ public record GatewayService(ObjectKey key, Owner owner, Map<Integer, Integer> p
         Map<Integer, Integer> ports = new TreeMap<>();
         service.at("/spec/ports")
                 .forEach(each -> ports.put(
-                        each.path("port").asInt(), each.path("targetPort").asInt()));
+                        each.path("port").asInt(0), each.path("targetPort").asInt(0)));
         return ports;
     }
 }

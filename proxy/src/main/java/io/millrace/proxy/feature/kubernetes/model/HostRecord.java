@@ -64,6 +64,6 @@ public record HostRecord(String stored, String wanted, boolean isFull) {
     public static String text(@Nullable ApiObject configMap) {
         return configMap == null
                 ? ""
-                : configMap.json().path("data").path(DATA_KEY).asText();
+                : configMap.json().path("data").path(DATA_KEY).asString("");
     }
 }

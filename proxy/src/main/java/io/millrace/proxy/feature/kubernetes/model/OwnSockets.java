@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.OwnNameServer;
 import io.millrace.proxy.config.Protocol;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Where this node and its replicas listen. An endpoint there would open the admin API or an internal listener to a
@@ -42,7 +42,7 @@ public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
                 ServicePool.slices(inputs, settings.publishService()).stream()
                         .flatMap(slice -> slice.findValues("addresses").stream())
                         .flatMap(JsonNode::valueStream)
-                        .forEach(address -> published.add(address.asText()));
+                        .forEach(address -> published.add(address.asString("")));
             }
             published.stream()
                     .map(IpLiteral::parseOrNull)
@@ -55,9 +55,9 @@ public record OwnSockets(Set<InetAddress> addresses, Set<Integer> ports) {
             }
             inputs.all(ObjectKind.GATEWAY).stream()
                     .map(gateway -> gateway.json().path("spec"))
-                    .filter(spec -> spec.path("gatewayClassName").asText().equals(settings.className()))
+                    .filter(spec -> spec.path("gatewayClassName").asString("").equals(settings.className()))
                     .flatMap(spec -> spec.path("listeners").valueStream())
-                    .forEach(listener -> ports.add(listener.path("port").asInt()));
+                    .forEach(listener -> ports.add(listener.path("port").asInt(0)));
             return new OwnSockets(addresses, ports);
         }
     }

@@ -1,13 +1,13 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** The IP addresses and host names at which clients reach {@code publish-service}; none while it has none. */
 @NullMarked
@@ -25,7 +25,7 @@ public record PublishedAddresses() implements Inputs.Query<List<String>> {
 
     /** A load balancer that is still pending has none: its cluster IP must not get into public DNS. */
     public static List<String> of(JsonNode service) {
-        boolean isLoadBalancer = service.at("/spec/type").asText().equals("LoadBalancer");
+        boolean isLoadBalancer = service.at("/spec/type").asString("").equals("LoadBalancer");
         JsonNode addresses = Stream.of("/status/loadBalancer/ingress", "/spec/externalIPs")
                 .map(service::at)
                 .filter(list -> !list.isEmpty())
@@ -34,8 +34,8 @@ public record PublishedAddresses() implements Inputs.Query<List<String>> {
         return addresses
                 .valueStream()
                 .map(each -> each.isObject()
-                        ? each.path("ip").asText(each.path("hostname").asText())
-                        : each.asText())
+                        ? each.path("ip").asString(each.path("hostname").asString(""))
+                        : each.asString(""))
                 .filter(address -> !address.isEmpty() && !address.equals("None"))
                 .limit(MAX_ADDRESSES)
                 .toList();
@@ -45,7 +45,7 @@ public record PublishedAddresses() implements Inputs.Query<List<String>> {
     public static List<String> clusterIps(Inputs inputs, @Nullable ObjectKey service) {
         return Stream.ofNullable(service == null ? null : inputs.object(service))
                 .flatMap(object -> object.json().at("/spec/clusterIPs").valueStream())
-                .map(JsonNode::asText)
+                .map(value -> value.asString(""))
                 .toList();
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
@@ -10,6 +9,7 @@ import java.util.Base64;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The only way from one object to a Service or Secret. It crosses a namespace only with a ReferenceGrant. */
 @NullMarked
@@ -25,12 +25,13 @@ public final class References {
         }
 
         private boolean isSource(JsonNode entry) {
-            return fromKind.isNamedBy(entry) && entry.path("namespace").asText().equals(fromNamespace);
+            return fromKind.isNamedBy(entry)
+                    && entry.path("namespace").asString("").equals(fromNamespace);
         }
 
         private boolean isTarget(JsonNode entry) {
             return to.kind().isNamedBy(entry)
-                    && entry.path("name").asText(to.name()).equals(to.name());
+                    && entry.path("name").asString(to.name()).equals(to.name());
         }
     }
 
@@ -99,6 +100,6 @@ public final class References {
 
     /** One value of a Secret; empty if it is missing. */
     public static byte[] data(ApiObject secret, String key) {
-        return Base64.getDecoder().decode(secret.json().path("data").path(key).asText(""));
+        return Base64.getDecoder().decode(secret.json().path("data").path(key).asString(""));
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments;
 import java.util.Arrays;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.JsonNode;
 
 /** The annotations {@code millrace.io/} of a Service. */
 @NullMarked
@@ -24,7 +24,7 @@ record ServiceAnnotations(JsonNode annotations) {
             .toList();
 
     Set<String> backupZones() {
-        return Arrays.stream(annotations.path(BACKUP_ZONES).asText().split(","))
+        return Arrays.stream(annotations.path(BACKUP_ZONES).asString("").split(","))
                 .map(String::strip)
                 .collect(Collectors.toSet());
     }
@@ -35,8 +35,8 @@ record ServiceAnnotations(JsonNode annotations) {
         CHECK_KEYS.stream()
                 .filter(key -> annotations.has(CHECK + "-" + key))
                 .forEach(
-                        key -> check.put(key, annotations.get(CHECK + "-" + key).asText()));
-        String type = annotations.path(CHECK).asText().strip();
+                        key -> check.put(key, annotations.get(CHECK + "-" + key).asString("")));
+        String type = annotations.path(CHECK).asString("").strip();
         if (!annotations.has(CHECK) && check.isEmpty()) {
             return Map.of();
         } else if (type.equals("off")) {

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.value.IpLiteral;
@@ -23,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The pool for one port of a Service. A route holds only this, so a change of the endpoints does not touch the route.
@@ -119,17 +119,17 @@ public record ServicePool(
             Inputs inputs, ObjectKey from, ObjectKey service, JsonNode port, Map<String, Object> keys, boolean layer4)
             throws UnresolvedException, Fragments.InvalidException {
         JsonNode spec = References.follow(inputs, from, service).json().path("spec");
-        boolean isExternal = spec.path("type").asText().equals("ExternalName");
-        JsonNode found = findPort(spec, port.isTextual() ? "name" : "port", port)
+        boolean isExternal = spec.path("type").asString("").equals("ExternalName");
+        JsonNode found = findPort(spec, port.isString() ? "name" : "port", port)
                 .or(() -> findPort(spec, "targetPort", port).filter(each -> from.kind() == ObjectKind.INGRESS))
                 .or(() -> isExternal && port.isInt()
-                        ? Optional.of(JsonMappers.SHARED.createObjectNode().put("port", port.asInt()))
+                        ? Optional.of(JsonMappers.SHARED.createObjectNode().put("port", port.asInt(0)))
                         : Optional.empty())
                 .orElseThrow(() -> new UnresolvedException("BackendNotFound", service + " has no TCP port " + port));
         ExternalName external =
                 isExternal ? ExternalName.of(inputs.settings().externalNames(), service, spec, found) : null;
 
-        String appProtocol = layer4 ? "" : found.path("appProtocol").asText();
+        String appProtocol = layer4 ? "" : found.path("appProtocol").asString("");
         if (appProtocol.equals("kubernetes.io/wss") && !keys.containsKey("tls")) {
             throw new UnresolvedException(
                     "UnsupportedProtocol", service + " needs TLS for its appProtocol " + appProtocol);
@@ -137,19 +137,25 @@ public record ServicePool(
         Map<String, Object> all = new HashMap<>(appProtocol.equals("kubernetes.io/h2c") ? HTTP2 : Map.of());
         all.putAll(keys);
         inputs.get(new Settings(all, layer4)).orThrow();
-        var names = new PoolNames(service, found.path("port").asInt());
+        var names = new PoolNames(service, found.path("port").asInt(0));
         String name = names.of(all, layer4);
         if (inputs.get(new FilePools()).contains(name)) {
             throw new UnresolvedException("BackendNotFound", "the configuration file already has a pool named " + name);
         }
         return new ServicePool(
-                name, service, found.path("name").asText(), Map.copyOf(all), layer4, names.forCookies(all), external);
+                name,
+                service,
+                found.path("name").asString(""),
+                Map.copyOf(all),
+                layer4,
+                names.forCookies(all),
+                external);
     }
 
     private static Optional<JsonNode> findPort(JsonNode spec, String field, JsonNode value) {
         return spec.path("ports")
                 .valueStream()
-                .filter(each -> each.path("protocol").asText("TCP").equals("TCP")
+                .filter(each -> each.path("protocol").asString("TCP").equals("TCP")
                         && each.has(field)
                         && each.path(field).equals(value))
                 .findFirst();

@@ -1,11 +1,11 @@
 package io.millrace.proxy.feature.kubernetes.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Single requests to the API server. */
 @NullMarked

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.feature.discovery.RegistryClients;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Stores a {@link HostRecord}, unless the ConfigMap has changed since it was read. The next translation then has another. */
 @NullMarked

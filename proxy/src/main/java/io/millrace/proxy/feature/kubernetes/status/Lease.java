@@ -1,8 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.feature.discovery.RegistryClients;
 import io.millrace.proxy.net.loop.WallClock;
 import java.io.IOException;
@@ -14,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Elects the node that writes status. A Lease has expired when this node has seen no renewal for its duration, so the
@@ -82,7 +82,7 @@ final class Lease {
                 seen = spec.deepCopy();
                 seenNanos = clock.getAsLong();
             }
-            String holder = spec.path("holderIdentity").asText("");
+            String holder = spec.path("holderIdentity").asString("");
             boolean expired = beganNanos - seenNanos
                     > TimeUnit.SECONDS.toNanos(spec.path("leaseDurationSeconds").asInt(DURATION_SECONDS));
             boolean available = holder.isEmpty() || holder.equals(identity) || expired;
@@ -114,7 +114,7 @@ final class Lease {
     private void write(JsonNode lease, String holder) throws IOException, InterruptedException {
         String now = MICRO_TIME.format(WallClock.source().instant());
         ObjectNode spec = lease.withObject("/spec");
-        if (!spec.path("holderIdentity").asText().equals(holder)) {
+        if (!spec.path("holderIdentity").asString("").equals(holder)) {
             spec.put("acquireTime", now);
         }
         spec.put("holderIdentity", holder).put("renewTime", now).put("leaseDurationSeconds", DURATION_SECONDS);

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.feature.discovery.RegistryClients;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
@@ -19,6 +18,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Writes the status and the Events of objects, and remembers what needs no writing. Threading: one thread. */
 @NullMarked

@@ -1,8 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.re2j.Pattern;
 import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
@@ -16,6 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the Service of a Gateway from {@code publish-service}. The Gateway supplies only its name, ports and address. */
 @NullMarked
@@ -68,7 +68,7 @@ record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
             @Nullable String address) {
         ObjectKey parent = ObjectKey.of(ObjectKind.SERVICE, published);
         ObjectNode service = current.isObject()
-                ? current.deepCopy()
+                ? (ObjectNode) current.deepCopy()
                 : JsonMappers.SHARED.createObjectNode().put("apiVersion", "v1").put("kind", "Service");
         ObjectNode metadata = service.withObject("/metadata")
                 .put("name", owner.serviceName(parent))
@@ -79,24 +79,24 @@ record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
                 .put("apiVersion", "v1")
                 .put("kind", "Service")
                 .put("name", parent.name())
-                .put("uid", published.at("/metadata/uid").asText());
+                .put("uid", published.at("/metadata/uid").asString(""));
         copyAnnotations(metadata.withObject("/annotations").put(GatewayService.OWNER, owner.text()));
 
         ObjectNode spec = service.withObject("/spec").remove(FIELDS);
-        spec.setAll(published.path("spec").<ObjectNode>deepCopy().retain(FIELDS));
-        if (spec.path("type").asText().equals("ClusterIP")) {
+        spec.setAll(((ObjectNode) published.path("spec").deepCopy()).retain(FIELDS));
+        if (spec.path("type").asString("").equals("ClusterIP")) {
             // It is valid there only with externalIPs.
             spec.remove("externalTrafficPolicy");
         }
         if (address != null) {
             spec.put("loadBalancerIP", address);
         } else if (!PublishedAddresses.of(current)
-                .contains(spec.path("loadBalancerIP").asText())) {
+                .contains(spec.path("loadBalancerIP").asString(""))) {
             spec.remove("loadBalancerIP");
         }
         spec.withObject("/selector").put(LABEL, VERSION);
         Map<Integer, ObjectNode> before = new HashMap<>();
-        spec.path("ports").forEach(each -> before.put(each.path("port").asInt(), (ObjectNode) each));
+        spec.path("ports").forEach(each -> before.put(each.path("port").asInt(0), (ObjectNode) each));
         ArrayNode ports = spec.putArray("ports");
         privatePorts.forEach((port, target) -> ports.add(before.getOrDefault(port, ports.objectNode())
                 .put("name", portName(port))
@@ -111,8 +111,8 @@ record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
         return published
                 .at("/spec/ports")
                 .valueStream()
-                .filter(each -> each.path("port").asInt() == port && each.has("name"))
-                .map(each -> each.path("name").asText())
+                .filter(each -> each.path("port").asInt(0) == port && each.has("name"))
+                .map(each -> each.path("name").asString(""))
                 .findFirst()
                 .orElse("gateway-" + port);
     }
@@ -125,8 +125,8 @@ record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
                 .propertyStream()
                 .filter(each -> isInherited(each.getKey()) && !skipAnnotations.contains(each.getKey()))
                 .forEach(each -> byWord.put(
-                        each.getKey() + "=" + ObjectNames.hash(each.getValue().asText()), each));
-        List<String> before = List.of(annotations.path(COPIED).asText().split(" ", -1));
+                        each.getKey() + "=" + ObjectNames.hash(each.getValue().asString("")), each));
+        List<String> before = List.of(annotations.path(COPIED).asString("").split(" ", -1));
         before.stream()
                 .filter(word -> !byWord.containsKey(word))
                 .forEach(word -> annotations.remove(word.split("=", -1)[0]));

@@ -1,7 +1,5 @@
 package io.millrace.proxy.feature.kubernetes.status;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.proxy.feature.discovery.RegistryClients;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
@@ -25,6 +23,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Creates, updates and deletes the Services of Gateways. It acts on what it reads from the API server, because the store may
@@ -141,11 +141,11 @@ final class ServiceWriter {
                     service.at("/spec/ports")
                             .forEach(each -> Collections.addAll(
                                     targets,
-                                    each.path("port").asInt(),
-                                    each.path("targetPort").asInt()));
+                                    each.path("port").asInt(0),
+                                    each.path("targetPort").asInt(0)));
                 }
                 service.at("/spec/ports")
-                        .forEach(each -> taken.add(each.path("targetPort").asInt()));
+                        .forEach(each -> taken.add(each.path("targetPort").asInt(0)));
             }
             taken.addAll(targets);
         }
@@ -191,7 +191,7 @@ final class ServiceWriter {
                         path,
                         ApiCalls.json(Map.of(
                                 "preconditions",
-                                Map.of("uid", current.at("/metadata/uid").asText()))));
+                                Map.of("uid", current.at("/metadata/uid").asString("")))));
                 return true;
             }
             if (published.at("/spec/selector").isEmpty()) {
@@ -240,8 +240,10 @@ final class ServiceWriter {
             return api.call("GET", path, null)
                     .required("items")
                     .valueStream()
-                    .noneMatch(gateway -> gateway.at("/metadata/uid").asText().equals(owner.uid())
-                            && gateway.at("/spec/gatewayClassName").asText().equals(className));
+                    .noneMatch(gateway -> gateway.at("/metadata/uid")
+                                    .asString("")
+                                    .equals(owner.uid())
+                            && gateway.at("/spec/gatewayClassName").asString("").equals(className));
         }
     }
 }

@@ -158,18 +158,8 @@ final class JwtPart implements FeaturePart, UpgradePart {
     }
 
     private void inherit() {
-        List<KeyArchive.StoredKeys> archived = new ArrayList<>();
-        ARCHIVED.take(node.inheritance(), archived::add);
-        archived.forEach(stored -> archive().put(stored));
-        DOWNLOAD.take(
-                node.inheritance(),
-                download -> watched.forEach((source, keys) -> {
-                    keys.inherit(download);
-                    // Release 0.3.0 has no archive.
-                    if (archived.isEmpty() && download.url().equals(source.url())) {
-                        archive().add(download, source.trusted());
-                    }
-                }));
+        ARCHIVED.take(node.inheritance(), stored -> archive().put(stored));
+        DOWNLOAD.take(node.inheritance(), download -> watched.values().forEach(keys -> keys.inherit(download)));
     }
 
     /** Gives a new reader the keys that its source last had. Returns whether it now has keys that may be outdated. */

@@ -38,8 +38,7 @@ final class EncoderLibraries {
         if (lost && !usable.contains(ContentCoding.GZIP)) {
             usable.add(ContentCoding.GZIP);
         }
-        // JNA keeps a thread and a file descriptor for the life of the JVM, which an embedded node must not.
-        if (usable.contains(ContentCoding.GZIP) && !ThreadScope.current().embedded()) {
+        if (usable.contains(ContentCoding.GZIP)) {
             loadOnce(ContentCoding.GZIP);
         }
         return List.copyOf(usable);
@@ -75,12 +74,7 @@ final class EncoderLibraries {
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
-        // JNA puts a heading before the loader's message.
-        return String.valueOf(cause.getMessage())
-                .lines()
-                .filter(line -> !line.endsWith(":"))
-                .findFirst()
-                .orElse("");
+        return String.valueOf(cause.getMessage());
     }
 
     private static boolean load(ContentCoding coding) {

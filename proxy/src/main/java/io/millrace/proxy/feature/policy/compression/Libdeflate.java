@@ -1,48 +1,70 @@
 package io.millrace.proxy.feature.policy.compression;
 
-import com.sun.jna.FunctionMapper;
-import com.sun.jna.Library;
-import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
-import com.sun.jna.Platform;
-import io.millrace.proxy.net.loop.JnaLoader;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
-import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** The functions of the system's libdeflate. Limits: 64-bit Linux, where a pointer and a size are a {@code long}. */
 @NullMarked
+@SuppressWarnings("restricted")
 final class Libdeflate {
 
-    private static final String SEARCH_PATH = "jna.platform.library.path";
+    private static final SymbolLookup LIBRARY = SymbolLookup.libraryLookup("libdeflate.so.0", Arena.global());
+    private static final MethodHandle ALLOCATE =
+            function("alloc_compressor", FunctionDescriptor.of(JAVA_LONG, JAVA_INT));
+    private static final MethodHandle FREE = function("free_compressor", FunctionDescriptor.ofVoid(JAVA_LONG));
+    private static final MethodHandle COMPRESS = function(
+            "gzip_compress",
+            FunctionDescriptor.of(
+                    JAVA_LONG, JAVA_LONG, ValueLayout.ADDRESS, JAVA_LONG, ValueLayout.ADDRESS, JAVA_LONG));
 
     private Libdeflate() {}
 
-    /** Links the native methods. Errors: {@link LinkageError}. */
+    private static MethodHandle function(String name, FunctionDescriptor type) {
+        return Linker.nativeLinker().downcallHandle(LIBRARY.findOrThrow("libdeflate_" + name), type);
+    }
+
+    /** Loads the library, by initializing this class. Errors: {@link LinkageError}. */
     static void link() {
-        if (!Platform.isLinux() || !Platform.is64Bit()) {
-            throw new UnsatisfiedLinkError("this is not 64-bit Linux");
+        if (ValueLayout.ADDRESS.byteSize() != Long.BYTES) {
+            throw new UnsatisfiedLinkError("this is not a 64-bit system");
         }
-        // Without the property, JNA starts ldconfig, a child that would briefly hold copies of all sockets.
-        System.getProperties().putIfAbsent(SEARCH_PATH, "");
-        try {
-            JnaLoader.load();
-        } finally {
-            System.getProperties().remove(SEARCH_PATH, "");
-        }
-        FunctionMapper names = (library, method) ->
-                "libdeflate_" + method.getName().replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT);
-        Native.register(
-                Libdeflate.class,
-                NativeLibrary.getInstance("libdeflate.so.0", Map.of(Library.OPTION_FUNCTION_MAPPER, names)));
     }
 
     /** Returns 0 if there is no memory. */
-    static native long allocCompressor(int level);
+    static long allocCompressor(int level) {
+        try {
+            return (long) ALLOCATE.invokeExact(level);
+        } catch (Throwable e) {
+            throw new LinkageError("libdeflate", e);
+        }
+    }
 
-    /** Takes direct buffers, from their positions. Returns the size of the result, or 0 if it does not fit. */
-    static native long gzipCompress(long compressor, ByteBuffer in, long inBytes, ByteBuffer out, long outBytes);
+    /** Takes direct buffers, from position to limit. Returns the size of the result, or 0 if it does not fit. */
+    static long gzipCompress(long compressor, ByteBuffer in, ByteBuffer out) {
+        MemorySegment from = MemorySegment.ofBuffer(in);
+        MemorySegment to = MemorySegment.ofBuffer(out);
+        try {
+            return (long) COMPRESS.invokeExact(compressor, from, from.byteSize(), to, to.byteSize());
+        } catch (Throwable e) {
+            throw new LinkageError("libdeflate", e);
+        }
+    }
 
-    static native void freeCompressor(long compressor);
+    static void freeCompressor(long compressor) {
+        try {
+            FREE.invokeExact(compressor);
+        } catch (Throwable e) {
+            throw new LinkageError("libdeflate", e);
+        }
+    }
 }

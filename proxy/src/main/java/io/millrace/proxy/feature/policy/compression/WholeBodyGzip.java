@@ -48,8 +48,7 @@ final class WholeBodyGzip {
         int room = body.readableBytes() + MAX_OVERHEAD_BYTES;
         ByteBuf result = allocator.directBuffer(room);
         try {
-            int bytes = (int) Libdeflate.gzipCompress(
-                    byLevel[level], body.nioBuffer(), body.readableBytes(), result.nioBuffer(0, room), room);
+            int bytes = (int) Libdeflate.gzipCompress(byLevel[level], body.nioBuffer(), result.nioBuffer(0, room));
             out.writeBytes(result, 0, bytes);
             return bytes > 0;
         } finally {

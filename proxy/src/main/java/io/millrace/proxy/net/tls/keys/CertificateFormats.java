@@ -1,12 +1,8 @@
 package io.millrace.proxy.net.tls.keys;
 
-import io.millrace.healthcheck.probe.PemText;
-import java.io.ByteArrayInputStream;
+import io.millrace.healthcheck.probe.Pem;
 import java.nio.ByteBuffer;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -29,14 +25,23 @@ final class CertificateFormats {
         if (isPkcs12(file)) {
             return Pkcs12.blocks(file, password);
         }
-        if (PemText.isBinary(file)) {
-            return isKey(file) ? List.of(new Pem.Block("PRIVATE KEY", Map.of(), file)) : certificates(file);
+        if (Pem.isBinary(file) && isKey(file)) {
+            return List.of(new Pem.Block("PRIVATE KEY", Map.of(), file));
         }
-        List<Pem.Block> blocks = new ArrayList<>();
-        for (Pem.Block block : Pem.blocks(file)) {
-            blocks.addAll(block.label().equals("PKCS7") ? certificates(block.content()) : List.of(block));
+        try {
+            return Pem.unpack(file);
+        } catch (CertificateException e) {
+            throw new MaterialException(String.valueOf(e.getMessage()), e);
         }
-        return blocks;
+    }
+
+    /** Reads only PEM. */
+    static List<Pem.Block> pemBlocks(byte[] file) throws MaterialException {
+        try {
+            return Pem.blocks(file);
+        } catch (CertificateException e) {
+            throw new MaterialException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** Whether the file starts with a sequence whose first element is version 3, which no key or certificate does. */
@@ -55,18 +60,5 @@ final class CertificateFormats {
             return false;
         }
         return Der.takeOrNull(Der.take(ByteBuffer.wrap(der), Der.SEQUENCE), Der.INTEGER) != null;
-    }
-
-    private static List<Pem.Block> certificates(byte[] der) throws MaterialException {
-        try {
-            List<Pem.Block> blocks = new ArrayList<>();
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(der))) {
-                blocks.add(new Pem.Block("CERTIFICATE", Map.of(), certificate.getEncoded()));
-            }
-            return blocks;
-        } catch (CertificateException e) {
-            throw new MaterialException("its format is unknown (expected: PEM, PKCS#12, PKCS#7 or DER)", e);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls.keys;
 
+import io.millrace.healthcheck.probe.Pem;
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -33,9 +34,7 @@ public final class Chain {
     static List<X509Certificate> certificates(byte[] file, char[] passwordOrNull) throws MaterialException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Pem.Block block : CertificateFormats.blocks(file, passwordOrNull)) {
-            if (block.label().equals("CERTIFICATE")
-                    || block.label().equals("X509 CERTIFICATE")
-                    || block.label().equals("TRUSTED CERTIFICATE")) {
+            if (block.isCertificate()) {
                 certificates.add(certificate(block.content()));
             }
         }
@@ -57,7 +56,7 @@ public final class Chain {
     static List<X509CRL> revocations(byte[] pem) throws MaterialException {
         List<X509CRL> lists = new ArrayList<>();
         try {
-            for (Pem.Block block : Pem.blocks(pem)) {
+            for (Pem.Block block : CertificateFormats.pemBlocks(pem)) {
                 if (block.label().equals("X509 CRL")) {
                     lists.add((X509CRL) factory().generateCRL(new ByteArrayInputStream(block.content())));
                 }

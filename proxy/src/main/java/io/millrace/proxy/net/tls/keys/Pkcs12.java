@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls.keys;
 
+import io.millrace.healthcheck.probe.Pem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls.keys;
 
+import io.millrace.healthcheck.probe.Pem;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls.keys;
 
+import io.millrace.healthcheck.probe.Pem;
 import java.nio.ByteBuffer;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -103,7 +104,7 @@ public final class UntrustedPem {
         }
         List<Pem.Block> blocks;
         try {
-            blocks = Pem.blocks(pem).stream()
+            blocks = CertificateFormats.pemBlocks(pem).stream()
                     .filter(block -> block.label().endsWith(kind.toUpperCase(Locale.ROOT)))
                     .toList();
         } catch (MaterialException mayQuoteInput) {

@@ -241,12 +241,12 @@ class ReportBuilderTest {
         restarted.startWallMillis += 6_000;
         restarted.share = 0;
         restarted.endMillis = 4_000;
-        Map<String, Confirmation> peers = Map.of(
-                "cut", Confirmation.CONFIRMED, "old", Confirmation.UNSUPPORTED, "silent", Confirmation.CONFIRMED);
+        Map<String, Confirmation> peers =
+                Map.of("cut", Confirmation.CONFIRMED, "late", Confirmation.PENDING, "silent", Confirmation.CONFIRMED);
         DrillReport report = SimulatedNode.report(DRILL, EXPIRED, peers, node, cutOff, restarted);
         assertThat(report.verdict()).isEqualTo(Verdict.INCONCLUSIVE);
-        assertThat(report.summary()).isEqualTo("Measurements are missing from cut, old, restarted, silent.");
-        assertThat(ReportText.of(report)).containsPattern("old +unknown +unknown +missing: it runs an older release");
+        assertThat(report.summary()).isEqualTo("Measurements are missing from cut, late, restarted, silent.");
+        assertThat(ReportText.of(report)).containsPattern("late +unknown +unknown +missing: it sent no measurements");
     }
 
     @Test

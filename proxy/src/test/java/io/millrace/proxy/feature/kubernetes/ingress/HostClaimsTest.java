@@ -79,7 +79,7 @@ class HostClaimsTest {
                                 ? " none"
                                 : each.chain().contains(own.getCertificate()) ? " gateway" : " default"))
                 .containsExactlyInAnyOrder(expected.split(", "));
-        assertThat(cluster.status(edge).findValuesAsText("reason")).contains(reason);
+        assertThat(cluster.status(edge).findValuesAsString("reason")).contains(reason);
     }
 
     @ParameterizedTest

@@ -4,8 +4,6 @@ import static io.millrace.proxy.feature.kubernetes.Manifests.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.feature.kubernetes.Manifests;
 import io.millrace.proxy.feature.kubernetes.TestCluster;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The translation and the writer of Services together, on the objects of a fake server. */
 class GatewayServicesTest {
@@ -94,7 +94,7 @@ class GatewayServicesTest {
 
     private ObjectNode serviceOf(String gateway) {
         return server.values().stream()
-                .filter(each -> each.findPath(GatewayService.OWNER).asText().contains("/" + gateway + "/"))
+                .filter(each -> each.findPath(GatewayService.OWNER).asString().contains("/" + gateway + "/"))
                 .findFirst()
                 .orElseThrow();
     }
@@ -106,7 +106,7 @@ class GatewayServicesTest {
     /** The reason of Programmed, and the addresses. */
     private String state(String gateway) {
         JsonNode status = cluster.status(gateway);
-        return status.at("/conditions/1/reason").asText() + " " + status.findValuesAsText("value");
+        return status.at("/conditions/1/reason").asString() + " " + status.findValuesAsString("value");
     }
 
     private void assignAddress(String gateway) {
@@ -146,10 +146,8 @@ class GatewayServicesTest {
         assertThat(service.toString())
                 .contains("10.0.0.0/8", "cloud.test/internal", "LoadBalancer")
                 .doesNotContain("tenant", "a.test", "192.0.2.1", "30080", "10.96.0.9");
-        assertThat(service.at("/metadata/ownerReferences/0/uid").asText()).isEqualTo("u1");
-        assertThat(service.at("/spec/selector").fieldNames())
-                .toIterable()
-                .containsExactly("app", "millrace.io/gateway-services");
+        assertThat(service.at("/metadata/ownerReferences/0/uid").asString()).isEqualTo("u1");
+        assertThat(service.at("/spec/selector").propertyNames()).containsExactly("app", "millrace.io/gateway-services");
         service.withObject("/metadata/annotations").put("cloud.test/id", "7");
         service.withObject("/spec/ports/0").put("nodePort", 30081);
         apply(PUBLISHED.replace("10.0.0.0/8", "10.1.0.0/16").replace("/internal", "/private"));
@@ -256,7 +254,7 @@ class GatewayServicesTest {
         assignAddress("second");
         addPod("second");
         assertThat(state(SECOND)).isEqualTo("Programmed [192.0.2.2]");
-        assertThat(serviceOf("second").at("/spec/loadBalancerIP").asText()).isEqualTo("192.0.2.2");
+        assertThat(serviceOf("second").at("/spec/loadBalancerIP").asString()).isEqualTo("192.0.2.2");
     }
 
     @ParameterizedTest
@@ -379,12 +377,12 @@ class GatewayServicesTest {
         String ingress = Manifests.ingress("app", "a.test", "/");
         cluster.apply(Manifests.INGRESS_CLASS, ingress, PUBLISHED.replace("{ ip: 192.0.2.1 }", ""));
         assertThat(state(FIRST)).isEqualTo("Pending []");
-        assertThat(cluster.status(ingress).findValuesAsText("ip")).isEmpty();
+        assertThat(cluster.status(ingress).findValuesAsString("ip")).isEmpty();
     }
 
     @Test
     void theClassListsItsFeaturesInOrder() {
-        assertThat(cluster.status(Manifests.CLASS).findValuesAsText("name"))
+        assertThat(cluster.status(Manifests.CLASS).findValuesAsString("name"))
                 .isSorted()
                 .hasSize(30)
                 .contains("HTTPRouteCORS")
@@ -392,7 +390,7 @@ class GatewayServicesTest {
         assertThat(new TestCluster("addresses: [ 10.3.0.1 ]")
                         .apply(Manifests.CLASS)
                         .status(Manifests.CLASS)
-                        .findValuesAsText("name"))
+                        .findValuesAsString("name"))
                 .isSorted()
                 .contains("GatewayStaticAddresses");
     }

@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.policy.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.net.loop.Transport;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** What a node keeps while its identity provider, its registry and DNS are down. */
 @ExtendWith(CleanState.class)
@@ -235,7 +235,7 @@ final class KeptStateIT {
             return new ObjectMapper()
                     .readTree(node.get(path).body())
                     .at(pointer)
-                    .asText();
+                    .asString();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

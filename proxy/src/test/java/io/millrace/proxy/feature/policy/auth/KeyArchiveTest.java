@@ -2,8 +2,6 @@ package io.millrace.proxy.feature.policy.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.proxy.compat.Baselines;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.testing.CleanState;
@@ -23,6 +21,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @ExtendWith(CleanState.class)
 final class KeyArchiveTest {
@@ -66,7 +66,7 @@ final class KeyArchiveTest {
         WatchedKeys.Download found = archive.find(url, List.of());
 
         assertThat(found)
-                .isEqualTo(new WatchedKeys.Download(url, released.path("jwks").asText(), 60));
+                .isEqualTo(new WatchedKeys.Download(url, released.path("jwks").asString(), 60));
         assertThat(KeyParser.published(found.jwks()).size()).isPositive();
         assertThat(archive.find(url + "?tenant=2", List.of())).isNull();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.Localhost;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Random;
@@ -20,7 +21,16 @@ final class ReverseMappingTest {
 
     private static EndpointConfig endpoint(String address, String name) {
         return new EndpointConfig(
-                new InetSocketAddress(IpLiteral.parseOrNull(address), 8080), name, null, 1, null, null);
+                new InetSocketAddress(IpLiteral.parseOrNull(address), 8080),
+                name,
+                null,
+                1,
+                null,
+                null,
+                Localhost.isAt(new InetSocketAddress(IpLiteral.parseOrNull(address), 8080)),
+                false,
+                null,
+                null);
     }
 
     private static ReverseMapping mapping(String client, String forwarded, ReversePrefix prefix) {

@@ -79,7 +79,7 @@ class CertificateFormatsTest {
                     .append(block.strip()));
             byte[] file = text.toString()
                     .replaceAll("\r?\n", random.nextBoolean() ? "\n" : "\r\n")
-                    .getBytes(random.nextInt(4) == 0 ? StandardCharsets.UTF_16 : UTF_8);
+                    .getBytes(UTF_8);
 
             assertThat(load(file, null).chain()).as("seed %d", seed).isEqualTo(chain);
             assertThat(CaFile.refusalOrNull(write("ca", file).path()))
@@ -87,6 +87,14 @@ class CertificateFormatsTest {
                     .isNull();
         }
         assertThat(loading.warnings()).noneMatch(warning -> warning.contains("ignoring"));
+    }
+
+    @Test
+    void utf16IsRefusedWithItsName() throws IOException {
+        byte[] file = root.getCertificatePEM().getBytes(StandardCharsets.UTF_16);
+
+        assertThat(catchThrowable(() -> CertificateFormats.blocks(file, null))).hasMessageContaining("UTF-16");
+        assertThat(CaFile.refusalOrNull(write("ca", file).path())).contains("UTF-16");
     }
 
     @Test
