@@ -42,7 +42,6 @@ class BenchmarksRunTest {
                 .extracting(result -> simpleName(result.getParams().getBenchmark()))
                 .contains(
                         BondBenchmark.class.getSimpleName(),
-                        ChunkReaderBenchmark.class.getSimpleName(),
                         HeadReaderBenchmark.class.getSimpleName(),
                         PickBenchmark.class.getSimpleName(),
                         RequestBenchmark.class.getSimpleName(),

@@ -40,7 +40,6 @@ class NoAllocationTest {
 
     static Stream<Named<Runnable>> operations() {
         HeadReaderBenchmark read = new HeadReaderBenchmark();
-        ChunkReaderBenchmark chunks = new ChunkReaderBenchmark();
         RouteTableBenchmark routes = new RouteTableBenchmark();
         routes.build();
         SessionSyncBenchmark sessions = new SessionSyncBenchmark();
@@ -52,8 +51,6 @@ class NoAllocationTest {
                 Named.of("a browser's request is read in pieces", read::browserRequestInPieces),
                 Named.of("an upload's head is read", read::uploadRequest),
                 Named.of("an answer is read", read::fileResponse),
-                Named.of("a chunked body is read", chunks::eightChunks),
-                Named.of("a chunked body with trailers is read", chunks::eightChunksAndTrailers),
                 Named.of("a host is routed", routes::exactHost),
                 Named.of("a wildcard host is routed", routes::wildcardHost),
                 Named.of("the rest is routed", routes::otherHost),

@@ -16,8 +16,6 @@ import io.millrace.sessionsync.table.TableShape;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.lang.management.BufferPoolMXBean;
-import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -107,10 +105,8 @@ public final class ClusterNode {
                 assign(SessionKeys.valueOf(words[1]), number(words, 2), number(words, 3), number(words, 4));
             case "count" -> count(SessionKeys.valueOf(words[1]), number(words, 2), number(words, 3), number(words, 4));
             case "tell" -> tell(number(words, 1), number(words, 2), number(words, 3));
-            case "flood" -> flood(number(words, 1), FLOODED);
-            case "flood-new" -> flood(number(words, 1), Integer.MAX_VALUE);
+            case "flood" -> flood(number(words, 1));
             case "hear" -> hear(number(words, 1), number(words, 2));
-            case "memory" -> memory();
             default -> throw new IllegalArgumentException("command: " + words[0]);
         };
     }
@@ -190,12 +186,12 @@ public final class ClusterNode {
         return "told";
     }
 
-    /** Binds so many clients in turn, each time to another endpoint, as quickly as that is taken; how many changes that were. */
-    private String flood(int seconds, int clients) {
+    /** Binds clients in turn, each time to another endpoint, as quickly as that is taken; how many changes that were. */
+    private String flood(int seconds) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         long before = floodChanges;
         while (System.nanoTime() - end < 0) {
-            publish(SessionKeys.COOKIES, 1 + (int) (floodChanges % clients), 1 + floodChanges / clients);
+            publish(SessionKeys.COOKIES, 1 + (int) (floodChanges % FLOODED), 1 + floodChanges / FLOODED);
             floodChanges++;
         }
         return Long.toString(floodChanges - before);
@@ -229,15 +225,5 @@ public final class ClusterNode {
                         micros.getValueAtPercentile(99),
                         micros.getMaxValue())
                 .toString();
-    }
-
-    /** The bytes of live objects, and of buffers outside the heap. */
-    private static String memory() {
-        System.gc();
-        long buffers = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                .sum();
-        return Long.toString(
-                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() + buffers);
     }
 }

@@ -136,13 +136,6 @@ public final class Lan implements AutoCloseable {
         run("ip", "-n", name + host, "address", "add", address(host) + "/24", "dev", "eth0");
     }
 
-    /** Replaces a host of {@link #withoutBridge} with a new one that has the same address. */
-    public void replace(int host) {
-        run("ip", "-n", name + host, "link", "delete", "eth0");
-        takeAway(name + host);
-        addMacvlanHost(host);
-    }
-
     /** The file of a host's namespace, for setns(2). */
     public Path namespace(int host) {
         return NAMESPACES.resolve(name + host);

@@ -6,12 +6,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -165,32 +162,6 @@ final class NodeProcess implements AutoCloseable {
     void thaw() {
         signal("CONT");
         frozen = false;
-    }
-
-    /** From now on its threads, and those that they start, run on one core. */
-    void pin(int core) throws IOException {
-        runForEachThread("taskset", "-cp", Integer.toString(core));
-    }
-
-    /** From now on it runs only while nothing else wants its core, which the kernel takes for idle. */
-    void runLast() throws IOException {
-        runForEachThread("chrt", "--idle", "--pid", "0");
-    }
-
-    private void runForEachThread(String... command) throws IOException {
-        String[] withThread = Arrays.copyOf(command, command.length + 1);
-        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid() + "/task"))) {
-            for (Path thread : threads) {
-                withThread[command.length] = thread.getFileName().toString();
-                try {
-                    run(withThread);
-                } catch (IllegalStateException failed) {
-                    if (Files.exists(thread)) {
-                        throw failed;
-                    }
-                }
-            }
-        }
     }
 
     private void signal(String signal) {

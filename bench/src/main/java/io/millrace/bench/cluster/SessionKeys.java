@@ -17,8 +17,6 @@ enum SessionKeys {
     /** Cookies of 32 characters. */
     COOKIES(KeyKind.HASH64);
 
-    static final int COOKIE_LENGTH = 32;
-
     /* Odd, so that no two numbers have one address. */
     private static final int SPREAD = 0x9e3779b1;
     private static final HexFormat HEX = HexFormat.of();
@@ -32,11 +30,6 @@ enum SessionKeys {
 
     KeyKind kind() {
         return kind;
-    }
-
-    /** The table's number in HAProxy's protocol. */
-    int table() {
-        return ordinal() + 1;
     }
 
     /** The table in a cluster: that of the pool {@code shop} of {@code bench/peers/sessions-millrace.yaml}. */

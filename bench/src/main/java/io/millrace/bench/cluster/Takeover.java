@@ -134,12 +134,6 @@ final class Takeover {
         tell("meet", kind, from, count, perSecond, through);
     }
 
-    /** New clients with a cookie ask through the first node, and are not remembered. */
-    Answered time(int from, int count, int perSecond) {
-        tell("time", "web", from, count, perSecond, 1);
-        return answered();
-    }
-
     private Answered answered() {
         return Answered.of(clients.answer());
     }
@@ -150,11 +144,6 @@ final class Takeover {
             words.add(cluster.lan().address(host));
         }
         clients.tell(words.toArray());
-    }
-
-    /** The process of clients and backends. */
-    NodeProcess clients() {
-        return clients;
     }
 
     NodeProcess node(int host) {

@@ -80,7 +80,6 @@ public final class TakeoverClients {
                     switch (words[0]) {
                         case "meet" -> of.meet(from, count, last, nodes, of.met::put);
                         // What is kept, this process's collector copies, and its pauses would pass for the node's.
-                        case "time" -> of.meet(from, count, last, nodes, (client, forgotten) -> {});
                         case "again" -> of.again(from, count, last, nodes);
                         default -> throw new IllegalArgumentException("command: " + words[0]);
                     });

@@ -39,10 +39,7 @@ enum Figure {
     SERVED_WORST("worstServedPercent", "% in the worst pool", true, 0),
     SERVED_BEFORE("servedBeforePercent", "% before the fault", true, 0),
     SERVED_PER_SECOND("servedPerSecond", "served/s", true, 1),
-    LONG_PAUSES("pausesOver5Millis", "pauses over 5 ms", false, 0),
-    PAUSES("pauses", "pauses", false, 0),
-    LONGEST_PAUSE_MILLIS("longestPauseMillis", "longest pause ms", false, 2),
-    PAUSED_MILLIS("pausedMillis", "paused ms in all", false, 1);
+    LONGEST_PAUSE_MILLIS("longestPauseMillis", "longest pause ms", false, 2);
 
     private final String key;
     private final String title;

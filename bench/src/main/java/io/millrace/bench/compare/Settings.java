@@ -9,7 +9,6 @@ package io.millrace.bench.compare;
  * @param connections connections of the load generator
  * @param rate requests per second of the studies at a fixed rate, 0 for each study's share of the peak rate
  * @param idleConnections how many connections the study of idle ones opens
- * @param pauseSeconds length of the runs that count pauses or scrape metrics
  * @param accessLogs whether every proxy writes an access log
  * @param quotaPercent the share of a core that each proxy gets in the peak studies
  */
@@ -20,7 +19,6 @@ record Settings(
         int connections,
         int rate,
         int idleConnections,
-        int pauseSeconds,
         boolean accessLogs,
         int quotaPercent) {
 

@@ -25,9 +25,6 @@ final class SettingsOptions {
     @Option(names = "--idle-connections", description = "Connections of the study of idle ones.")
     private int idleConnections = 9000;
 
-    @Option(names = "--pause-seconds", description = "Length of a run of the studies pauses and endpoints.")
-    private int pauseSeconds = 60;
-
     @Option(names = "--quota", description = "Percent of a core for each proxy in the peak studies.")
     private int quotaPercent = 25;
 
@@ -45,14 +42,6 @@ final class SettingsOptions {
             throw new CannotCompare("--quota: " + quotaPercent + " (expected: 10 to 100)");
         }
         return new Settings(
-                rounds,
-                seconds,
-                warmupSeconds,
-                connections,
-                rate,
-                idleConnections,
-                pauseSeconds,
-                logs == Logs.on,
-                quotaPercent);
+                rounds, seconds, warmupSeconds, connections, rate, idleConnections, logs == Logs.on, quotaPercent);
     }
 }

@@ -67,7 +67,6 @@ final class Studies {
             new ManySitesStudy("many-sites", "1,000 sites, start and memory", Fleet.SITES),
             new ManySitesStudy("many-sites-10000", "10,000 sites, start and memory", new Fleet(10_000)),
             new FirstByte("start", "start to first byte"),
-            new Pauses("pauses", "pauses at 20,000 req/s"),
             new WorkersStudy(1),
             new WorkersStudy(2),
             new WorkersStudy(4),

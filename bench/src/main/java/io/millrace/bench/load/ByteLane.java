@@ -29,11 +29,6 @@ final class ByteLane extends Lane {
     }
 
     @Override
-    boolean isIdle() {
-        return !busy;
-    }
-
-    @Override
     void send(long due) {
         busy = true;
         dueNanos = due;

@@ -69,11 +69,6 @@ final class Http2Lane extends Lane {
     }
 
     @Override
-    boolean isIdle() {
-        return pending.isEmpty() && !waiting;
-    }
-
-    @Override
     void send(long dueNanos) {
         if (isOpen()) {
             write(dueNanos);

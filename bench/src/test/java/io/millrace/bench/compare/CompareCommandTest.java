@@ -100,7 +100,7 @@ class CompareCommandTest {
                 "Millrace abc",
                 "25",
                 List.of(),
-                new Settings(3, 6, 15, 64, 0, 9000, 60, true, 25),
+                new Settings(3, 6, 15, 64, 0, 9000, true, 25),
                 1,
                 Map.of("firstByteMillis", 612.0),
                 Map.of(),

@@ -29,8 +29,7 @@ class CompareIT {
             "tls-handshakes",
             "http-latency",
             "upload-memory",
-            "start",
-            "pauses");
+            "start");
 
     @Test
     void everyContenderDoesSomeWorkInEveryKindOfStudyWithoutAnError(@TempDir Path folder) throws Exception {
@@ -60,8 +59,7 @@ class CompareIT {
                 "--seconds=" + seconds,
                 "--warmup=" + seconds,
                 "--rate=500",
-                "--idle-connections=100",
-                "--pause-seconds=1");
+                "--idle-connections=100");
 
         assertThat(exit).as(err.toString()).isZero();
         List<Run> runs = new ResultFile(results).read();
@@ -125,7 +123,6 @@ class CompareIT {
                 "--tree=..",
                 "--results=" + results,
                 "--studies=checks-tcp,checks-http,many-sites",
-                "--pause-seconds=10",
                 "--port=19400",
                 "--rounds=1",
                 "--seconds=2",

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("benchmarks")
 class ContendersIT {
     private static final Path TREE = Path.of("..").toAbsolutePath().normalize();
-    private static final Settings LOGGED = new Settings(1, 1, 1, 1, 0, 1, 1, true, 25);
+    private static final Settings LOGGED = new Settings(1, 1, 1, 1, 0, 1, true, 25);
     private static final int FILE_BYTES = 65_536;
 
     @ParameterizedTest

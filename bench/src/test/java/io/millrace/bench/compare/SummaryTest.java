@@ -23,7 +23,7 @@ import org.xml.sax.InputSource;
 class SummaryTest {
     private static final Figure MORE = Figure.PER_CPU_SECOND;
     private static final Figure LESS = Figure.FIRST_BYTE_MILLIS;
-    private static final Settings SETTINGS = new Settings(3, 6, 15, 64, 0, 9000, 60, false, 25);
+    private static final Settings SETTINGS = new Settings(3, 6, 15, 64, 0, 9000, false, 25);
 
     private final List<Run> runs = new ArrayList<>();
 

@@ -11,7 +11,6 @@ import io.millrace.healthcheck.probe.Prober;
 import io.millrace.healthcheck.schedule.BlockedChecks;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.Checker;
-import io.millrace.healthcheck.schedule.CheckerCounts;
 import io.millrace.healthcheck.schedule.VerdictChange;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import io.netty.channel.EventLoop;
@@ -241,9 +240,5 @@ final class AddressChecks implements Checker.Listener {
 
     Map<String, String> blocked() {
         return blocked.reasons();
-    }
-
-    CheckerCounts counts() {
-        return checker.counts();
     }
 }

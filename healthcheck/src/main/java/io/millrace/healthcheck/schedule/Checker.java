@@ -247,11 +247,6 @@ public final class Checker {
         return tally.read();
     }
 
-    /** Cancels everything. It may begin anew. */
-    public void stop() {
-        apply(Map.of());
-    }
-
     private CheckRun begin(Check check, Health inherited) {
         CheckRun run = new CheckRun(check, inherited, nanoClock.getAsLong());
         starts.set(run, run.firstStartNanos(time.nanos(), random));

@@ -49,17 +49,7 @@ public final class Sample {
         this.next = next;
     }
 
-    /**
-     * The whole request has been sent.
-     *
-     * @param requestKind a hash that is equal for requests that probably cost the same
-     * @param bound whether a session or a hash chooses the client's endpoint
-     */
-    public void sent(int requestKind, boolean bound, long nowNanos) {
-        sent(requestKind, bound ? 1 : 0, bound ? Trial.Cost.STICKY : Trial.Cost.LOW, nowNanos);
-    }
-
-    /** The same, with a hash that tells sticky clients apart and is 0 for others, and with what a trial would cost the request. */
+    /** The request was sent, with a hash that tells sticky clients apart and is 0 for others, and with what a trial would cost the request. */
     public void sent(int requestKind, int sessionHash, Trial.Cost trialCost, long nowNanos) {
         kind = requestKind;
         session = sessionHash;

@@ -81,7 +81,7 @@ class CheckerFaultTest {
         }
         assertThat(checker.counts().started()).isGreaterThan(20);
 
-        checker.stop();
+        checker.apply(Map.of());
         assertThat(checker.counts().inFlight()).isZero();
     }
 

@@ -46,7 +46,7 @@ class CheckerIT {
     @AfterEach
     void stop() {
         onLoop(() -> {
-            checker.stop();
+            checker.apply(Map.of());
             return null;
         });
         assertThat(checker.counts().inFlight()).isZero();

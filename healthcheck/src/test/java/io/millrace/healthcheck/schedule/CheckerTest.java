@@ -246,7 +246,7 @@ class CheckerTest {
 
         assertThat(rig.changes).hasSizeGreaterThan(5);
         assertThat(checker.counts().inFlight()).isEqualTo(targets.inFlight);
-        checker.stop();
+        checker.apply(Map.of());
         assertThat(targets.inFlight).isZero();
     }
 
@@ -335,7 +335,7 @@ class CheckerTest {
     @Test
     void beginsAnewAfterAStopWithoutTakingTheRestForAStall() {
         rig.begin(one);
-        checker.stop();
+        checker.apply(Map.of());
         rig.run(60_000);
         rig.begin(one);
 
@@ -513,7 +513,7 @@ class CheckerTest {
                     .as("seed %d", seed)
                     .isEqualTo(counts.started());
         }
-        wild.checker.stop();
+        wild.checker.apply(Map.of());
         assertThat(wild.targets.inFlight).isZero();
         assertThat(wild.targets.mostInFlight).isLessThanOrEqualTo(40);
     }

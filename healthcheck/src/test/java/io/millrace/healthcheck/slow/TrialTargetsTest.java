@@ -23,7 +23,7 @@ class TrialTargetsTest implements SlowDetector.Pool {
         for (int i = 0; i < 200 && !backupGetsTrials(); i++) {
             Sample sample = suspect.sampleRequest();
             if (sample != null) {
-                sample.sent(1, false, nowNanos);
+                sample.sent(1, 0, Trial.Cost.LOW, nowNanos);
             }
             tick();
         }

@@ -42,12 +42,11 @@ class ProblemsTest {
     }
 
     @Test
-    void aRecoveredPoolOffersItsFailbackAndFailedRequestsComeFirst() throws CommandFailure {
-        String pool = onBackup("p", "up", "'heldBack': true, 'mayFailBack': true, 'failedPercent': 4,");
+    void aRecoveredPoolOffersItsFailback() throws CommandFailure {
+        String pool = onBackup("p", "up", "'heldBack': true, 'mayFailBack': true,");
         List<ProblemReport> problems =
                 status("'pools': [" + pool + "]").problems().items();
-        assertThat(problems).map(ProblemReport::severity).containsExactly(Severity.CRITICAL, Severity.RECOVERING);
-        assertThat(problems.get(0).text()).isEqualTo("pool p: 4 % of the requests fail");
+        assertThat(problems).map(ProblemReport::severity).containsExactly(Severity.RECOVERING);
         assertThat(problems.get(1).action()).isEqualTo(new ProblemAction("failback", "p", null, null));
     }
 

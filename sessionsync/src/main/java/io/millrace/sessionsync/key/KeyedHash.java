@@ -15,9 +15,6 @@ public final class KeyedHash {
     private long v1;
     private long v2;
     private long v3;
-    private long hi;
-    private long lo;
-
     /** A hash under the 128-bit key whose first eight bytes, the least first, are {@code k0}, and the others {@code k1}. */
     public KeyedHash(long k0, long k1) {
         this.k0 = k0;
@@ -26,14 +23,14 @@ public final class KeyedHash {
 
     /** The 64-bit hash of {@code length} bytes from {@code from} on. */
     public long hash64(byte[] bytes, int from, int length) {
-        start(0);
+        start();
         absorb(bytes, from, length);
         return result64();
     }
 
     /** The 64-bit hash of the eight bytes of a number, the least first. */
     public long hash64(long number) {
-        start(0);
+        start();
         word(number);
         word((long) Long.BYTES << 56);
         return result64();
@@ -45,31 +42,9 @@ public final class KeyedHash {
         return v0 ^ v1 ^ v2 ^ v3;
     }
 
-    /** Takes the 128-bit hash of {@code length} bytes from {@code from} on, to be had from {@link #hi} and {@link #lo}. */
-    public void hash128(byte[] bytes, int from, int length) {
-        start(0xee);
-        absorb(bytes, from, length);
-        v2 ^= 0xee;
-        rounds(4);
-        lo = v0 ^ v1 ^ v2 ^ v3;
-        v1 ^= 0xdd;
-        rounds(4);
-        hi = v0 ^ v1 ^ v2 ^ v3;
-    }
-
-    /** The second half of the last 128-bit hash. */
-    public long hi() {
-        return hi;
-    }
-
-    /** The first half of the last 128-bit hash. */
-    public long lo() {
-        return lo;
-    }
-
-    private void start(int width) {
+    private void start() {
         v0 = k0 ^ 0x736f6d6570736575L;
-        v1 = k1 ^ 0x646f72616e646f6dL ^ width;
+        v1 = k1 ^ 0x646f72616e646f6dL;
         v2 = k0 ^ 0x6c7967656e657261L;
         v3 = k1 ^ 0x7465646279746573L;
     }

@@ -111,12 +111,7 @@ public final class SharedState {
         caughtUp = now;
     }
 
-    /** Reports to the other nodes that these records have taken effect here. */
-    public void markApplied(SharedMap.Snapshot applied) {
-        markApplied(applied, null);
-    }
-
-    /** The same, with the reason why this node could not store them; null for none. */
+    /** Tells the peers which records are in effect here, and why this node could not store them; null if it could. */
     public synchronized void markApplied(SharedMap.Snapshot applied, @Nullable String problem) {
         storeProblem = (problem == null ? "" : problem).getBytes(StandardCharsets.UTF_8);
         long[] sums = new long[SharedMap.BUCKETS];

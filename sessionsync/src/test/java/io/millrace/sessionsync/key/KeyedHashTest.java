@@ -22,13 +22,6 @@ class KeyedHashTest {
     }
 
     @Test
-    void givesThe128BitsOfTheReferenceCode() {
-        REFERENCE.hash128(new byte[0], 0, 0);
-        assertThat(REFERENCE.lo()).isEqualTo(Long.reverseBytes(0xa3817f04ba25a8e6L));
-        assertThat(REFERENCE.hi()).isEqualTo(Long.reverseBytes(0x6df67214c7550293L));
-    }
-
-    @Test
     void hashesAPartOfAnArray() {
         byte[] text = "xxcookie-value-of-some-lengthyy".getBytes(StandardCharsets.US_ASCII);
         byte[] part = "cookie-value-of-some-length".getBytes(StandardCharsets.US_ASCII);

@@ -337,7 +337,7 @@ class SharedGossipTest {
         List<Member> peers = all.stream()
                 .filter(member -> all.indexOf(member) != from && linked.test(from, all.indexOf(member)))
                 .toList();
-        state(from).markApplied(state(from).records().snapshot());
+        state(from).markApplied(state(from).records().snapshot(), null);
         nodes.get(from).gossip().turn(peers, true, nowMillis * 1_000_000, (to, message) -> {
             recordMessages += SharedCodec.decode(message) instanceof SharedMessage.Records ? 1 : 0;
             if (!lost.test(from, all.indexOf(to))) {

@@ -75,13 +75,6 @@ final class Testbed implements AutoCloseable {
         work = Files.createTempDirectory("millrace-compare-");
     }
 
-    /** Gives a host a new, empty namespace. */
-    void replace(int host) {
-        kill(host);
-        lan.replace(host);
-        shell(host, SETTINGS);
-    }
-
     String shell(int host, String script) {
         return Commands.output(TIMEOUT_SECONDS, command(host, "sh", "-ec", script))
                 .trim();
@@ -142,13 +135,6 @@ final class Testbed implements AutoCloseable {
                 .flatMap(program -> Stream.concat(Stream.of(program.toHandle()), program.descendants()))
                 .map(ProcessHandle::pid)
                 .toList();
-    }
-
-    void kill(int host) {
-        Process program = programs.remove(host);
-        if (program != null) {
-            program.destroyForcibly().onExit().join();
-        }
     }
 
     /** Calls a node's admin API: GET without a body, otherwise POST. */

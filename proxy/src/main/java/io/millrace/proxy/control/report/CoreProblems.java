@@ -25,8 +25,6 @@ final class CoreProblems {
     /** More failing endpoints of one pool are summed up, so that they do not hide the other problems. */
     private static final int MAX_ENDPOINTS = 5;
 
-    private static final double MANY_FAILED_PERCENT = 1;
-
     private final List<ProblemReport> found = new ArrayList<>();
 
     private final ZoneCauses zones;
@@ -141,11 +139,6 @@ final class CoreProblems {
                     .following(suspects)
                     .explaining(severity == Severity.CRITICAL ? List.of(Kind.POOL_LOST.of(pool.name())) : List.of());
             found.add(routedPools.contains(pool.name()) && !stillServes(pool) ? problem : problem.survivable());
-        }
-        Double failed = pool.failedPercent();
-        // A node that reports outcomes lists this problem itself, with its cause.
-        if (pool.recent() == null && failed != null && failed >= MANY_FAILED_PERCENT) {
-            found.add(inPool(pool, "failures", Severity.CRITICAL, Percent.coarse(failed) + " of the requests fail"));
         }
     }
 

@@ -71,17 +71,7 @@ public final class LineSinks {
         this.workers = workers;
     }
 
-    /**
-     * Opens what a configuration needs and is not open yet.
-     *
-     * <p>Errors: {@code problems}, in order; then what cannot be opened is left out, and {@link #abandon} is to follow. The first queue for which there
-     * is no memory is the last thing that is tried.
-     */
-    public Opened open(List<ListenerConfig> listeners, String node, List<ConfigProblem> problems) {
-        return open(listeners, List.of(), node, problems);
-    }
-
-    /** Also opens further logs, which any thread may write to. */
+    /** Opens the logs of the listeners, and further ones that any thread may write to. */
     public Opened open(
             List<ListenerConfig> listeners, List<AccessLogConfig> further, String node, List<ConfigProblem> problems) {
         Map<String, AccessLog> logs = new HashMap<>();

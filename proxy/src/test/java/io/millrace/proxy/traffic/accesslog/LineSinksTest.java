@@ -38,7 +38,7 @@ class LineSinksTest {
         assertThat(read).isInstanceOf(ConfigReader.Valid.class);
         List<ConfigProblem> problems = new ArrayList<>();
         LineSinks.Opened opened =
-                sinks.open(((ConfigReader.Valid) read).config().listeners(), "lb-1", problems);
+                sinks.open(((ConfigReader.Valid) read).config().listeners(), List.of(), "lb-1", problems);
         assertThat(problems).isEmpty();
         sinks.adopt(opened);
         return opened;
