@@ -1,5 +1,6 @@
 package io.millrace.gtm.server;
 
+import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -23,9 +24,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class BatchedUdpSocket implements BoundPort {
 
-    /** The constants and structure layouts are those of these two platforms. */
-    static final boolean AVAILABLE = Set.of("Linux amd64", "Linux aarch64")
-            .contains(System.getProperty("os.name") + " " + System.getProperty("os.arch"));
+    /** The constants and structure layouts are those of these two platforms. Like epoll, it needs native access. */
+    static final boolean AVAILABLE = Epoll.isAvailable()
+            && Set.of("Linux amd64", "Linux aarch64")
+                    .contains(System.getProperty("os.name") + " " + System.getProperty("os.arch"));
 
     /** Holds a burst of some thousand queries, or those of a garbage collection. The kernel caps it at rmem_max. */
     static final int BUFFER_BYTES = 2 << 20;

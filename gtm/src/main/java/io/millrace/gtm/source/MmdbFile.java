@@ -34,7 +34,8 @@ public final class MmdbFile {
             GeoHeap.require(Files.size(file));
             // Not memory-mapped: an update that truncates the file in place would fault the reader.
             try (Reader reader = new Reader(file.toFile(), Reader.FileMode.MEMORY, new CHMCache())) {
-                return read(reader.networks(MmdbRecord.class));
+                return read(
+                        reader.networks(MmdbRecord.class), reader.getMetadata().nodeCount());
             }
         } catch (GeoHeap.FullException e) {
             throw new IOException(e.getMessage(), e);
@@ -44,9 +45,13 @@ public final class MmdbFile {
     }
 
     /** The networks come in ascending order. */
-    private static GeoData read(Networks<MmdbRecord> networks) throws IOException {
+    private static GeoData read(Networks<MmdbRecord> networks, long nodes) throws IOException {
         GeoData.Builder data = new GeoData.Builder();
-        while (networks.hasNext()) {
+        for (long count = 0; networks.hasNext(); count++) {
+            // A tree has one more leaf than nodes.
+            if (count > 8 * nodes) {
+                throw new IOException("its search tree has a loop");
+            }
             DatabaseRecord<MmdbRecord> next = networks.next();
             Block block = Block.of(next.network().ipAddress(), next.network().prefixLength());
             for (GeoField field : FIELDS) {

@@ -91,6 +91,19 @@ final class MmdbFileTest {
     }
 
     @Test
+    void refusesATreeWhoseBranchesAllJoin() throws IOException {
+        byte[] bytes =
+                new MmdbWriter().add("8000::/60", Map.of("country_code", "DE")).toBytes();
+        // Each node has two records of three bytes. The first 60 nodes are the path to the network.
+        for (int node = 1; node < 60; node++) {
+            System.arraycopy(bytes, 6 * node, bytes, 6 * node + 3, 3);
+        }
+        Path file = Files.write(directory.resolve("geo.mmdb"), bytes);
+
+        assertThatThrownBy(() -> MmdbFile.read(file)).hasMessageEndingWith("its search tree has a loop");
+    }
+
+    @Test
     void aDamagedFileIsReadOrRefusedAndNothingElse() throws IOException {
         byte[] sound = layouts().toBytes();
         SplittableRandom random = new SplittableRandom(1);

@@ -7,11 +7,12 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +20,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Pem {
 
-    private static final String DASHES = "-----";
-    private static final String BEGIN = DASHES + "BEGIN ";
-    private static final String UTF_8_BOM = "\u00ef\u00bb\u00bf";
+    /** A block starts a line, or follows what {@code cat} leaves before it: a byte order mark or another block. */
+    private static final Pattern BLOCK = Pattern.compile(
+            "(?:^|(?<=-----)|\u00ef\u00bb\u00bf)[ \\t]*-----BEGIN ([A-Z0-9 ]{1,64})-----(.*?)"
+                    + "(?:-----END ([A-Z0-9 ]{1,64})|-----|\\z)",
+            Pattern.MULTILINE | Pattern.DOTALL);
+
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE");
 
     private Pem() {}
@@ -42,7 +46,9 @@ public final class Pem {
 
     /** Whether the file starts like ASN.1 (DER, PKCS#7, PKCS#12) and has no PEM block. */
     public static boolean isBinary(byte[] file) {
-        return file.length > 0 && file[0] == 0x30 && !new String(file, StandardCharsets.ISO_8859_1).contains(BEGIN);
+        return file.length > 0
+                && file[0] == 0x30
+                && !new String(file, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
     }
 
     /** As {@link #blocks}, with a block for each certificate in DER or in a PKCS#7 bundle. */
@@ -70,19 +76,11 @@ public final class Pem {
         }
     }
 
-    /** Accepts what {@code cat} leaves before a block: a byte order mark, or the end of another block. */
     public static List<Block> blocks(byte[] file) throws CertificateException {
         String text = new String(file, StandardCharsets.ISO_8859_1);
-        Iterator<String> lines = text.replace(UTF_8_BOM, "\n")
-                .replace(DASHES + BEGIN, DASHES + "\n" + BEGIN)
-                .lines()
-                .iterator();
         List<Block> blocks = new ArrayList<>();
-        while (lines.hasNext()) {
-            String label = label(lines.next().strip(), BEGIN);
-            if (label != null) {
-                blocks.add(block(label, lines));
-            }
+        for (Matcher found = BLOCK.matcher(text); found.find(); ) {
+            blocks.add(block(found.group(1), found.group(2), found.group(3)));
         }
         if (blocks.isEmpty() && text.contains("-\0-")) {
             throw new CertificateException("it is UTF-16 text (expected: PEM saved as UTF-8)");
@@ -90,34 +88,25 @@ public final class Pem {
         return blocks;
     }
 
-    private static Block block(String label, Iterator<String> lines) throws CertificateException {
+    private static Block block(String label, String body, @Nullable String end) throws CertificateException {
+        if (!label.equals(end)) {
+            throw new CertificateException(
+                    "the block " + label + (end == null ? " has no end" : " ends as " + end) + " (expected: PEM)");
+        }
         Map<String, String> fields = new LinkedHashMap<>();
         StringBuilder base64 = new StringBuilder();
-        while (lines.hasNext()) {
-            String line = lines.next().strip();
-            String end = label(line, DASHES + "END ");
+        for (String line : body.lines().map(String::strip).toList()) {
             int colon = line.indexOf(':');
-            if (label.equals(end)) {
-                try {
-                    return new Block(label, fields, Base64.getDecoder().decode(base64.toString()));
-                } catch (IllegalArgumentException mayQuoteAKey) {
-                    throw new CertificateException("the block " + label + " is not base64 (expected: PEM)");
-                }
-            } else if (end != null) {
-                throw new CertificateException("the block " + label + " ends as " + end + " (expected: PEM)");
-            } else if (colon > 0 && base64.isEmpty()) {
+            if (colon > 0 && base64.isEmpty()) {
                 fields.put(line.substring(0, colon), line.substring(colon + 1).strip());
             } else {
-                base64.append(line);
+                base64.append(line.replace(" ", "").replace("\t", ""));
             }
         }
-        throw new CertificateException("the block " + label + " has no end (expected: PEM)");
-    }
-
-    private static @Nullable String label(String line, String start) {
-        int end = line.length() - DASHES.length();
-        return line.startsWith(start) && line.endsWith(DASHES) && end > start.length()
-                ? line.substring(start.length(), end)
-                : null;
+        try {
+            return new Block(label, fields, Base64.getDecoder().decode(base64.toString()));
+        } catch (IllegalArgumentException mayQuoteAKey) {
+            throw new CertificateException("the block " + label + " is not base64 (expected: PEM)");
+        }
     }
 }

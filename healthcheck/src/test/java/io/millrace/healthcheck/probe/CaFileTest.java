@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,31 @@ class CaFileTest {
         assertThat(refusal("Two of them\n\n" + one + "\nthe second\n" + two)).isNull();
         assertThat(CaFile.read(Files.writeString(directory.resolve("two"), one + two)))
                 .hasSize(2);
+    }
+
+    @Test
+    void isTakenAsAShellOrAnEditorLeavesIt() throws Exception {
+        String pem = new TestCertificates().authority.getCertificatePEM().strip();
+        for (String saved : List.of(
+                pem.replaceAll("\\s+", " "),
+                pem.replace("MII", "MII "),
+                pem + " # root",
+                pem.indent(4).stripTrailing(),
+                "\ufeff" + pem.replace("\n", "\r\n"))) {
+            for (String between : List.of("\n", "\n# -----BEGIN CERTIFICATE-----\n")) {
+                assertThat(CaFile.read(Files.writeString(directory.resolve("ca.pem"), saved + between + saved)))
+                        .as(saved)
+                        .hasSize(2);
+            }
+        }
+    }
+
+    @Test
+    void noMessageQuotesAKeyOnOneLine() throws Exception {
+        String start = "-----BEGIN PRIVATE KEY----- SECRET";
+        for (String key : List.of(start, start + " -----END KEY-----", start + "* -----END PRIVATE KEY-----")) {
+            assertThat(refusal(key)).contains("the block PRIVATE KEY ").doesNotContain("SECRET");
+        }
     }
 
     @Test

@@ -130,6 +130,15 @@ class LauncherIT {
     }
 
     @Test
+    void passesARelativeJavaOnAsAnAbsolutePath() throws Exception {
+        build();
+        script(jdk("told", "25").resolve("bin/java"), "echo \"$MILLRACE_JAVA\"");
+        environment.put("MILLRACE_JAVA", "told");
+        assertThat(run(launcher, "upgrade").lines())
+                .containsExactly(folder.toRealPath().resolve("told").toString());
+    }
+
+    @Test
     void refusesAJavaThatIsTooOldOrMissing() throws Exception {
         build();
         for (String variable : List.of("JAVA_HOME", "MILLRACE_JAVA")) {
@@ -169,7 +178,10 @@ class LauncherIT {
         environment.put("MILLRACE_JAVA", jdk("tested", "25.0.1").toString());
         assertThat(run(launcher).lines())
                 .filteredOn(line -> line.startsWith("["))
-                .isEqualTo(options);
+                .hasSize(options.size() - 1)
+                .isEqualTo(options.stream()
+                        .filter(option -> !option.equals("[-XX:+IgnoreUnrecognizedVMOptions]"))
+                        .toList());
     }
 
     @Test

@@ -60,10 +60,10 @@ final class JGroupsCluster implements Network, AutoCloseable {
             throw new EngineException("the cluster cannot be joined: " + rootMessage(e), e);
         }
         Detection detection = settings.detection();
-        stack.discovery().searchEvery(detection.mergeMillis());
         try {
             stack.discovery()
-                    .finishFirstSearch(expectOthers ? PATIENCE_MILLIS : 2L * detection.connectMillis(), links::hears);
+                    .firstSearch(expectOthers ? PATIENCE_MILLIS : 2L * detection.connectMillis(), links::hears);
+            stack.discovery().searchEvery(detection.mergeMillis());
             mailbox.putView(links.contacts());
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();

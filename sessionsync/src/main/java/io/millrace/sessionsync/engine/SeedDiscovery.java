@@ -20,6 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SeedDiscovery extends TCPPING {
 
+    private static final long RETRY_MILLIS = 500;
+
     private final CountDownLatch foundCluster = new CountDownLatch(1);
     private volatile Predicate<Address> linked = address -> false;
 
@@ -28,19 +30,28 @@ final class SeedDiscovery extends TCPPING {
         setPortRange(0);
     }
 
-    /** Searches now, and at this interval until the channel closes. Sending only queues. */
+    /** Searches at this interval until the channel closes. */
     void searchEvery(long intervalMillis) {
-        timer.scheduleWithFixedDelay(
-                () -> findMembers(null, false, new Responses(false)), 0, intervalMillis, TimeUnit.MILLISECONDS, false);
+        timer.scheduleWithFixedDelay(this::search, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS, false);
+    }
+
+    /** Sending only queues. */
+    void search() {
+        findMembers(null, false, new Responses(false));
     }
 
     /**
-     * Waits until a node of a running cluster has responded, or until the time is over.
+     * Searches until a node of a running cluster has responded, or until the time is over.
      *
      * @param hasLink the addresses that later searches leave out
      */
-    void finishFirstSearch(long timeoutMillis, Predicate<Address> hasLink) throws InterruptedException {
-        var unused = foundCluster.await(timeoutMillis, TimeUnit.MILLISECONDS);
+    void firstSearch(long timeoutMillis, Predicate<Address> hasLink) throws InterruptedException {
+        for (long left = timeoutMillis; left > 0; left -= RETRY_MILLIS) {
+            search();
+            if (foundCluster.await(Math.min(left, RETRY_MILLIS), TimeUnit.MILLISECONDS)) {
+                break;
+            }
+        }
         linked = hasLink;
         down(new Event(Event.BECOME_SERVER));
     }

@@ -11,7 +11,6 @@ import org.jgroups.Message;
 import org.jgroups.protocols.PingData;
 import org.jgroups.protocols.TCP;
 import org.jgroups.stack.IpAddress;
-import org.jgroups.util.Responses;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,14 +39,18 @@ class SeedDiscoveryTest {
             transport.getDiagnosticsHandler().setEnabled(false);
             channel.connect("discovery");
             discovery.remember(missing);
-            discovery.findMembers(null, false, new Responses(false));
+            discovery.search();
             assertThat(asked).containsExactly(linked, missing);
+
+            asked.clear();
+            discovery.firstSearch(501, address -> false);
+            assertThat(asked).as("without a response").containsExactly(linked, missing, linked, missing);
 
             Address peer = UUID.randomUUID();
             discovery.handleDiscoveryResponse(new PingData(peer, true, "peer", linked), peer);
-            discovery.finishFirstSearch(Long.MAX_VALUE, linked::equals);
+            discovery.firstSearch(Long.MAX_VALUE, linked::equals);
             asked.clear();
-            discovery.findMembers(null, false, new Responses(false));
+            discovery.search();
 
             assertThat(asked).containsExactly(missing);
         }

@@ -3,6 +3,7 @@ package io.millrace.proxy.control.admin;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.proxy.control.report.Words;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -98,7 +99,8 @@ public final class Json {
             throw new Problem(HttpResponseStatus.BAD_REQUEST, "missing request body (expected: JSON, at least {})");
         }
         try {
-            return mapper.readValue(body, type);
+            return Optional.ofNullable(mapper.readValue(body, type))
+                    .orElseThrow(() -> new Problem(HttpResponseStatus.BAD_REQUEST, "null (expected: a JSON object)"));
         } catch (DatabindException wrong) {
             String path = wrong.getPath().stream()
                     .map(step -> String.valueOf(step.getPropertyName()))

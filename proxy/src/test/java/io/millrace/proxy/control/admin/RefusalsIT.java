@@ -95,6 +95,7 @@ class RefusalsIT {
                 "{                                      | not JSON",
                 "{} {}                                  | ",
                 "[]                                     | ",
+                "null                                   | null (expected: a JSON object)",
                 "{}                                     | nothing to change",
                 "{\"sate\": \"draining\"}               | sate: ",
                 "{\"state\": \"drained\"}               | state: ",
