@@ -32,10 +32,8 @@ public class HeadReaderBenchmark {
     private static final HeadRules RULES = new HeadRules(64 * 1024, 16 * 1024, 100, UnderscoreNames.DROP);
 
     private final byte[] bareRequest = Messages.bareRequest();
-    private final byte[] smallRequest = Messages.smallRequest();
     private final byte[] browserRequest = Messages.browserRequest();
     private final byte[] uploadRequest = Messages.uploadRequest();
-    private final byte[] smallResponse = Messages.smallResponse();
     private final byte[] fileResponse = Messages.fileResponse();
     private final RequestHead requestHead = new RequestHead(RULES);
     private final ResponseHead responseHead = new ResponseHead(RULES);
@@ -43,11 +41,6 @@ public class HeadReaderBenchmark {
     @Benchmark
     public Progress bareRequest() {
         return read(requestHead, bareRequest, bareRequest.length);
-    }
-
-    @Benchmark
-    public Progress smallRequest() {
-        return read(requestHead, smallRequest, smallRequest.length);
     }
 
     @Benchmark
@@ -64,11 +57,6 @@ public class HeadReaderBenchmark {
     @Benchmark
     public Progress uploadRequest() {
         return read(requestHead, uploadRequest, uploadRequest.length);
-    }
-
-    @Benchmark
-    public Progress smallResponse() {
-        return read(responseHead, smallResponse, smallResponse.length);
     }
 
     @Benchmark

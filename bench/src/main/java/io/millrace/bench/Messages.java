@@ -73,19 +73,6 @@ public final class Messages {
                 """);
     }
 
-    /** The answer of a small service. */
-    public static byte[] smallResponse() {
-        return ascii("""
-                HTTP/1.1 200 OK
-                Date: Sun, 22 Nov 2026 12:00:00 GMT
-                Content-Type: application/json
-                Content-Length: 1024
-                Cache-Control: no-store
-                Connection: keep-alive
-
-                """);
-    }
-
     /** What a web server says about a file. */
     public static byte[] fileResponse() {
         return ascii("""

@@ -59,16 +59,12 @@ public class PickBenchmark {
     private Workers workers;
     private Worker worker;
     private Pool equal;
-    private Pool tenWeights;
     private Pool anyWeights;
     private Pool twoTiers;
-    private Pool someDown;
-    private Pool onePassedOver;
     private Pool leastRequest;
     private Pool leastConnections;
     private Pool peakEwma;
     private Pool maglev;
-    private Pool unboundedMaglev;
     private Pool rendezvous;
     private Pool firstAvailable;
     private List<Endpoint> tried;
@@ -80,18 +76,13 @@ public class PickBenchmark {
         workers = new Workers(1, Transport.NIO, 1, 0);
         worker = workers.all().get(0);
         equal = pool(index -> 1);
-        tenWeights = pool(index -> 1 + index % 10);
         anyWeights = pool(index -> 1 + random.nextInt(256));
         twoTiers = routed(lane(0, 0.7, 0, size / 2), lane(1, 0.3, size / 2, size));
-        someDown = routed(lane(0, 1, 0, size - size / 10));
-        onePassedOver = pool(index -> 1);
-        onePassedOver.endpoints().get(size / 2).passOver().failed(worker.nowNanos() + TimeUnit.HOURS.toNanos(1));
         tried = List.of(equal.endpoints().get(size / 2));
         leastRequest = busy("least-request", size);
         leastConnections = busy("least-connections", size);
         peakEwma = busy("peak-ewma", size);
         maglev = busy("maglev, hash: { bounded-load: 1.25 }", size);
-        unboundedMaglev = busy("maglev", size);
         rendezvous = busy("rendezvous, hash: { bounded-load: 1.25 }", Math.min(size, 16));
         firstAvailable = busy("first-available", size);
         nowNanos = worker.nowNanos();
@@ -152,16 +143,6 @@ public class PickBenchmark {
     }
 
     @Benchmark
-    public Endpoint equalWeights() {
-        return next(equal);
-    }
-
-    @Benchmark
-    public Endpoint tenDifferentWeights() {
-        return next(tenWeights);
-    }
-
-    @Benchmark
     public Endpoint twoHundredDifferentWeights() {
         return next(anyWeights);
     }
@@ -169,16 +150,6 @@ public class PickBenchmark {
     @Benchmark
     public Endpoint twoTiersSharing70To30() {
         return next(twoTiers);
-    }
-
-    @Benchmark
-    public Endpoint oneInTenDown() {
-        return next(someDown);
-    }
-
-    @Benchmark
-    public Endpoint onePassedOver() {
-        return next(onePassedOver);
     }
 
     @Benchmark
@@ -204,11 +175,6 @@ public class PickBenchmark {
     @Benchmark
     public Endpoint maglev() {
         return next(maglev);
-    }
-
-    @Benchmark
-    public Endpoint maglevWithoutBound() {
-        return next(unboundedMaglev);
     }
 
     /** Over 16 endpoints, the most there may be. */

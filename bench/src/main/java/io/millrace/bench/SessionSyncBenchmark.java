@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
@@ -57,42 +56,33 @@ public class SessionSyncBenchmark implements FrameHandler, Publisher.Drain {
     private final HybridClock clock = new HybridClock();
     private final KeyedHash keyed = new KeyedHash(1, 2);
     private final Publisher publisher = new Publisher(1 << 14);
-    private final FrameWriter writer = new FrameWriter(Pace.UNBROKEN);
     private final FrameReader reader = new FrameReader(Pace.UNBROKEN);
     private final Entries batch = new Entries();
     private SessionTable table;
     private SessionReader lookUps;
-    private SessionTable learning;
     private byte[] frame;
     private long turn;
     private long drained;
 
     @Setup
     public void fill() {
-        table = newTable();
+        table = new SessionTable(
+                TableShape.of(1, KeyKind.IPV4, 600_000, 0, 2 * size), new Voids(), new HybridClock(), 1, Pace.UNBROKEN);
         lookUps = table.newReader();
-        learning = newTable();
         for (long key = 0; key < size; key++) {
             table.assign(0, key, ENDPOINT, 0, NOON);
         }
         fillBatch();
-        frame = encode();
-    }
-
-    /** Frees the tables that {@link #learn} has left behind, or later ones would lie in the heap. */
-    @Setup(Level.Iteration)
-    public void collect() {
-        System.gc();
+        frame = new FrameWriter(Pace.UNBROKEN)
+                .begin(1, true)
+                .range(1, 0, BATCH)
+                .entries(1, KeyKind.IPV4, batch)
+                .end();
     }
 
     @Benchmark
     public long lookUp() {
         return lookUps.endpoint(0, next(), 0);
-    }
-
-    @Benchmark
-    public long lookUpOfAnUnknownKey() {
-        return lookUps.endpoint(0, size + next(), 0);
     }
 
     /** On the side of the event loop, with the emptying of the ring in it. */
@@ -116,55 +106,18 @@ public class SessionSyncBenchmark implements FrameHandler, Publisher.Drain {
         return table.assign(0, key, ENDPOINT + (++turn >>> 20), 0, NOON + turn);
     }
 
-    /** Sessions that another node tells and that are new here, the growth of the table included. */
-    @Benchmark
-    @OperationsPerInvocation(BATCH)
-    public long learn() {
-        if (learning.size() + BATCH > size) {
-            learning = newTable();
-        }
-        fillBatch();
-        return merged(learning);
-    }
-
-    @Benchmark
-    @OperationsPerInvocation(BATCH)
-    public byte[] encode() {
-        return writer.begin(1, true)
-                .range(1, 0, BATCH)
-                .entries(1, KeyKind.IPV4, batch)
-                .end();
-    }
-
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Refusal decode() {
         return reader.read(frame, 0, frame.length, this);
     }
 
-    private static SessionTable newTable(int entries) {
-        return new SessionTable(
-                TableShape.of(1, KeyKind.IPV4, 600_000, 0, entries), new Voids(), new HybridClock(), 1, Pace.UNBROKEN);
-    }
-
-    private SessionTable newTable() {
-        return newTable(2 * Math.max(size, BATCH));
-    }
-
     private void fillBatch() {
-        batch.clear();
         for (int i = 0; i < BATCH; i++) {
             long key = Mix.of(++turn) >>> 32;
             batch.add(0, key, clock.now(NOON + (i >> 7)), Mix.of(i % 100 + 1));
             batch.describe(7, false, false, 0, 0);
         }
-    }
-
-    private long merged(SessionTable into) {
-        for (int i = 0; i < batch.size(); i++) {
-            into.merge(batch, i, true, 0, NOON);
-        }
-        return into.size();
     }
 
     /* An odd step: every key in turn, and no two neighbours after each other. */

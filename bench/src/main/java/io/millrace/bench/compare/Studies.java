@@ -66,7 +66,6 @@ final class Studies {
             new ChecksStudy("checks-http", "4,000 HTTP health checks every 2 s", Door.HTTP_CHECKS),
             new ManySitesStudy("many-sites", "1,000 sites, start and memory", Fleet.SITES),
             new ManySitesStudy("many-sites-10000", "10,000 sites, start and memory", new Fleet(10_000)),
-            new FirstByte("start", "start to first byte"),
             new WorkersStudy(1),
             new WorkersStudy(2),
             new WorkersStudy(4),

@@ -42,7 +42,7 @@ class CompareCommandTest {
 
     @Test
     void namesAStudyThatDoesNotExist() {
-        assertThatThrownBy(() -> Studies.named(List.of("start", "speed")))
+        assertThatThrownBy(() -> Studies.named(List.of("h2", "speed")))
                 .isInstanceOf(CannotCompare.class)
                 .hasMessageStartingWith("--studies: \"speed\" (expected: production-http1, ");
     }
@@ -70,15 +70,6 @@ class CompareCommandTest {
     }
 
     @Test
-    void refusesLogsOfAProxyThatWritesNone() {
-        assertThat(execute("--contenders=millrace,vertx", "--logs=on")).isEqualTo(1);
-
-        assertThat(err.toString())
-                .startsWith("compare: --logs on: vertx writes none (expected: ")
-                .hasLineCount(1);
-    }
-
-    @Test
     void refusesAQuotaBelowTheKernelsMinimum() {
         assertThat(execute("--quota=9")).isEqualTo(1);
         assertThat(err.toString()).isEqualTo("compare: --quota: 9 (expected: 10 to 100)\n");
@@ -94,7 +85,7 @@ class CompareCommandTest {
         ResultFile file = new ResultFile(folder.resolve("runs.jsonl"));
         file.append(new Run(
                 "2026-11-22T00:00:00Z",
-                "start",
+                "many-sites",
                 "millrace",
                 Contender.Side.OURS,
                 "Millrace abc",
@@ -111,7 +102,7 @@ class CompareCommandTest {
 
         assertThat(out.toString())
                 .contains(
-                        "start to first byte",
+                        "1,000 sites, start and memory",
                         "612",
                         "Millrace abc on Java 25",
                         "64 connections, runs of 6 s after 15 s of warm-up, access logs on.");

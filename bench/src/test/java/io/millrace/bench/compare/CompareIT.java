@@ -28,8 +28,7 @@ class CompareIT {
             "h2",
             "tls-handshakes",
             "http-latency",
-            "upload-memory",
-            "start");
+            "upload-memory");
 
     @Test
     void everyContenderDoesSomeWorkInEveryKindOfStudyWithoutAnError(@TempDir Path folder) throws Exception {

@@ -10,11 +10,7 @@ import org.jspecify.annotations.Nullable;
 public record SavedTraffic(List<OfAddress> addresses, List<OfPolicy> holds) {
 
     /** The node's own verdict on an address. {@code wrongIdentity} is that of {@code AddressHealth}. */
-    public record OfAddress(String pool, String address, Health health, String cause, boolean wrongIdentity) {
-        public OfAddress(String pool, String address, Health health, String cause) {
-            this(pool, address, health, cause, false);
-        }
-    }
+    public record OfAddress(String pool, String address, Health health, String cause, boolean wrongIdentity) {}
 
     /** A policy that is held on its backup pools. {@code sinceNanos} is the start of its hold-down; null if none runs. */
     public record OfPolicy(

@@ -72,18 +72,14 @@ record Renewal(
                     backoff);
         }
         long latest = Math.max(earliest(issued), issued.notAfterMillis() - issued.lifetimeMillis() / 6);
-        long from = clamp(window.startMillis(), earliest(issued), latest);
-        long to = clamp(window.endMillis(), from, latest);
+        long from = Math.clamp(window.startMillis(), earliest(issued), latest);
+        long to = Math.clamp(window.endMillis(), from, latest);
         boolean stays = schedule.byAri() && schedule.renewMillis() >= from && schedule.renewMillis() <= to;
         long renewMillis = stays ? schedule.renewMillis() : from + (long) (chance * (double) (to - from));
         long askMillis = window.retryAfterMillis() == 0
                 ? nowMillis + ASK_MILLIS
-                : clamp(window.retryAfterMillis(), nowMillis + HOUR_MILLIS / 60, nowMillis + 24 * HOUR_MILLIS);
+                : Math.clamp(window.retryAfterMillis(), nowMillis + HOUR_MILLIS / 60, nowMillis + 24 * HOUR_MILLIS);
         return changed(node, new Schedule(renewMillis, true, askMillis), backoff);
-    }
-
-    private static long clamp(long value, long least, long most) {
-        return Math.max(least, Math.min(value, most));
     }
 
     Renewal begun(String node, long nowMillis) {
@@ -106,7 +102,7 @@ record Renewal(
     long longestOrderMillis() {
         return certificate == null
                 ? MAX_ORDER_MILLIS
-                : clamp(certificate.lifetimeMillis() / 6, MIN_ORDER_MILLIS, MAX_ORDER_MILLIS);
+                : Math.clamp(certificate.lifetimeMillis() / 6, MIN_ORDER_MILLIS, MAX_ORDER_MILLIS);
     }
 
     /** An operator wants an order now. */

@@ -51,7 +51,6 @@ final class StreamedBody implements BodySink, Runnable {
     private final Responder responder;
     private final @Nullable BodySource source;
     private final Listener listener;
-    private final boolean lengthKnown;
 
     private State state = State.READY;
     private long remaining;
@@ -67,16 +66,12 @@ final class StreamedBody implements BodySink, Runnable {
 
     private @Nullable FileOutput fileOutput;
 
-    /**
-     * @param source null if the body is one shared buffer
-     * @param length -1 if it is unknown
-     */
+    /** @param source null if the body is one shared buffer */
     StreamedBody(Worker worker, Responder responder, @Nullable BodySource source, long length, Listener listener) {
         this.worker = worker;
         this.responder = responder;
         this.source = source;
-        this.lengthKnown = length >= 0;
-        this.remaining = lengthKnown ? length : Long.MAX_VALUE;
+        this.remaining = length;
         this.listener = listener;
     }
 
@@ -169,11 +164,6 @@ final class StreamedBody implements BodySink, Runnable {
     @Override
     public void readAgain() {
         deliver(State.READY, null);
-    }
-
-    @Override
-    public void end() {
-        deliver(lengthKnown ? State.FAILED : State.COMPLETE, null);
     }
 
     @Override

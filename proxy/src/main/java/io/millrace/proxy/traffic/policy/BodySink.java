@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the result of one {@link BodySource#read}: one of the first four calls. Threading: any thread. */
+/** Takes the result of one {@link BodySource#read}: one of the first three calls. Threading: any thread. */
 @NullMarked
 public interface BodySink {
 
@@ -17,9 +17,6 @@ public interface BodySink {
 
     /** Ends the read without data. The next one follows when the client has room. */
     void readAgain();
-
-    /** Ends a body of unknown length. A body with a length ends with its last byte, so there this is a failure. */
-    void end();
 
     /** The body cannot be completed. The client gets 500, or sees that the response is cut short. */
     void fail();

@@ -185,13 +185,6 @@ public final class LocalResponse implements Decision {
             return this;
         }
 
-        /** A body of unknown length, which lasts until {@link BodySink#end}. */
-        public Builder body(BodySource streamed) {
-            source = streamed;
-            declaresLength = false;
-            return this;
-        }
-
         /** A body of exactly {@code bytes} bytes that is read as fast as the client takes it. */
         public Builder body(BodySource streamed, long bytes) {
             source = streamed;

@@ -160,12 +160,9 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void aBodyOfUnknownLengthLastsUntilItsEnd(boolean overHttp2, boolean atOnce) {
-        action = request -> LocalResponse.status(200).body(this).build();
-        List<Consumer<BodySink>> steps = List.of(
-                sink -> sink.write(direct(new byte[] {'x'})),
-                sink -> sink.write(direct(new byte[] {'y'})),
-                BodySink::end);
+    void aBodyInPiecesLastsUntilItsLastByte(boolean overHttp2, boolean atOnce) {
+        List<Consumer<BodySink>> steps =
+                List.of(sink -> sink.write(direct(new byte[] {'x'})), sink -> sink.write(direct(new byte[] {'y'})));
         ready.addAll(atOnce ? steps : List.of());
 
         get(overHttp2, "a");
@@ -179,11 +176,11 @@ class BodyTransformsTest implements ConnectionOwner, BodySource {
     }
 
     @Test
-    void anEndBeforeTheDeclaredLengthClosesTheConnection() {
+    void aFailureBeforeTheDeclaredLengthClosesTheConnection() {
         ready.addAll(List.of(sink -> sink.write(direct(new byte[] {'x'}))));
         get(false, "");
 
-        reads.remove(0).end();
+        reads.remove(0).fail();
         onLoop(() -> {});
 
         assertThat(socket.open()).isFalse();
