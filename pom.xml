@@ -88,7 +88,6 @@
     <!-- In legacy mode, 3.12 does not find the internal packages of the proxy. -->
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <jdeb.version>1.15</jdeb.version>
-    <!-- 3.2 logs a warning for every Maven property when a target exports one. -->
     <antrun-plugin.version>3.2.0</antrun-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <error-prone.version>2.54.0</error-prone.version>

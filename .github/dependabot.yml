@@ -30,9 +30,6 @@ updates:
       # 3.12 fails in the profile library-jars.
       - dependency-name: org.apache.maven.plugins:maven-javadoc-plugin
         versions: ["[3.12,3.13)"]
-      # 3.2 logs a warning for every property.
-      - dependency-name: org.apache.maven.plugins:maven-antrun-plugin
-        versions: ["[3.2,3.3)"]
 
   - package-ecosystem: github-actions
     directory: /

@@ -7,8 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,15 +21,10 @@ class PreviousReleaseTest {
     }
 
     @Test
-    void aBuildWithoutSourcesHasTheFeaturesOfItsJar(@TempDir Path tree) throws IOException {
-        Path file = Files.createDirectories(tree.resolve("proxy/target")).resolve("millrace-proxy.jar");
-        try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(file))) {
-            jar.putNextEntry(new ZipEntry("io/millrace/proxy/feature/cache/"));
-            jar.putNextEntry(new ZipEntry("io/millrace/proxy/backend/overload/"));
-        }
+    void takesPartOnlyInTheStudiesOfThroughputAndLatency(@TempDir Path tree) {
         Millrace build = new Millrace("old", tree, "", "", "epoll", "", "");
 
-        assertThat(build.doors()).contains(Door.CACHE_TLS, Door.GOODPUT).doesNotContain(Door.HTTP3);
+        assertThat(build.doors()).contains(Door.CACHE_TLS, Door.GOODPUT);
         assertThat(new PreviousRelease(build).doors()).contains(Door.CACHE_TLS).doesNotContain(Door.GOODPUT);
     }
 }

@@ -57,11 +57,11 @@ class SummaryTest {
     @Test
     void oursIsComparedWithTheBestPeerWhicheverWayIsBetter() {
         runsOf("work", MORE, Map.of("millrace", 120.0, "haproxy", 80.0, "nginx", 100.0));
-        runsOf("start", LESS, Map.of("millrace", 700.0, "haproxy", 50.0, "nginx", 70.0));
+        runsOf("many-sites", LESS, Map.of("millrace", 700.0, "haproxy", 50.0, "nginx", 70.0));
         Summary summary = new Summary(runs);
 
         assertThat(summary.ratio("work", "millrace", MORE).median()).isEqualTo(1.2, within(1e-9));
-        assertThat(summary.ratio("start", "millrace", LESS).median()).isEqualTo(14);
+        assertThat(summary.ratio("many-sites", "millrace", LESS).median()).isEqualTo(14);
         assertThat(summary.ratio("nothing", "millrace", LESS).median()).isNaN();
     }
 
@@ -80,18 +80,18 @@ class SummaryTest {
     }
 
     @Test
-    void theTableHasARowForEachStudyAndAColumnForEachContender() {
+    void theTableHasARowForEachFigureAndAColumnForEachContender() {
         runsOf("http-keep-alive", MORE, Map.of("millrace", 120_000.0, "haproxy", 80_000.0, "nginx", 100_000.0));
-        runsOf("start", LESS, Map.of("millrace", 700.0, "haproxy", 50.0));
+        runsOf("many-sites", LESS, Map.of("millrace", 700.0, "haproxy", 50.0));
 
         String text = new Report(Studies.all(), new Summary(runs)).overview();
 
         assertThat(text.lines().toList())
-                .hasSize(4)
+                .hasSize(5)
                 .anySatisfy(line -> assertThat(line.replaceAll(" +", " "))
                         .isEqualTo("| HTTP/1.1, keep-alive | req / proxy-CPU-s | 80,000 | 120,000 | 100,000 | 1.20 |"))
                 .anySatisfy(line -> assertThat(line.replaceAll(" +", " "))
-                        .isEqualTo("| start to first byte | ms | 50 | 700 | - | 14.00 |"));
+                        .isEqualTo("| 1,000 sites, start and memory | ms | 50 | 700 | - | 14.00 |"));
         assertThat(text.lines().mapToInt(String::length).distinct().count()).isEqualTo(1);
     }
 
@@ -175,7 +175,7 @@ class SummaryTest {
 
     @Test
     void aRunIsTheSameAfterItWasWrittenAndRead(@TempDir Path folder) {
-        runsOf("start", LESS, Map.of("millrace", 700.5));
+        runsOf("many-sites", LESS, Map.of("millrace", 700.5));
         ResultFile file = new ResultFile(folder.resolve("deeper/results.jsonl"));
 
         runs.forEach(file::append);

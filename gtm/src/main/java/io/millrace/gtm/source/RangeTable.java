@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class RangeTable {
-    static final RangeTable EMPTY = new Builder(0).build();
-
     private final long[] highs;
     /** Null if all are 0, as for IPv4 and for IPv6 blocks up to /64. */
     private final long @Nullable [] lows;

@@ -23,18 +23,6 @@ import java.util.Set;
 public record Alarm(
         String name, Set<Kind> kinds, Call call, Duration timeout, int retries, int callsPerMinute, int queue) {
 
-    /** 5 s: a webhook that takes longer is in trouble itself. */
-    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
-
-    /** 3: with 1, 2 and 4 s between them they outlast the restart of a receiver. */
-    public static final int DEFAULT_RETRIES = 3;
-
-    /** 10: what a person can still read, and what providers of short messages let through. */
-    public static final int DEFAULT_CALLS_PER_MINUTE = 10;
-
-    /** 100: ten minutes of calls at the default rate; older news than that is of no use to whom is called. */
-    public static final int DEFAULT_QUEUE = 100;
-
     /** How somebody is called. */
     public sealed interface Call {
 

@@ -73,11 +73,7 @@ public final class Alarms implements Journal.Listener {
         this(nanoClock, seed, Backoff.USUAL, wallClock, new OpenProblems(status));
     }
 
-    Alarms(LongSupplier nanoClock, long seed, Backoff backoff) {
-        this(nanoClock, seed, backoff, InstantSource.system(), null);
-    }
-
-    private Alarms(LongSupplier nanoClock, long seed, Backoff backoff, InstantSource wallClock, OpenProblems problems) {
+    Alarms(LongSupplier nanoClock, long seed, Backoff backoff, InstantSource wallClock, OpenProblems problems) {
         this.wallClock = wallClock;
         this.problems = problems;
         this.nanoClock = nanoClock;

@@ -191,12 +191,6 @@ public sealed interface Probe {
         public TlsTrust {
             alpn = List.copyOf(alpn);
         }
-
-        /** With the check of the certificate's name. */
-        public TlsTrust(
-                String serverName, Path caFile, boolean verify, List<String> alpn, Supplier<TlsMaterial> material) {
-            this(serverName, caFile, verify, alpn, material, true);
-        }
     }
 
     /** A field of an HTTP message. */

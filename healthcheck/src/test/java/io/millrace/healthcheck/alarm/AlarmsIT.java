@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,7 +36,7 @@ class AlarmsIT {
             new Backoff(TimeUnit.MILLISECONDS.toNanos(10), TimeUnit.MILLISECONDS.toNanos(20));
     private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
 
-    private final Alarms alarms = new Alarms(System::nanoTime, 1, QUICK);
+    private final Alarms alarms = new Alarms(System::nanoTime, 1, QUICK, InstantSource.system(), null);
     private final String mark = Script.newMark();
 
     @TempDir

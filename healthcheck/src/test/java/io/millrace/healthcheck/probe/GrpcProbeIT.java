@@ -83,7 +83,7 @@ class GrpcProbeIT {
     @Test
     void asksOverTlsWithTheNameChecked() throws Exception {
         TestCertificates certificates = new TestCertificates();
-        TlsTrust trust = new TlsTrust(null, certificates.caFile(directory), true, List.of(), null);
+        TlsTrust trust = new TlsTrust(null, certificates.caFile(directory), true, List.of(), null, true);
         Target target = realOverTls(certificates.named("api.example"));
 
         assertThat(harness.ask(new Probe.Grpc(trust, ""), named(target, "api.example")))
@@ -95,7 +95,7 @@ class GrpcProbeIT {
     @Test
     void failsOverTlsWithoutHttp2() throws Exception {
         TestCertificates certificates = new TestCertificates();
-        TlsTrust trust = new TlsTrust("api.example", certificates.caFile(directory), true, List.of(), null);
+        TlsTrust trust = new TlsTrust("api.example", certificates.caFile(directory), true, List.of(), null, true);
         try (ScriptedServer http1 = new ScriptedServer(
                 TestCertificates.listening(certificates.named("api.example")),
                 (self, connection) -> ScriptedServer.waitForTheOtherSide(connection))) {

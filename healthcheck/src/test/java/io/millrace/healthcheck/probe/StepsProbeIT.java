@@ -60,8 +60,8 @@ class StepsProbeIT {
         TestCertificates certificates = new TestCertificates();
         try (ScriptedServer server = new ScriptedServer(
                 TestCertificates.listening(certificates.named("db.example")), StepsProbeIT::greetAndReply)) {
-            Probe probe =
-                    new Probe.Steps(new TlsTrust("db.example", null, false, List.of(), null), List.of(GREETING, INFO));
+            Probe probe = new Probe.Steps(
+                    new TlsTrust("db.example", null, false, List.of(), null, true), List.of(GREETING, INFO));
             assertThat(harness.ask(probe, server.target())).isEqualTo("PASS L7 passed");
         }
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class StreamAttemptIT {
-    private static final TlsTrust ANYBODY = new TlsTrust(null, null, false, List.of(), null);
+    private static final TlsTrust ANYBODY = new TlsTrust(null, null, false, List.of(), null, true);
 
     private final ProbeHarness harness = new ProbeHarness();
 
@@ -153,7 +153,7 @@ class StreamAttemptIT {
     private boolean cancelAfter(int steps, Target target) {
         Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
         AtomicBoolean ended = new AtomicBoolean();
-        TlsTrust system = new TlsTrust(null, null, true, List.of(), null);
+        TlsTrust system = new TlsTrust(null, null, true, List.of(), null, true);
         TlsContexts contexts = new TlsContexts(harness.loop, Runnable::run);
         StreamAttempt attempt = harness.onLoop(() -> {
             Question tls = new TlsQuestion(system, contexts.of(system, false), tasks::add, StreamAttempt::pass);

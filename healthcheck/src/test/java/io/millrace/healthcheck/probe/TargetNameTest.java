@@ -28,7 +28,7 @@ class TargetNameTest {
     void isWhatTheHostFieldSays(boolean secure, String hostName, String address, int port, String field) {
         assertThat(TargetName.hostField(
                         target(hostName, address, port),
-                        secure ? new TlsTrust(null, null, true, List.of(), null) : null))
+                        secure ? new TlsTrust(null, null, true, List.of(), null, true) : null))
                 .isEqualTo(field);
     }
 
@@ -43,7 +43,8 @@ class TargetNameTest {
             })
     void isWhatTheCertificateMustBeFor(String serverName, String hostName, String name) {
         assertThat(TargetName.of(
-                        new TlsTrust(serverName, null, true, List.of(), null), target(hostName, "192.0.2.1", 443)))
+                        new TlsTrust(serverName, null, true, List.of(), null, true),
+                        target(hostName, "192.0.2.1", 443)))
                 .isEqualTo(name);
     }
 

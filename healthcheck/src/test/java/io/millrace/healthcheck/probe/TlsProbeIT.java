@@ -93,7 +93,7 @@ class TlsProbeIT {
 
     @Test
     void checksTheConfiguredNameBeforeTheHostName() throws Exception {
-        TlsTrust other = new TlsTrust("other.example", caFile, true, List.of(), null);
+        TlsTrust other = new TlsTrust("other.example", caFile, true, List.of(), null, true);
         assertThat(asked(other, certificates.named("other.example"), "api.example"))
                 .isEqualTo("PASS L6 passed");
     }
@@ -113,7 +113,7 @@ class TlsProbeIT {
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
         TlsTrust itself = new TlsTrust(
-                null, TestCertificates.file(directory, expired.getCertificatePEM()), true, List.of(), null);
+                null, TestCertificates.file(directory, expired.getCertificatePEM()), true, List.of(), null, true);
         assertThat(asked(itself, expired, "api.example")).isEqualTo("FAIL L6 certificate expired 2021-02-03");
     }
 
@@ -148,7 +148,7 @@ class TlsProbeIT {
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
         assertThat(asked(trust(), selfSigned, "api.example")).isEqualTo("FAIL L6 certificate unknown issuer CN=me");
-        assertThat(asked(new TlsTrust(null, null, true, List.of(), null), stranger, "api.example"))
+        assertThat(asked(new TlsTrust(null, null, true, List.of(), null, true), stranger, "api.example"))
                 .isEqualTo("FAIL L6 certificate unknown issuer CN=Test Authority");
     }
 
@@ -159,7 +159,7 @@ class TlsProbeIT {
                 .addSanDnsName("other.example")
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        assertThat(asked(new TlsTrust(null, null, false, List.of(), null), expired, "api.example"))
+        assertThat(asked(new TlsTrust(null, null, false, List.of(), null, true), expired, "api.example"))
                 .isEqualTo("PASS L6 passed");
     }
 
@@ -338,7 +338,7 @@ class TlsProbeIT {
     @Test
     void blamesItselfForTrustThatCannotBeRead(@TempDir Path directory) throws Exception {
         Path file = certificates.caFile(directory);
-        Probe probe = new Probe.Tls(new TlsTrust(null, file, true, List.of(), null));
+        Probe probe = new Probe.Tls(new TlsTrust(null, file, true, List.of(), null, true));
         try (ScriptedServer server = new ScriptedServer(
                 TestCertificates.listening(certificates.named("api.example")), TlsProbeIT::shakeHands)) {
             Target target = named(server, "api.example");
@@ -386,7 +386,7 @@ class TlsProbeIT {
     }
 
     private static TlsTrust trust() {
-        return new TlsTrust(null, caFile, true, List.of(), null);
+        return new TlsTrust(null, caFile, true, List.of(), null, true);
     }
 
     private static Probe https(String text) {

@@ -47,7 +47,7 @@ class ProblemsTest {
         List<ProblemReport> problems =
                 status("'pools': [" + pool + "]").problems().items();
         assertThat(problems).map(ProblemReport::severity).containsExactly(Severity.RECOVERING);
-        assertThat(problems.get(1).action()).isEqualTo(new ProblemAction("failback", "p", null, null));
+        assertThat(problems.getFirst().action()).isEqualTo(new ProblemAction("failback", "p", null, null));
     }
 
     @Test

@@ -495,7 +495,7 @@ public final class ConfigReaderTest {
                 SMALLEST.replace("{ name: p,", "{ name: p, health-check: { type: tls, ca-file: ca.pem },"));
         Config config = ((ConfigReader.Valid) ConfigReader.readFile(file)).config();
         assertThat(config.pools().get(0).healthCheck().probe())
-                .isEqualTo(new Probe.Tls(new TlsTrust(null, ca, true, List.of(), null)));
+                .isEqualTo(new Probe.Tls(new TlsTrust(null, ca, true, List.of(), null, true)));
     }
 
     private static FileRef file(String path) {
@@ -560,10 +560,10 @@ public final class ConfigReaderTest {
 
     @Test
     void asksEachTypeOfHealthCheckItsOwnQuestion() throws IOException {
-        TlsTrust jdk = new TlsTrust(null, null, true, List.of(), null);
+        TlsTrust jdk = new TlsTrust(null, null, true, List.of(), null, true);
         List<StatusRange> successful = List.of(new StatusRange(200, 399));
         Path ca = Files.writeString(folder.resolve("ca.pem"), CERTIFICATE);
-        TlsTrust own = new TlsTrust("a.example", ca, false, List.of(), null);
+        TlsTrust own = new TlsTrust("a.example", ca, false, List.of(), null, true);
         String ownTrust = ", server-name: A.example, verify: false, ca-file: " + ca;
         assertThat(check("type: tls").probe()).isEqualTo(new Probe.Tls(jdk));
         assertThat(check("type: tls" + ownTrust).probe()).isEqualTo(new Probe.Tls(own));
@@ -819,10 +819,10 @@ public final class ConfigReaderTest {
                                 "pager",
                                 Set.of(Kind.ENDPOINT_DOWN),
                                 new Alarm.Call.Command(List.of("/bin/sh", "-c", "cat")),
-                                Alarm.DEFAULT_TIMEOUT,
-                                Alarm.DEFAULT_RETRIES,
-                                Alarm.DEFAULT_CALLS_PER_MINUTE,
-                                Alarm.DEFAULT_QUEUE),
+                                Duration.ofSeconds(5),
+                                3,
+                                10,
+                                100),
                         new Alarm(
                                 "chat",
                                 Set.of(Kind.FAILOVER, Kind.FAILBACK_DONE),

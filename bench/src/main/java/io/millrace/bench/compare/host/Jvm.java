@@ -4,17 +4,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The java command and the flags with which a process runs: for the record, and so that the Java peers can run with those of Millrace. */
+/** The java command and the flags with which a process runs, for the record. */
 public record Jvm(Path java, List<String> flags) {
-
-    /** Flags that belong to one class path, or write to one file. */
-    private static final List<String> OF_ONE_PROGRAM = List.of(
-            "-XX:SharedArchiveFile",
-            "-XX:+AutoCreateSharedArchive",
-            "-XX:ArchiveClassesAtExit",
-            "-XX:AOT",
-            "-Xshare",
-            "-Xlog");
 
     /** As a running process shows it. */
     public static Jvm of(long pid) {
@@ -31,13 +22,6 @@ public record Jvm(Path java, List<String> flags) {
             flags.add(word);
         }
         return flags;
-    }
-
-    /** The flags that another program can run with as well. */
-    public List<String> flagsForOthers() {
-        return flags.stream()
-                .filter(flag -> OF_ONE_PROGRAM.stream().noneMatch(flag::startsWith))
-                .toList();
     }
 
     /** The version of this Java as its {@code release} file says, or "unknown". */

@@ -51,6 +51,5 @@ class ProcTest {
         Jvm jvm = new Jvm(java.nio.file.Path.of("/jdk/bin/java"), Jvm.flags(words));
 
         assertThat(jvm.flags()).containsExactly("-Xmx1g", "-XX:SharedArchiveFile=a.jsa");
-        assertThat(jvm.flagsForOthers()).containsExactly("-Xmx1g");
     }
 }

@@ -414,11 +414,6 @@ public final class Pool {
         return affinity;
     }
 
-    /** The endpoint to use next where no key decides. */
-    public Endpoint pickOrNull(Worker worker, List<Endpoint> tried) {
-        return pickOrNull(worker, tried, 0, worker.nowNanos());
-    }
-
     /** Another object after each decision where traffic goes; for those who remember what they asked {@link #keeps}. */
     public Object routing() {
         return lanes;

@@ -80,14 +80,10 @@ public final class Admin implements AutoCloseable, UpgradePart {
 
     /**
      * Takes the address that a configuration names, if any.
+     * The successor in an upgrade accepts nothing before {@link Inheritance#serve}.
      *
      * <p>Errors: {@link NodeStartException} with the problems of the files it names, or since the address cannot be bound.
      */
-    public static Admin open(Config config) throws NodeStartException {
-        return open(config, Inheritance.none());
-    }
-
-    /** The same for the successor in an upgrade, which accepts nothing before {@link Inheritance#serve}. */
     public static Admin open(Config config, Inheritance inheritance) throws NodeStartException {
         try {
             return new Admin(doorOrNull(config, null, inheritance.sockets()), inheritance);

@@ -61,7 +61,9 @@ class PoolTest {
     private List<String> pick(Pool pool, int times) {
         List<String> picked = new ArrayList<>();
         for (int i = 0; i < times; i++) {
-            picked.add(pool.pickOrNull(worker, null).identity().hostAndPort());
+            picked.add(pool.pickOrNull(worker, null, 0, worker.nowNanos())
+                    .identity()
+                    .hostAndPort());
         }
         return picked;
     }
@@ -103,7 +105,9 @@ class PoolTest {
     void triesEachEndpointOnceThenGivesUp() {
         Pool pool = first(TWO_ZONES).named("web");
         List<Endpoint> tried = new ArrayList<>();
-        for (Endpoint next = pool.pickOrNull(worker, tried); next != null; next = pool.pickOrNull(worker, tried)) {
+        for (Endpoint next = pool.pickOrNull(worker, tried, 0, worker.nowNanos());
+                next != null;
+                next = pool.pickOrNull(worker, tried, 0, worker.nowNanos())) {
             tried.add(next);
         }
         assertThat(tried).doesNotHaveDuplicates().hasSize(3);
@@ -119,7 +123,9 @@ class PoolTest {
                 .named("web");
         pool.endpoints().forEach(endpoint -> endpoint.passOver().failed(NanoClock.now()));
         List<Endpoint> tried = new ArrayList<>();
-        for (Endpoint next = pool.pickOrNull(worker, tried); next != null; next = pool.pickOrNull(worker, tried)) {
+        for (Endpoint next = pool.pickOrNull(worker, tried, 0, worker.nowNanos());
+                next != null;
+                next = pool.pickOrNull(worker, tried, 0, worker.nowNanos())) {
             tried.add(next);
         }
         assertThat(tried).doesNotHaveDuplicates().hasSize(8);
@@ -128,7 +134,7 @@ class PoolTest {
                 .findFirst()
                 .orElseThrow();
         back.passOver().succeeded();
-        assertThat(pool.pickOrNull(worker, tried)).isSameAs(back);
+        assertThat(pool.pickOrNull(worker, tried, 0, worker.nowNanos())).isSameAs(back);
     }
 
     @Test
@@ -202,11 +208,13 @@ class PoolTest {
         assertThat(pick(pool, 10)).containsOnly("10.0.0.1:80");
         pool.endpoints().get(0).passOver().failed(NanoClock.now());
         assertThat(pick(pool, 10)).containsOnly("10.0.1.1:80");
-        assertThat(pool.pickOrNull(worker, List.of(pool.endpoints().get(2))))
+        assertThat(pool.pickOrNull(worker, List.of(pool.endpoints().get(2)), 0, worker.nowNanos()))
                 .isSameAs(pool.endpoints().get(0));
         assertThat(pool.pickOrNull(
                         worker,
-                        List.of(pool.endpoints().get(0), pool.endpoints().get(2))))
+                        List.of(pool.endpoints().get(0), pool.endpoints().get(2)),
+                        0,
+                        worker.nowNanos()))
                 .isNull();
     }
 
@@ -214,7 +222,7 @@ class PoolTest {
     void picksNothingWithoutALane() {
         Pool pool = first(TWO_ZONES).named("web");
         pool.route(new Routing(Mode.NONE, List.of()));
-        assertThat(pool.pickOrNull(worker, null)).isNull();
+        assertThat(pool.pickOrNull(worker, null, 0, worker.nowNanos())).isNull();
     }
 
     @Test

@@ -72,7 +72,7 @@ final class SimulatedRequest extends EndpointSearch {
     @Override
     protected Endpoint pick(List<Endpoint> excluded, long nowNanos) {
         Endpoint own = call.home < 0 || excluded != null ? null : pool().keptOrNull(worker, call.home, nowNanos);
-        return own != null ? own : pool().pickOrNull(worker, excluded);
+        return own != null ? own : pool().pickOrNull(worker, excluded, 0, worker.nowNanos());
     }
 
     @Override

@@ -145,7 +145,7 @@ class CheckInheritanceIT {
                             + "\n    health-check: { type: https }\n    endpoints: [ { address: 127.0.0.1:1, check-port: "
                             + status.port() + " } ]\n");
             assertThat(((Probe.Http) watched.member(0).plan().check().probe()).trust())
-                    .isEqualTo(new Probe.TlsTrust(null, null, true, List.of(), null));
+                    .isEqualTo(new Probe.TlsTrust(null, null, true, List.of(), null, true));
         }
     }
 

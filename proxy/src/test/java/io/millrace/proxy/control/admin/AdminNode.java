@@ -32,7 +32,7 @@ public final class AdminNode implements AutoCloseable {
 
     private AdminNode(Path file, ConfigReader.Valid read) throws Exception {
         this.file = file;
-        this.admin = Admin.open(read.config());
+        this.admin = Admin.open(read.config(), Inheritance.none());
         this.node = Node.start(read.config());
         this.reloads = admin.begin(node, file, read);
     }

@@ -3,6 +3,7 @@ package io.millrace.proxy.control.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.testing.BackendScript;
@@ -69,7 +70,7 @@ class ReadyIT {
                 """.formatted(ReservedPort.next()));
         ConfigReader.Valid read = (ConfigReader.Valid) ConfigReader.readFile(file);
         List<WireResponse> answers = new ArrayList<>();
-        try (Admin admin = Admin.open(read.config())) {
+        try (Admin admin = Admin.open(read.config(), Inheritance.none())) {
             Node node = Node.start(read.config(), waiting -> {
                 admin.begin(waiting, file, read);
                 answers.add(ask(admin, READY));

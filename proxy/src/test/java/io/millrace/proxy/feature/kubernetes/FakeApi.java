@@ -197,7 +197,7 @@ public final class FakeApi implements AutoCloseable {
             stored.withObject("/status").setAll(body.withObject("/status"));
             announce("MODIFIED", stored);
         } else if (!method.equals("GET")) {
-            body.withObject("/metadata").put("resourceVersion", String.valueOf(version.asInt() + 1));
+            body.withObject("/metadata").put("resourceVersion", String.valueOf(version.asInt(0) + 1));
             byPath.put(place, (ObjectNode) body);
             if (path.contains("/configmaps")) {
                 announce("MODIFIED", (ObjectNode) body);

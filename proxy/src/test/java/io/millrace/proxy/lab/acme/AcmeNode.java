@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.lab.Poll;
+import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.testing.Http3Client;
@@ -61,7 +62,7 @@ record AcmeNode(Path directory, String name, String address, String caPath) {
         if (!(result instanceof ConfigReader.Valid read)) {
             throw new AssertionError(result);
         }
-        Admin admin = Admin.open(read.config());
+        Admin admin = Admin.open(read.config(), Inheritance.none());
         Node node = Node.start(read.config());
         admin.begin(node, file, read);
         return () -> {
