@@ -85,7 +85,6 @@
     <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
     <source-plugin.version>3.5.0</source-plugin.version>
-    <!-- In legacy mode, 3.12 does not find the internal packages of the proxy. -->
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <jdeb.version>1.15</jdeb.version>
     <antrun-plugin.version>3.2.0</antrun-plugin.version>

@@ -27,9 +27,6 @@ updates:
         versions: ["[5.7,5.8)"]
       # It follows Micrometer.
       - dependency-name: org.hdrhistogram:HdrHistogram
-      # 3.12 fails in the profile library-jars.
-      - dependency-name: org.apache.maven.plugins:maven-javadoc-plugin
-        versions: ["[3.12,3.13)"]
 
   - package-ecosystem: github-actions
     directory: /

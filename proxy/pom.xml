@@ -554,6 +554,7 @@
               <sourceFileIncludes>
                 <sourceFileInclude>io/millrace/proxy/*.java</sourceFileInclude>
               </sourceFileIncludes>
+              <additionalOptions>--source-path '${project.build.sourceDirectory}'</additionalOptions>
             </configuration>
           </plugin>
         </plugins>

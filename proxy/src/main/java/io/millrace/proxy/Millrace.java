@@ -7,6 +7,7 @@ import io.millrace.plugin.EndpointSourceFactory;
 import io.millrace.plugin.FilterFactory;
 import io.millrace.plugin.HttpFilter;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.control.BorrowedFilter;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.LibraryVersions;
@@ -275,6 +276,8 @@ public final class Millrace implements AutoCloseable {
             libraries.require(LibraryVersions.Family.NETTY, "io.netty.channel.SingleThreadIoEventLoop");
             NettyInternals.link();
             if (!libraries.differences().isEmpty()) {
+                // With annotations that are too old, Jackson would otherwise fail at the first admin request.
+                var unused = JsonMappers.SHARED.writeValueAsBytes(List.of());
                 LOG.warn("Millrace was tested with other versions of these libraries: {}", libraries.differences());
             }
         }

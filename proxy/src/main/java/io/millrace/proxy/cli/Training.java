@@ -73,7 +73,7 @@ public final class Training {
             } else {
                 runTwoOfACluster();
             }
-        } catch (IOException failed) {
+        } catch (IOException | UncheckedIOException failed) {
             System.err.println("millrace: no archive: " + failed.getMessage());
             System.exit(ExitCode.FAILED);
         }
@@ -103,9 +103,8 @@ public final class Training {
         try {
             writeCertificate(certificate);
             int first = freePort();
-            int second = freePort();
-            run(member(first, second, certificate), orders -> {
-                joinAndLeave(member(second, first, certificate));
+            run(member(first, first, certificate), orders -> {
+                joinAndLeave(first, certificate);
                 orders.askStop(NanoClock.now());
             });
         } finally {
@@ -119,9 +118,10 @@ public final class Training {
         }
     }
 
-    private static void joinAndLeave(String configuration) {
+    /** Chooses its port only now, because the first node's listeners could take one that was chosen earlier. */
+    private static void joinAndLeave(int peer, Path certificate) {
         try {
-            run(configuration, orders -> orders.askStop(NanoClock.now()));
+            run(member(freePort(), peer, certificate), orders -> orders.askStop(NanoClock.now()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

@@ -178,7 +178,7 @@ public final class Replica implements ClusterListener {
         return state;
     }
 
-    /** Says something to all nodes: of kind {@link ControlRecord#VOID}, {@link ControlRecord#HEALTH}, {@link ControlRecord#DRAIN}. */
+    /** Says something to all nodes: of kind {@link ControlRecord#VOID}. */
     public void say(int kind, int scope, long subject, long value, long nowNanos, long wallMillis) {
         store.at(nowNanos, wallMillis);
         store.say(kind, scope, subject, value);

@@ -233,6 +233,12 @@ final class InstalledLibrariesIT {
                 }
             }
             Files.writeString(file, plain);
+            if (version.startsWith("3.")) {
+                try (ChildProcess app = boot.start("dependencyManagement")) {
+                    assertThat(app.awaitLine(line -> line.contains("MillraceException:")))
+                            .contains("jackson-annotations 2.19");
+                }
+            }
             try (ChildProcess app = boot.start("opentelemetry.version")) {
                 app.awaitCount("Started Gateway", 1);
                 Files.writeString(file, traced);
@@ -243,8 +249,8 @@ final class InstalledLibrariesIT {
             try (ChildProcess app = boot.start()) {
                 app.awaitCount("Started Gateway", 1);
                 assertThat(app.awaitLine(line -> line.contains("tested with other versions")))
-                        .contains("jackson-core 2.", "micrometer-core", "caffeine")
-                        .doesNotContain("Netty", "OpenTelemetry");
+                        .contains("micrometer-core", "caffeine")
+                        .doesNotContain("Netty", "OpenTelemetry", "jackson");
                 Files.writeString(file, traced);
                 assertThat(curl(admin, "/reload --json {}")).contains("\"ok\"");
                 assertThat(curl(port, "/")).isEqualTo("hello");

@@ -28,11 +28,11 @@ record SpringBootProject(PrivateRepository repository, Path directory, String bo
             </project>
             """;
 
-    /** Builds and starts it, without these properties of the manual. */
+    /** Builds and starts it, without these elements of the manual. */
     ChildProcess start(String... omitted) throws IOException, InterruptedException {
         String properties = CodeBlocks.containing(PAGE, "xml", "<properties>");
-        for (String property : omitted) {
-            properties = properties.replaceFirst("<" + property + ">.*", "");
+        for (String element : omitted) {
+            properties = properties.replaceFirst("(?s)<" + element + ">.*</" + element + ">", "");
         }
         Files.writeString(
                 directory.resolve("pom.xml"), POM.formatted(bootVersion, properties, CodeBlocks.first(PAGE, "xml")));

@@ -191,8 +191,9 @@ final class SystemdUpgradeIT {
                 .isEmpty();
     }
 
+    /** As apt does it. The first run leaves Millrace's trigger pending while Java awaits that of the certificates. */
     private String update(String name) throws Exception {
-        return machine.run("dpkg --install \"/srv/$1.deb\"", name);
+        return machine.run("dpkg --install \"/srv/$1.deb\"; dpkg --configure --pending", name);
     }
 
     private String upgrade() throws Exception {

@@ -44,7 +44,8 @@ final class TarballIT {
                 .through("unshare", "--mount", "sh", "-ec", "mount --bind -o ro \"$0\" \"$0\"; exec \"$@\"")
                 .through(directory.toString())
                 .through("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
-                .through("env", "-i", "--chdir=/", "PATH=/usr/bin:/bin", "NOTIFY_SOCKET=" + notifySocket);
+                .through("env", "-i", "--chdir=/", "PATH=/usr/bin:/bin", "NOTIFY_SOCKET=" + notifySocket)
+                .through("env", "JAVA_HOME=" + System.getProperty("java.home"));
         int port = FreePorts.next();
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("hello"));
                 NotifySocket readiness = new NotifySocket(notifySocket)) {
