@@ -11,11 +11,9 @@ rounds=${1:-10}
 cores=${2:-}
 rate=2000
 home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
-
-java=java
-for folder in /usr/lib/jvm/*; do
-  [[ ! -x $folder/bin/javac ]] || java=$folder/bin/java
-done
+# shellcheck source=bench/jvm.sh
+source "$home/bench/jvm.sh"
+choose_java
 [[ -f $home/bench/target/classes/io/millrace/bench/start/StartBench.class ]] ||
   mvn -q -f "$home/pom.xml" -pl bench -am -DskipTests compile
 MILLRACE_ARCHIVE=${MILLRACE_ARCHIVE:-now} "$home/bin/millrace" version
