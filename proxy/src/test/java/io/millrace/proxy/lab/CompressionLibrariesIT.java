@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class CompressionLibrariesIT {
     private static final Path LAUNCHER = Path.of("..", "bin", "millrace").toAbsolutePath();
-    private static final String MOUNT = "mount -t tmpfs -o noexec none \"$XDG_CACHE_HOME\" && exec \"$@\"";
+    private static final String MOUNT = "mount -t tmpfs -o noexec none \"$XDG_CACHE_HOME\" && ";
+    private static final String HIDE_LIBDEFLATE = "mount --bind /dev/null /usr/lib/*/libdeflate.so.0 && ";
     private static final String TEXT =
             IntStream.range(0, 100_000).mapToObj(Integer::toString).collect(Collectors.joining(" "));
 
@@ -40,7 +41,7 @@ class CompressionLibrariesIT {
 
     @Test
     void loadsThemFromTheInstallationOnceTheyAreConfigured() throws Exception {
-        try (ChildProcess millrace = start("", "off")) {
+        try (ChildProcess millrace = start(MOUNT, "", "off")) {
             assertThat(encodingFor("gzip, br, zstd")).isEmpty();
             assertThat(maps(millrace)).doesNotContain("libzstd-jni", "libbrotli.so", "libdeflate");
 
@@ -57,7 +58,8 @@ class CompressionLibrariesIT {
 
     @Test
     void fallsBackToGzipAndLogsEachLibraryOnce() throws Exception {
-        try (ChildProcess millrace = start("-Djava.library.path=" + directory, "{ encodings: zstd }")) {
+        try (ChildProcess millrace =
+                start(MOUNT + HIDE_LIBDEFLATE, "-Djava.library.path=" + directory, "{ encodings: zstd }")) {
             assertThat(encodingFor("gzip, br, zstd")).isEqualTo("gzip");
 
             reload(millrace, "on");
@@ -106,7 +108,7 @@ class CompressionLibrariesIT {
         millrace.awaitCount("configuration reloaded", 1);
     }
 
-    private ChildProcess start(String jvmOptions, String compression) throws IOException {
+    private ChildProcess start(String mounts, String jvmOptions, String compression) throws IOException {
         port = FreePorts.next();
         Files.writeString(Files.createDirectory(directory.resolve("site")).resolve("text.txt"), TEXT);
         Files.writeString(directory.resolve("site/short.txt"), TEXT.substring(0, 30_000));
@@ -121,7 +123,16 @@ class CompressionLibrariesIT {
                 temp.toString());
         String file = configure(compression).toString();
         ChildProcess millrace = new ChildProcess(
-                environment, "unshare", "-rm", "sh", "-c", MOUNT, "sh", LAUNCHER.toString(), "run", file);
+                environment,
+                "unshare",
+                "-rm",
+                "sh",
+                "-c",
+                mounts + "exec \"$@\"",
+                "sh",
+                LAUNCHER.toString(),
+                "run",
+                file);
         millrace.awaitLine(line -> line.contains("listener tls"));
         return millrace;
     }

@@ -16,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +43,7 @@ final class WorldReplayIT {
     private static final int SPARE_WORKERS = 100;
 
     @Test
-    @Timeout(300)
+    @Timeout(600) // The search for the worlds takes about as long as their replay.
     void realNodesServeTheShareThatTheSimulationPredicts() throws Exception {
         Map<Long, World> worlds = new LinkedHashMap<>();
         for (Fault fault : Fault.values()) {
@@ -85,17 +84,21 @@ final class WorldReplayIT {
     private static LongStream first(int count, Predicate<World> wanted) {
         return LongStream.iterate(Long.getLong("millrace.test.seed", 1), seed -> seed + 1)
                 .filter(seed -> wanted.and(WorldReplayIT::isSmall).test(new World(seed)))
-                .filter(seed -> {
-                    DoubleSummaryStatistics simulated = simulations(seed);
-                    return simulated.getMax() - simulated.getMin() <= MAX_SPREAD;
-                })
+                .filter(seed -> simulations(seed).getCount() == SIMULATIONS)
                 .limit(count);
     }
 
+    /** Ends before the first run that is too far from another one. */
     private static DoubleSummaryStatistics simulations(long seed) {
-        return IntStream.range(0, SIMULATIONS)
-                .mapToDouble(run -> simulate(seed, OVERLOAD, run))
-                .summaryStatistics();
+        DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
+        for (int run = 0; run < SIMULATIONS; run++) {
+            double share = simulate(seed, OVERLOAD, run);
+            if (Math.max(share, shares.getMax()) - Math.min(share, shares.getMin()) > MAX_SPREAD) {
+                break;
+            }
+            shares.accept(share);
+        }
+        return shares;
     }
 
     /** Counts the arrivals without a node, so that no decision affects the choice of worlds. */

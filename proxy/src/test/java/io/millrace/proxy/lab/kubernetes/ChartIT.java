@@ -198,7 +198,7 @@ class ChartIT {
 
     private static void replaceEmptyWithNull(JsonNode values) {
         for (Map.Entry<String, JsonNode> entry : values.properties()) {
-            if (entry.getValue().isEmpty() && entry.getValue().asString().isEmpty()) {
+            if (entry.getValue().isEmpty() && entry.getValue().asString("").isEmpty()) {
                 entry.setValue(NullNode.instance);
             }
             replaceEmptyWithNull(entry.getValue());
