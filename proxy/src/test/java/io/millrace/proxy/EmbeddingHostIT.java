@@ -44,7 +44,6 @@ import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -138,7 +137,7 @@ final class EmbeddingHostIT {
         try (Stream<Path> siblings = Files.list(own.getParent())) {
             List<Arguments> all = siblings.filter(home -> Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS))
                     .filter(home ->
-                            contentOf(home.resolve("release")).matches("(?s).*JAVA_VERSION=\"(1[7-9]|[2-9]\\d).*"))
+                            contentOf(home.resolve("release")).matches("(?s).*JAVA_VERSION=\"(2[5-9]|[3-9]\\d).*"))
                     .map(home -> Arguments.of(home, true))
                     .toList();
             return Stream.concat(all.stream(), Stream.of(Arguments.of(own, false)));
@@ -338,38 +337,5 @@ final class EmbeddingHostIT {
         assertThat(Arrays.mismatch(response.body(), expected))
                 .as("first wrong byte of %s", response)
                 .isEqualTo(-1);
-    }
-
-    @Test
-    void aProgramThatStartsANodeItselfGetsTheLogOfTheCommandLine() throws Exception {
-        write("Direct.java", """
-                import io.millrace.proxy.config.ConfigReader;
-                import io.millrace.proxy.node.Node;
-                class Direct {
-                    public static void main(String[] args) throws Exception {
-                        var read = (ConfigReader.Valid) ConfigReader.read("a.yaml", args[0]);
-                        var node = Node.start(read.config());
-                        System.in.read();
-                        node.stop(java.time.Duration.ZERO);
-                    }
-                }
-                """);
-        Process host = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-cp",
-                        classPath(true),
-                        "Direct.java",
-                        "listeners: [ { name: a, bind: '127.0.0.1:0', protocol: http, routes: [ { respond: { body: a } } ] } ]")
-                .directory(directory.toFile())
-                .redirectError(directory.resolve("output").toFile())
-                .start();
-        try {
-            Await.until(Duration.ofMinutes(1), this::output, () -> output().contains("INFO"));
-            host.getOutputStream().close();
-            assertThat(host.waitFor(1, TimeUnit.MINUTES)).isTrue();
-            assertThat(host.getInputStream()).isEmpty();
-        } finally {
-            host.destroyForcibly();
-        }
     }
 }

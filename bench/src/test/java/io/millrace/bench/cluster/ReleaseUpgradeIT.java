@@ -166,13 +166,17 @@ final class ReleaseUpgradeIT {
         Process old = start(EarlierRelease.latest(), CONFIGURATION);
         Path home17 = Path.of(java17).getParent().getParent();
 
-        // The first has no Java 25 at all. The second has one, but the node's own variable still names Java 17.
-        for (String javaHome : List.of(home17.toString(), System.getProperty("java.home"))) {
-            java = Map.of("JAVA_HOME", javaHome);
-            UpgradeResult refusal = underTraffic(() -> upgrade(ProgramLab.HOME));
-            assertThat(refusal.exitCode()).as(refusal.output()).isEqualTo(1);
-            assertThat(refusal.output()).contains("is Java 17", "needs Java 25");
-        }
+        java = Map.of("JAVA_HOME", home17.toString());
+        UpgradeResult withoutJava25 = underTraffic(() -> upgrade(ProgramLab.HOME));
+        assertThat(withoutJava25.exitCode()).isEqualTo(1);
+        assertThat(withoutJava25.output()).contains("is Java 17", "needs Java 25");
+
+        // The command has Java 25 now, but the node's own variable still names Java 17.
+        java = Map.of("JAVA_HOME", System.getProperty("java.home"));
+        UpgradeResult overruled = underTraffic(() -> upgrade(ProgramLab.HOME));
+        assertThat(overruled.exitCode()).isEqualTo(1);
+        assertThat(overruled.output()).contains("nothing has changed", "the node's log");
+        assertThat(log()).contains("from MILLRACE_JAVA, is Java 17");
 
         java = Map.of("MILLRACE_JAVA", System.getProperty("java.home"));
         assertUpgradeKeepsClientsAndState(old);
