@@ -45,7 +45,8 @@
         <compilerarg file="${lint.output}/@{sources}-findings.txt"/>
         <compilerarg value="-processorpath"/>
         <compilerarg pathref="maven.plugin.classpath"/>
-        <compilerarg value="-Xplugin:ErrorProne -Xep:NullAway:@{nullaway} -XepOpt:NullAway:OnlyNullMarked=true"/>
+        <!-- The three that are off only ask for another syntax. -->
+        <compilerarg value="-Xplugin:ErrorProne -Xep:UnnamedVariable:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:NullAway:@{nullaway} -XepOpt:NullAway:OnlyNullMarked=true"/>
       </javac>
       <!-- In the failure message, so that a quiet build shows the findings too. -->
       <loadfile property="lint.@{sources}.findings" srcfile="${lint.output}/@{sources}-findings.txt" quiet="true"/>

@@ -6,6 +6,7 @@
 choose_java() {
   java=${MILLRACE_JAVA:-java}
   [[ ! -d $java ]] || java=$java/bin/java
+  # shellcheck disable=SC2034 # The callers use it.
   jvm_options=(
     -Dio.netty.leakDetection.level=disabled
     --add-opens java.base/java.nio=ALL-UNNAMED

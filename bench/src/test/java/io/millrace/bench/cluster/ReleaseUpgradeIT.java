@@ -45,7 +45,6 @@ import tools.jackson.databind.ObjectMapper;
 final class ReleaseUpgradeIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String HOST = "127.0.0.1";
-    private static final String ALICE = "Authorization: Bearer alice";
     private static final Pattern CLOSE = Pattern.compile("(?i)connection: close");
     private static final Pattern CONTENT_LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 

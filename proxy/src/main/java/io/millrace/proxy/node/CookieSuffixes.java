@@ -128,7 +128,7 @@ final class CookieSuffixes {
         routes.forEach(pools::addAll);
         Set<Sticky> sharing = sharingValues(pools);
         pools.removeAll(sharing.isEmpty() ? firstSeparateSplit(routes) : sharing);
-        return pools;
+        return Set.copyOf(pools);
     }
 
     private static Set<String> owners(Collection<Sticky> pools) {

@@ -34,7 +34,7 @@ class LostAddressIT {
     private static final String GUARDED = "respond: { status: 403 }";
     private static final String OPEN = "respond: { status: 200 }";
 
-    private enum Change {
+    enum Change {
         MOVED,
         GIVEN_TO_ANOTHER_LISTENER,
         REMOVED_AND_ADDED_ELSEWHERE

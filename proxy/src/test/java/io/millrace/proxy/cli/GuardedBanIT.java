@@ -34,7 +34,7 @@ class GuardedBanIT {
     private static final String NOBODY = "192.0.2.1";
     private static final String GUARDED = "reload --guard 2s";
 
-    private enum Place {
+    enum Place {
         HTTP("protocol: http, pool: app, access: { deny: %s }"),
         TCP("protocol: tcp, pool: app, access: { deny: %s }"),
         UDP("protocol: udp, pool: datagrams, access: { deny: %s }"),

@@ -84,7 +84,7 @@ final class TicketSharingIT {
     private String sessionAt(Node node) throws Exception {
         InetSocketAddress address = node.addresses("web").get(0);
         Socket plain = new Socket(address.getAddress(), address.getPort()) {
-            /** The JDK keeps its sessions by port, and all nodes must look like one server. */
+            /* The JDK keeps its sessions by port, and all nodes must look like one server. */
             @Override
             public int getPort() {
                 return 443;

@@ -32,7 +32,8 @@ final class SeedDiscovery extends TCPPING {
 
     /** Searches at this interval until the channel closes. */
     void searchEvery(long intervalMillis) {
-        timer.scheduleWithFixedDelay(this::search, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS, false);
+        var _ = timer.scheduleWithFixedDelay(
+                this::search, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS, false);
     }
 
     /** Sending only queues. */

@@ -70,7 +70,7 @@ final class SampleTraffic implements AutoCloseable {
             http3 = clients;
             all.add(new Episode("HTTP/3", config, node -> clients.connect(node, requests)));
         }
-        return all;
+        return List.copyOf(all);
     }
 
     /** Sends about {@code requests} requests, and returns the share that was served. */

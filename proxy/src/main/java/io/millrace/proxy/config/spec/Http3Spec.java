@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 /** The {@code http3} key of a listener, and the settings that cannot apply to QUIC. */
 @NullMarked
 final class Http3Spec {
-    private enum Enabled {
+    enum Enabled {
         ON,
         OFF
     }

@@ -69,7 +69,7 @@ final class WildcardPaths {
             }
             resolved.add(match.withPaths(List.copyOf(paths)));
         }
-        return resolved;
+        return List.copyOf(resolved);
     }
 
     private static List<List<Object>> identities(MatchConfig match) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * @param tail the length of the common end
  */
 @NullMarked
+@SuppressWarnings("ReferenceEquality") // Unchanged elements are the same objects.
 public record ListChange<T>(List<T> before, List<T> after, int head, int tail) {
 
     public static <T> ListChange<T> of(List<T> before, List<T> after) {

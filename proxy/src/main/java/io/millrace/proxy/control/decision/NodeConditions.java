@@ -16,7 +16,6 @@ public final class NodeConditions {
 
     private static final ReportTopic TOPIC = new ReportTopic(3);
 
-    private final Decisions decisions;
     private final NodeReports reports;
     private final PeerPresence presence;
     private final AtomicBoolean queued = new AtomicBoolean();
@@ -26,7 +25,6 @@ public final class NodeConditions {
     private volatile SortedMap<String, NodeCondition> current = new TreeMap<>();
 
     public NodeConditions(Decisions decisions) {
-        this.decisions = decisions;
         this.reports = decisions.shared().reports();
         this.presence = new PeerPresence(decisions);
         decisions.onReports(TOPIC, () -> decisions.executeOnce(queued, this::read));

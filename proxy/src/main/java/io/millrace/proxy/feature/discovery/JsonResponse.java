@@ -113,7 +113,9 @@ final class JsonResponse implements AutoCloseable {
 
     /** A failure of the connection keeps its type, which tells a timeout from a reset. */
     private static IOException failure(JacksonException thrown) {
-        return thrown instanceof JacksonIOException connection ? connection.getCause() : malformed();
+        return thrown instanceof JacksonIOException connection && connection.getCause() != null
+                ? connection.getCause()
+                : malformed();
     }
 
     private static IOException malformed() {

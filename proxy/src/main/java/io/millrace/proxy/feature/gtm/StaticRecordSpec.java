@@ -83,7 +83,7 @@ final class StaticRecordSpec {
                 problems.accept(value.spot(), refused.message(value.value()));
             }
         }
-        return records;
+        return List.copyOf(records);
     }
 
     private static String owner(String text, String domain) throws Refused {

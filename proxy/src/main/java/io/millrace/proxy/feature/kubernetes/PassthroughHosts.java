@@ -78,7 +78,7 @@ final class PassthroughHosts {
                         : report.withWarnings(decide(report, listener, byHost, added)));
             }
         }
-        return added;
+        return List.copyOf(added);
     }
 
     private List<String> decide(

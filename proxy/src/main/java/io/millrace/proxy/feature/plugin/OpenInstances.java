@@ -68,11 +68,11 @@ final class OpenInstances {
     /** Interrupts a call that hangs, or each reload would cost the plug-in a thread. */
     private static void close(Collection<PluginInstance> instances, boolean force) {
         long endNanos = NanoClock.now() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS);
-        Map<Future<?>, PluginInstance> closing = new LinkedHashMap<>();
+        Map<PluginInstance, Future<?>> closing = new LinkedHashMap<>();
         for (PluginInstance instance : instances) {
-            Optional.ofNullable(instance.tryClose(force)).ifPresent(call -> closing.put(call, instance));
+            Optional.ofNullable(instance.tryClose(force)).ifPresent(call -> closing.put(instance, call));
         }
-        closing.forEach((call, instance) -> {
+        closing.forEach((instance, call) -> {
             try {
                 call.get(endNanos - NanoClock.now(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {

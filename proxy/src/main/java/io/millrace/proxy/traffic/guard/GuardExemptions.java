@@ -34,7 +34,7 @@ final class GuardExemptions {
         // A route that only refuses does not show what it protects, so any backend or directory counts.
         boolean onlyRefuses = guarded.action().protects();
         if (forInsiders || taker.action().sources().isEmpty() || !(onlyRefuses || shareBackends(taker, guarded))) {
-            return Map.of();
+            return new HashMap<>();
         }
         Map<PolicyKey<?, ?>, PolicyConfig> guards =
                 new HashMap<>(guarded.policies().byType());
@@ -61,7 +61,7 @@ final class GuardExemptions {
     static Map<PolicyKey<?, ?>, PolicyConfig> inOtherSpelling(
             RouteConfig taker, RouteConfig guarded, Policies listener) {
         if (taker.action().sources().isEmpty()) {
-            return Map.of();
+            return new HashMap<>();
         }
         Map<PolicyKey<?, ?>, PolicyConfig> guards =
                 new HashMap<>(guarded.policies().inheritedFrom(listener));

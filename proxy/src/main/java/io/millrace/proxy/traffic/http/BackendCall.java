@@ -368,6 +368,7 @@ public final class BackendCall {
      *
      * @param tunnel that the exchange has become; null for none
      */
+    @SuppressWarnings("ReferenceEquality")
     public void disconnectFrom(Predicate<Endpoint> down, @Nullable Relay tunnel) {
         UpstreamStream current = upstream;
         if (state == State.SEARCHING) {

@@ -136,6 +136,7 @@ final class RequestBuffer implements Spool.Listener {
     }
 
     /** Any write may end the attempt. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean sendsTo(UpstreamStream upstream) {
         return !closed && !sent && call.upstreamOrNull() == upstream;
     }

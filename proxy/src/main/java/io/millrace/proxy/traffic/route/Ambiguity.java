@@ -281,6 +281,7 @@ final class Ambiguity<T> {
     }
 
     /** Adds the guards that cover the reading which the request looks at, and which {@code other} matches. */
+    @SuppressWarnings("ReferenceEquality")
     private void addClaims(
             HostRoutes<T> routes,
             RouteRequest request,

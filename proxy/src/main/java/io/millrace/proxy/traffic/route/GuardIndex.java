@@ -25,6 +25,7 @@ final class GuardIndex<T> {
     }
 
     /** Null if there are no such routes. */
+    @SuppressWarnings("ReferenceEquality")
     static <T> @Nullable GuardIndex<T> of(List<Route<T>> routes, RouteRules rules) {
         Map<String, List<Route<T>>> byStem = null;
         for (Route<T> route : routes) {

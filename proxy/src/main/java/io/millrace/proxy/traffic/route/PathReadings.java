@@ -81,7 +81,7 @@ final class PathReadings {
                 readings.add(reading.substring(0, reading.length() - 1));
             }
         }
-        return readings;
+        return List.copyOf(readings);
     }
 
     static String decodeUnreserved(String path) {

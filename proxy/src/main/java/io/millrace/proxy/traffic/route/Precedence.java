@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The order in which a {@link RouteTable} tries two routes that match the same request. */
 @NullMarked
+@SuppressWarnings("ReferenceEquality") // A scope is an identity.
 final class Precedence {
 
     /** Lower comes first. Routes that are equal here are in one group, which keeps their order. */

@@ -83,7 +83,7 @@ class AlertmanagerIT {
                                 + alert.at("/labels/subject").asString())
                         .strip());
             }
-            return alerts;
+            return Set.copyOf(alerts);
         } catch (IOException notYetListening) {
             return Set.of(notYetListening.toString());
         }

@@ -69,8 +69,10 @@ class BandwidthRateIT {
             socket.setSendBufferSize(buffer.length);
             socket.setSoTimeout(0);
             OutputStream out = socket.getOutputStream();
-            while (sends) {
-                out.write(buffer);
+            if (sends) {
+                while (true) {
+                    out.write(buffer);
+                }
             }
             InputStream in = socket.getInputStream();
             for (int bytes = in.read(buffer); bytes >= 0; bytes = in.read(buffer)) {

@@ -88,6 +88,6 @@ class AppendedHeadersTest {
                     head.kind(i),
                     head.dropped(i)));
         }
-        return facts;
+        return List.copyOf(facts);
     }
 }

@@ -72,7 +72,7 @@ class HpackPropertyTest {
             fromNetty.clear();
             try {
                 netty.decodeHeaders(1, Unpooled.wrappedBuffer(block));
-                return fromNetty;
+                return List.copyOf(fromNetty);
             } catch (Http2Exception e) {
                 return REJECTED;
             }
@@ -91,7 +91,7 @@ class HpackPropertyTest {
                             .isEqualTo(fresh.bytes());
                     fields.add(text(line));
                 });
-                return fields;
+                return List.copyOf(fields);
             } catch (Http2Error e) {
                 assertThat(e.code()).isEqualTo(ErrorCode.COMPRESSION_ERROR);
                 return REJECTED;

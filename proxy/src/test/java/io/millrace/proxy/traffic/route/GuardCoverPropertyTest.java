@@ -78,14 +78,14 @@ final class GuardCoverPropertyTest {
     }
 
     private static final Comparator<Rule> SPECIFIC = Comparator.<Rule, Boolean>comparing(rule -> rule.host.isEmpty())
-            .thenComparing(rule -> -rule.path.weight)
+            .thenComparingInt(rule -> -rule.path.weight)
             .thenComparing(rule -> rule.path.weight != REGEX && rule.method.isEmpty() && !rule.path.equals(WILDCARD))
-            .thenComparing(Rule::index);
+            .thenComparingInt(Rule::index);
 
     private static String expected(List<Rule> rules, boolean fileOrder, Sent sent) {
         List<Rule> tried = rules.stream()
                 .filter(rule -> rule.accepts(sent))
-                .sorted(fileOrder ? Comparator.comparing(Rule::index) : SPECIFIC)
+                .sorted(fileOrder ? Comparator.comparingInt(Rule::index) : SPECIFIC)
                 .toList();
         List<Rule> matching =
                 tried.stream().filter(rule -> rule.path.has(sent.path)).toList();

@@ -107,6 +107,7 @@ record Counters(long nanos, Map<String, OfPool> pools, Map<String, Long> dnsAnsw
             }
         }
 
+        @SuppressWarnings("ReferenceEquality")
         boolean isCurrent(Pool now) {
             boolean same = pool.equals(now)
                     && routing == now.routing()

@@ -101,7 +101,7 @@ final class FileTypes {
                 || flow.files.get(0).extendsNames()
                 || location == flow.server.scope()
                 || location.own("default_type").isEmpty()) {
-            return Map.of(flow, "");
+            return new LinkedHashMap<>(Map.of(flow, ""));
         }
         // A location's own default type is meant for files without an extension.
         FileAttempt attempt = flow.files.get(0);

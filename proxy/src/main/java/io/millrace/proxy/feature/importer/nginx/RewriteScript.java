@@ -125,7 +125,7 @@ final class RewriteScript {
         List<RequestFlow> flows = new ArrayList<>(run(split.yes(), condition));
         flows.addAll(split.no());
         flows.addAll(split.unknown());
-        return flows;
+        return List.copyOf(flows);
     }
 
     private static boolean isOptimization(Directive directive) {
@@ -212,7 +212,7 @@ final class RewriteScript {
                         .add(target.flow());
             }
         }
-        return flows;
+        return List.copyOf(flows);
     }
 
     private void refuse(RequestFlow flow, Directive statement, String whatToDo) {

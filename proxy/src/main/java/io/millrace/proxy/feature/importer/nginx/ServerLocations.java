@@ -245,14 +245,14 @@ final class ServerLocations {
         String rest = lookahead.rest();
         List<Choice> forms = new ArrayList<>(form(location, lookahead.wanted(), lookahead.unwanted()));
         if (before.startsWith("^") || forms.isEmpty()) {
-            return forms;
+            return List.copyOf(forms);
         }
         if (before.isEmpty() || !rest.matches("(?:\\.[*+]\\$?)?")) {
             return List.of();
         }
         out.differs(location.block(), "also takes a path in which the excepted text occurs twice");
         forms.addAll(form(location, before + "(?s:.*)" + before, null));
-        return forms;
+        return List.copyOf(forms);
     }
 
     private static List<Choice> form(NginxScope location, String must, @Nullable String mustNot) {

@@ -148,6 +148,6 @@ final class VariableTables {
         List<Valued> values = new ArrayList<>();
         AddressRules.split(
                 flow, entries, otherwise, (each, value) -> values.add(new Valued(each, NginxText.of(value))));
-        return values;
+        return List.copyOf(values);
     }
 }

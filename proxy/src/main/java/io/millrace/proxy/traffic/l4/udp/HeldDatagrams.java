@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@link FirstCheckWait} lasts.
  */
 @NullMarked
+@SuppressWarnings("ReferenceEquality") // Ports and routings are identities.
 final class HeldDatagrams {
 
     private static final int MAX_DATAGRAMS = 1024;

@@ -152,7 +152,7 @@ final class GuardedFilesPropertyIT {
                 }
             }
         }
-        return leaks;
+        return List.copyOf(leaks);
     }
 
     /** The response does not show whether a suffix has led to such a file, so the rules for pages apply. */

@@ -39,7 +39,7 @@ final class LargeFilesIT {
 
     private static final int MIB = 1 << 20;
 
-    private enum Change {
+    enum Change {
         TRUNCATED,
         OVERWRITTEN,
         OVERWRITTEN_AND_DELETED,
