@@ -403,14 +403,13 @@
         <version>${antrun-plugin.version}</version>
         <executions>
           <execution>
-            <!-- Sets millrace.commit for version.properties, unless the command line does. -->
+            <!-- Writes the commit into version.properties. -Dmillrace.commit names another. -->
             <id>commit</id>
-            <phase>generate-resources</phase>
+            <phase>process-resources</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
-              <exportAntProperties>true</exportAntProperties>
               <target>
                 <!-- Git must not search upwards: unpacked sources may lie inside another repository. -->
                 <!-- Through a shell, because Ant logs an error if the program is missing or fails. -->
@@ -420,6 +419,8 @@
                   <arg value="git --git-dir=.git describe --always --dirty --abbrev=8 '--exclude=*' || echo unknown"/>
                 </exec>
                 <property name="millrace.commit" value="unknown"/>
+                <replaceregexp file="${project.build.outputDirectory}/io/millrace/proxy/node/version.properties"
+                               match="commit=.*" replace="commit=${millrace.commit}"/>
               </target>
             </configuration>
           </execution>
