@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Training {
 
-    private static final int EXCHANGES = 24_000;
+    private static final int EXCHANGES = 60_000;
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(6);
 
     /** With the port of the listener left open. */

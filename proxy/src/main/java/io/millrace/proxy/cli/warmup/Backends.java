@@ -44,15 +44,7 @@ final class Backends implements AutoCloseable {
             """;
 
     private final List<ByteBuffer> usual = List.of(response("200 OK", CACHEABLE, 2100), response("200 OK", "", 60));
-    private final List<ByteBuffer> occasional = List.of(
-            response("200 OK", "Set-Cookie: session=1; Path=/\r\nCache-Control: no-store\r\nX-Sample: 1\r\n", 9000),
-            response("200 OK", CACHEABLE, 70_000),
-            response("200 OK", "Connection: close\r\n", 500),
-            response("302 Found", "Location: /\r\n", 0),
-            response("404 Not Found", "", 150),
-            bytes("HTTP/1.1 304 Not Modified" + HEADERS + "\r\n"),
-            bytes("HTTP/1.1 200 OK" + HEADERS + "Content-Type: text/html\r\nTransfer-Encoding: chunked\r\n\r\n"
-                    + ("3e8\r\n" + "text ".repeat(200) + "\r\n").repeat(3) + "0\r\n\r\n"));
+    private final List<ByteBuffer> occasional;
 
     private final Selector selector = Selector.open();
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-warm-up-backends");
@@ -67,7 +59,18 @@ final class Backends implements AutoCloseable {
     private volatile boolean primaryUp = true;
     private volatile boolean closed;
 
-    Backends() throws IOException {}
+    /** @param largestBody 64 KiB or more makes a TCP listener prepare {@code splice}, which would slow a start */
+    Backends(int largestBody) throws IOException {
+        occasional = List.of(
+                response("200 OK", "Set-Cookie: session=1; Path=/\r\nCache-Control: no-store\r\nX-Sample: 1\r\n", 9000),
+                response("200 OK", CACHEABLE, largestBody),
+                response("200 OK", "Connection: close\r\n", 500),
+                response("302 Found", "Location: /\r\n", 0),
+                response("404 Not Found", "", 150),
+                bytes("HTTP/1.1 304 Not Modified" + HEADERS + "\r\n"),
+                bytes("HTTP/1.1 200 OK" + HEADERS + "Content-Type: text/html\r\nTransfer-Encoding: chunked\r\n\r\n"
+                        + ("3e8\r\n" + "text ".repeat(200) + "\r\n").repeat(3) + "0\r\n\r\n"));
+    }
 
     void start() throws IOException {
         for (int i = 0; i < 4; i++) {

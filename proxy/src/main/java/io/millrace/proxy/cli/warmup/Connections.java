@@ -53,7 +53,8 @@ final class Connections implements AutoCloseable {
     }
 
     Connection open(InetSocketAddress node, Shape.Listener listener, String alpn) throws IOException {
-        Connection connection = new Connection(listener.protocol().tellsServerName() ? tls(alpn, node) : null);
+        Connection connection =
+                new Connection(listener.protocol().tellsServerName() ? new Tls().codec(alpn, node) : null);
         try {
             connection.connect(node, listener.proxyProtocol());
             return connection;
@@ -63,32 +64,35 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    private TlsCodec tls(String alpn, InetSocketAddress node) throws SSLException {
-        String version = random.nextInt(4) == 0 ? "TLSv1.2" : "TLSv1.3";
-        boolean offered = alpn.equals("h2") || random.nextBoolean();
-        String kind = version + (offered ? alpn : "");
-        SslContext context = contexts.get(kind);
-        if (context == null) {
-            SelfSigned own = Objects.requireNonNull(identity);
-            context = SslContextBuilder.forClient()
-                    .sslProvider(Provider.choose().netty())
-                    .protocols(version)
-                    .keyManager(own.key(), own.certificate())
-                    .trustManager(InsecureTrustManagerFactory.INSTANCE)
-                    .endpointIdentificationAlgorithm(null)
-                    .applicationProtocolConfig(
-                            offered
-                                    ? new ApplicationProtocolConfig(
-                                            ApplicationProtocolConfig.Protocol.ALPN,
-                                            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                                            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                                            alpn)
-                                    : null)
-                    .sessionCacheSize(4)
-                    .build();
-            contexts.put(kind, context);
+    /** A class of its own, so that a start without TLS does not load the TLS classes. */
+    private final class Tls {
+        TlsCodec codec(String alpn, InetSocketAddress node) throws SSLException {
+            String version = random.nextInt(4) == 0 ? "TLSv1.2" : "TLSv1.3";
+            boolean offered = alpn.equals("h2") || random.nextBoolean();
+            String kind = version + (offered ? alpn : "");
+            SslContext context = contexts.get(kind);
+            if (context == null) {
+                SelfSigned own = Objects.requireNonNull(identity);
+                context = SslContextBuilder.forClient()
+                        .sslProvider(Provider.choose().netty())
+                        .protocols(version)
+                        .keyManager(own.key(), own.certificate())
+                        .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                        .endpointIdentificationAlgorithm(null)
+                        .applicationProtocolConfig(
+                                offered
+                                        ? new ApplicationProtocolConfig(
+                                                ApplicationProtocolConfig.Protocol.ALPN,
+                                                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                                                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                                                alpn)
+                                        : null)
+                        .sessionCacheSize(4)
+                        .build();
+                contexts.put(kind, context);
+            }
+            return new TlsCodec(context.newEngine(PooledByteBufAllocator.DEFAULT, Request.HOST, node.getPort()));
         }
-        return new TlsCodec(context.newEngine(PooledByteBufAllocator.DEFAULT, Request.HOST, node.getPort()));
     }
 
     final class Connection {
@@ -172,7 +176,9 @@ final class Connections implements AutoCloseable {
 
     @Override
     public void close() {
-        contexts.values().forEach(ReferenceCountUtil::release);
+        for (Object context : contexts.values()) { // A lambda would load the TLS classes.
+            ReferenceCountUtil.release(context);
+        }
         List.of(in, out, plain).forEach(ByteBuf::release);
     }
 }

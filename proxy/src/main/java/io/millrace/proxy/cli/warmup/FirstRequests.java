@@ -50,10 +50,10 @@ public record FirstRequests(Transport transport, boolean checks, int maxRequests
      * @param http2Requests sent first; they do not count towards the limits
      */
     public int run(int http2Requests) throws IOException {
-        try (Backends backends = new Backends();
+        try (Backends backends = new Backends(4000);
                 Connections connections = new Connections(null)) {
             backends.start();
-            List<Request> requests = Request.samples(List.of("Bearer sample"));
+            List<Request> requests = Request.samples(List.of("Bearer sample"), 32);
             Shape.Listener plain = Shape.Listener.PLAIN;
             Client.Factory http1 = Http1Client.factory(connections, plain, requests);
             Node node = Node.start(config(backends, http2Requests > 0));

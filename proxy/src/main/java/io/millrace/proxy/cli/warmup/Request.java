@@ -13,7 +13,6 @@ record Request(String method, String authority, String path, Map<String, String>
 
     static final String HOST = "www.sample.invalid";
 
-    private static final int COUNT = 200;
     private static final String CHARACTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
     private static final List<String> BROWSER = List.of(
             "User-Agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0",
@@ -36,10 +35,10 @@ record Request(String method, String authority, String path, Map<String, String>
             "Session: 1");
 
     /** @param authorizations the credentials of each route */
-    static List<Request> samples(List<String> authorizations) {
+    static List<Request> samples(List<String> authorizations, int count) {
         Random random = new Random(1);
         List<Request> all = new ArrayList<>();
-        while (all.size() < COUNT) {
+        while (all.size() < count) {
             int route = random.nextInt(authorizations.size());
             List<String> lines = new ArrayList<>(List.of("Accept: */*"));
             if (random.nextInt(8) > 0) {

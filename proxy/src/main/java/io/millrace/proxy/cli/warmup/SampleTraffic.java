@@ -59,7 +59,7 @@ final class SampleTraffic implements AutoCloseable {
         for (Shape.Route route : listener.routes()) {
             authorizations.add(site.authorization(route));
         }
-        List<Request> requests = Request.samples(authorizations);
+        List<Request> requests = Request.samples(authorizations, 200);
         List<Episode> all = new ArrayList<>();
         all.add(new Episode(name, config, Http1Client.factory(connections, listener, requests)));
         if (listener.http2()) {

@@ -63,7 +63,7 @@ final class WarmUpRun implements SampleTraffic.Pace {
     }
 
     private WarmUpReport runInScope(Shape shape) {
-        try (Backends backends = new Backends();
+        try (Backends backends = new Backends(70_000);
                 SampleConfig site = new SampleConfig(shape, backends);
                 SampleTraffic traffic = new SampleTraffic(backends, site)) {
             backends.start();

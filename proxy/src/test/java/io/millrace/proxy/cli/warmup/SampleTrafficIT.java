@@ -25,7 +25,7 @@ final class SampleTrafficIT implements SampleTraffic.Pace {
         Set<String> protocols = new HashSet<>();
         Path temporary;
 
-        try (Backends backends = new Backends();
+        try (Backends backends = new Backends(70_000);
                 SampleConfig site = new SampleConfig(shape, backends);
                 SampleTraffic traffic = new SampleTraffic(backends, site)) {
             backends.start();

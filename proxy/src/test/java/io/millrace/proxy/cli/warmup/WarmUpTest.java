@@ -68,7 +68,7 @@ final class WarmUpTest {
         String settings = "mirror: { pool: private }, routes: [ { " + action + " } ]";
         Shape shape = Shape.of(Sites.read(directory, Sites.PLAIN.replace("pool: private", settings)));
 
-        try (Backends backends = new Backends();
+        try (Backends backends = new Backends(70_000);
                 SampleConfig site = new SampleConfig(shape, backends)) {
             backends.start();
             assertThat(site.config(shape.listeners().get(0)).listeners()).hasSize(1);
