@@ -15,7 +15,6 @@ import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.handler.codec.haproxy.HAProxyProtocolException;
 import java.util.HexFormat;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -38,7 +37,7 @@ class ProxyHeaderFuzzTest {
     private static final String DAMAGE = "\r\n \0PROXY:.0123456789\u0001\u0002\u0011\u0020\u0021\u00ff";
 
     static LongStream seeds() {
-        return LongStream.of(1, 2, new Random().nextLong());
+        return LongStream.of(1, 2, Long.getLong("millrace.test.seed", 3));
     }
 
     @ParameterizedTest

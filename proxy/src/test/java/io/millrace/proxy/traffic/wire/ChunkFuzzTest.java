@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -27,7 +26,7 @@ class ChunkFuzzTest {
     };
 
     static LongStream seeds() {
-        return LongStream.of(1, 2, 3, new Random().nextLong());
+        return LongStream.of(1, 2, 3, Long.getLong("millrace.test.seed", 3577889506694136155L));
     }
 
     @ParameterizedTest

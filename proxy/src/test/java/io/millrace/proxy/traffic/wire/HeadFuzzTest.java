@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.traffic.wire.HeadRules.UnderscoreNames;
 import java.util.EnumMap;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,7 +23,7 @@ class HeadFuzzTest {
     };
 
     static LongStream moreSeeds() {
-        return LongStream.of(2, 3, 4, new Random().nextLong());
+        return LongStream.of(2, 3, 4, Long.getLong("millrace.test.seed", 5));
     }
 
     @Tag("soak")

@@ -20,6 +20,7 @@ final class PlainChunks extends PlainText {
             "http2-settings",
             "expect",
             "forwarded",
+            "forwarded-for",
             "x-forwarded-for",
             "x-forwarded-proto",
             "x-forwarded-host",

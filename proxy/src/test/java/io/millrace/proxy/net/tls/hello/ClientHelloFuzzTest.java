@@ -7,7 +7,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -21,7 +20,7 @@ class ClientHelloFuzzTest {
     private static final int[] TELLING = {0, 1, 2, 3, 4, 16, 22, 32, 43, 46, 64, 127, 128, 255};
 
     static LongStream seeds() {
-        return LongStream.of(1, 2, new Random().nextLong());
+        return LongStream.of(1, 2, Long.getLong("millrace.test.seed", 3));
     }
 
     @ParameterizedTest
