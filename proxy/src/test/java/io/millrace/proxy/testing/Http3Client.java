@@ -1,5 +1,6 @@
 package io.millrace.proxy.testing;
 
+import io.millrace.proxy.net.loop.QuicTimerLoop;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -8,7 +9,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 import io.netty.channel.socket.nio.NioDatagramChannel;
@@ -34,6 +34,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.X509Bundle;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
@@ -57,7 +58,8 @@ public final class Http3Client implements AutoCloseable {
     /** The stream IDs of the GOAWAY frames that have arrived. */
     public final List<Long> goAways = new CopyOnWriteArrayList<>();
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final EventLoopGroup loop =
+            new QuicTimerLoop(new DefaultThreadFactory("http3-client"), NioIoHandler.newFactory());
     private final CompletableFuture<QuicConnectionCloseEvent> closedByPeer = new CompletableFuture<>();
     private Channel socket;
     private QuicChannel quic;

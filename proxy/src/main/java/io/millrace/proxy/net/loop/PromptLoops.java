@@ -53,11 +53,11 @@ final class PromptLoops implements AutoCloseable {
         ends.forEach(Future::awaitUninterruptibly);
     }
 
-    private static final class PromptLoop extends SingleThreadIoEventLoop {
+    private static final class PromptLoop extends QuicTimerLoop {
         private boolean orderSeen;
 
         PromptLoop(ThreadFactory threads, IoHandlerFactory ioHandlerFactory) {
-            super(null, threads, ioHandlerFactory);
+            super(threads, ioHandlerFactory);
         }
 
         @Override
