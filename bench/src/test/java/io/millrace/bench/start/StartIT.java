@@ -55,6 +55,9 @@ class StartIT {
                 .filteredOn(line -> line.contains("source: file:"))
                 .as("read from jars")
                 .hasSizeLessThan(10);
+        assertThat(loaded)
+                .as("Jackson's data binding, which takes 9 MB")
+                .noneMatch(line -> line.contains(" tools.jackson.databind."));
     }
 
     private Process start(Path classes, String more) throws IOException {

@@ -3,7 +3,6 @@ package io.millrace.proxy.node;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.ReportTopic;
-import io.millrace.proxy.control.store.VersionedJson;
 import io.millrace.sessionsync.shared.NodeReports;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +26,6 @@ final class CookieSecretSharing implements AutoCloseable {
     static final ReportTopic TOPIC = new ReportTopic(13);
 
     private static final Logger LOG = LoggerFactory.getLogger(CookieSecretSharing.class);
-    private static final VersionedJson<SecretRing> FORMAT = new VersionedJson<>(1, SecretRing.class);
 
     /** Peers report within milliseconds, unless they are cut off or overloaded. */
     private static final long WAIT_SECONDS = 2;
@@ -90,7 +88,7 @@ final class CookieSecretSharing implements AutoCloseable {
             reported = reported.merge(read(report.getKey(), report.getValue()));
         }
         boolean outdated = secrets.merge(reported);
-        TOPIC.publish(reports, FORMAT.write(secrets.ring()));
+        TOPIC.publish(reports, secrets.ring().toReport());
         if (complete || !reported.secrets().isEmpty()) {
             peersHeard.countDown();
         }
@@ -98,10 +96,8 @@ final class CookieSecretSharing implements AutoCloseable {
     }
 
     private SecretRing read(String node, ByteBuffer report) {
-        byte[] bytes = new byte[report.remaining()];
-        report.get(bytes);
         try {
-            return FORMAT.read(bytes);
+            return SecretRing.ofReport(report);
         } catch (IOException e) {
             if (!warned) {
                 warned = true;

@@ -15,7 +15,6 @@ import io.millrace.sessionsync.shared.NodeReports;
 import io.netty.pkitesting.CertificateBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -136,13 +135,17 @@ final class CookieSecretSharingIT {
 
         assertThat(keeps(three, sessions)).isTrue();
         assertThat(sessions(three)).isEqualTo(sessions);
-        await("the report of the last node", () -> reportOf("three", two).contains("createdMillis"));
-        assertThat(reportOf("three", two)).containsOnlyOnce("createdMillis");
+        await("the report of the last node", () -> !reportOf("three", two).isEmpty());
+        assertThat(reportOf("three", two)).hasSize(1);
     }
 
-    private static String reportOf(String name, Node at) {
+    private static List<SecretRing.Entry> reportOf(String name, Node at) {
         var report = CookieSecretSharing.TOPIC.current(reports(at)).get(name);
-        return report == null ? "" : StandardCharsets.UTF_8.decode(report).toString();
+        try {
+            return report == null ? List.of() : SecretRing.ofReport(report).secrets();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test

@@ -1,9 +1,14 @@
 package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -50,6 +55,36 @@ final class SecretRingTest {
                 .map(SecretRing.Entry::createdMillis)
                 .startsWith(1L, 10L)
                 .endsWith(99L);
+    }
+
+    @Test
+    void aReportHasItsVersionAndThenEachTimeAndSecret() {
+        assertThat(HexFormat.of().formatHex(ring(258).toReport()))
+                .isEqualTo(
+                        "01" + "0000000000000102" + ring(258).secrets().get(0).secret());
+    }
+
+    @Test
+    void aReportIsReadWholeOrRefused() throws IOException {
+        for (int seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed);
+            SecretRing ring = random.longs(random.nextInt(20))
+                    .mapToObj(SecretRingTest::ring)
+                    .reduce(SecretRing.EMPTY, SecretRing::merge);
+            byte[] report = ring.toReport();
+            assertThat(SecretRing.ofReport(ByteBuffer.wrap(report)))
+                    .as("seed %d", seed)
+                    .isEqualTo(ring);
+
+            byte[] cut = Arrays.copyOf(report, Math.max(0, report.length - random.nextInt(1, 40)));
+            report[0] += (byte) random.nextInt(1, 256);
+            for (byte[] refused : List.of(cut, report)) {
+                assertThatIOException()
+                        .as("seed %d", seed)
+                        .isThrownBy(() -> SecretRing.ofReport(ByteBuffer.wrap(refused)))
+                        .withMessage("damaged or of another format (expected: version 1)");
+            }
+        }
     }
 
     @Test
