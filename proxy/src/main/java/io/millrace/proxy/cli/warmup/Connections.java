@@ -42,10 +42,12 @@ final class Connections implements AutoCloseable {
     private final Map<String, SslContext> contexts = new HashMap<>();
     private final SplittableRandom random = new SplittableRandom(1);
     private final @Nullable SelfSigned identity;
+    private final int timeoutMillis;
 
     /** @param identity null if no connection uses TLS */
-    Connections(@Nullable SelfSigned identity) {
+    Connections(@Nullable SelfSigned identity, int timeoutMillis) {
         this.identity = identity;
+        this.timeoutMillis = timeoutMillis;
     }
 
     private static ByteBuf buffer(int bytes) {
@@ -106,8 +108,8 @@ final class Connections implements AutoCloseable {
 
         private void connect(InetSocketAddress node, boolean proxyHeader) throws IOException {
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout(Client.TIMEOUT_MILLIS);
-            socket.connect(node, Client.TIMEOUT_MILLIS);
+            socket.setSoTimeout(timeoutMillis);
+            socket.connect(node, timeoutMillis);
             out.clear().writeBytes(PROXY_HEADER, 0, proxyHeader ? PROXY_HEADER.length : 0);
             if (tls != null) {
                 tls.receive(in.clear(), plain.clear(), out);

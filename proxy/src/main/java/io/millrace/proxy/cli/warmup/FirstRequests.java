@@ -50,8 +50,10 @@ public record FirstRequests(Transport transport, boolean checks, int maxRequests
      * @param http2Requests sent first; they do not count towards the limits
      */
     public int run(int http2Requests) throws IOException {
+        // On a busy machine, one response may take most of a long limit.
+        int timeoutMillis = Math.clamp(limitNanos / 1_000_000, Client.TIMEOUT_MILLIS, Integer.MAX_VALUE);
         try (Backends backends = new Backends(4000);
-                Connections connections = new Connections(null)) {
+                Connections connections = new Connections(null, timeoutMillis)) {
             backends.start();
             List<Request> requests = Request.samples(List.of("Bearer sample"), 32);
             Shape.Listener plain = Shape.Listener.PLAIN;

@@ -46,7 +46,7 @@ final class SampleTraffic implements AutoCloseable {
     SampleTraffic(Backends backends, SampleConfig site) {
         this.backends = backends;
         this.site = site;
-        connections = new Connections(site.certificate());
+        connections = new Connections(site.certificate(), Client.TIMEOUT_MILLIS);
     }
 
     List<Episode> episodes(Shape.Listener listener) throws IOException, NodeStartException, GeneralSecurityException {
