@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.millrace.proxy.traffic.http.BondBenchmark;
+import io.millrace.proxy.traffic.wire.ChunkReader;
+import io.millrace.proxy.traffic.wire.TrailerRule;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,6 +54,8 @@ class NoAllocationTest {
                 Named.of("a browser's request is read in pieces", read::browserRequestInPieces),
                 Named.of("an upload's head is read", read::uploadRequest),
                 Named.of("an answer is read", read::fileResponse),
+                Named.of("a chunked body is read", chunkedBody("")),
+                Named.of("a chunked body with trailers is read", chunkedBody("X-Rows: 8\r\n")),
                 Named.of("a host is routed", routes::exactHost),
                 Named.of("a wildcard host is routed", routes::wildcardHost),
                 Named.of("the rest is routed", routes::otherHost),
@@ -70,6 +75,21 @@ class NoAllocationTest {
                 Named.of("a session is assigned", sessions::assign),
                 Named.of("a cookie is hashed", sessions::hashOfACookie),
                 Named.of("sessions are read", sessions::decode));
+    }
+
+    private static Runnable chunkedBody(String trailers) {
+        byte[] body = ("2\r\nok\r\n".repeat(8) + "0\r\n" + trailers + "\r\n").getBytes(StandardCharsets.US_ASCII);
+        ChunkReader reader = new ChunkReader(TrailerRule.OF_REQUEST);
+        return () -> {
+            reader.reset(4096, 100);
+            for (int at = 0; !reader.complete(); at++) {
+                if (reader.inData()) {
+                    reader.dataConsumed(1);
+                } else {
+                    reader.step(body[at]);
+                }
+            }
+        };
     }
 
     @ParameterizedTest

@@ -43,6 +43,9 @@ class HttpStreamingIT {
     /** On bare descriptors what waits is in the kernel, but for what a small write leaves over. */
     private static final long HELD_BY_DESCRIPTORS_BYTES = 2 * 1024;
 
+    /** Two reads. The check for room is an estimate and is skipped after a small write, so a read may rarely not fit. */
+    private static final long LEFT_OVER_BYTES = 2 * 64 * 1024;
+
     @AutoClose
     private RecordingBackend backend;
 
@@ -231,8 +234,10 @@ class HttpStreamingIT {
             Arrays.sort(heldByEach);
             assertThat(heldByEach[STALLED - 1]).as("the most").isLessThanOrEqualTo(HELD_BYTES);
             if (TestTransport.inForce() == Transport.EPOLL) {
-                // The check for room is an estimate, so a single connection may keep one read.
                 assertThat(heldByEach[STALLED / 2]).as("the median").isLessThanOrEqualTo(HELD_BY_DESCRIPTORS_BYTES);
+                assertThat(Arrays.stream(heldByEach).sum())
+                        .as("all together")
+                        .isLessThanOrEqualTo(STALLED * HELD_BY_DESCRIPTORS_BYTES + LEFT_OVER_BYTES);
             }
             assertThat(Memory.directBytes() - direct).isLessThan(STALLED * HELD_BYTES + POOLED_BYTES);
             assertThat(Memory.liveHeapBytes() - heap).isLessThan(STALLED * HELD_BYTES + POOLED_BYTES);

@@ -171,6 +171,20 @@ class SlowZoneSimulationTest {
         });
     }
 
+    @Test
+    void trafficThatIsPartlySlowByNatureReachesTheBackupOnlyInAFewTrials() {
+        simulate(1, 1, 500, site -> {
+            Clients clients = site.clients(1, 30, random -> 0.1);
+            site.run(6);
+            clients.cost = random -> random.nextDouble() < 0.3 ? 1.2 : 0.1;
+            clients.rate(90);
+            site.measure(20);
+            assertThat(clients.lost).as("lost").isZero();
+            assertThat(site.trials()).as("trials").isLessThan(clients.served / 50);
+            assertNothingMoved(site);
+        });
+    }
+
     @ParameterizedTest
     @CsvSource({"writes, 1.5, 1", "writes, 0.1, 20", "sticky, 2, 1", "sticky, 0.4, 5"})
     void writesAndSessionsStayWithAZoneThatServesThem(String type, double service, double slowdown) {

@@ -116,7 +116,7 @@ class GunicornOverloadIT {
     @Test
     @Tag("overload")
     void nothingIsShedWhenTrafficTriplesAndSomeOfItIsSlowByNature(@TempDir Path directory) throws Exception {
-        // So far apart that no choice of samples is mostly slow. NoHarmSimulationTest has a larger share, with a seed.
+        // So far apart that no choice of samples is mostly slow. SlowZoneSimulationTest has a larger share, seeded.
         List<String> mixed = Stream.concat(Stream.of(EXPORT), Collections.nCopies(17, PAGE).stream())
                 .toList();
         try (Gunicorn primary = Gunicorn.withSpareThreads(directory, 8031);
