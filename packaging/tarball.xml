@@ -55,7 +55,9 @@
         <include>README.md</include>
         <include>CHANGELOG.md</include>
         <include>SECURITY.md</include>
+        <include>CONTRIBUTING.md</include>
         <include>docs/**</include>
+        <include>bench/*.md</include>
         <!-- Not examples/certs, which holds locally generated private keys. -->
         <include>examples/*.yaml</include>
         <include>examples/*.yml</include>

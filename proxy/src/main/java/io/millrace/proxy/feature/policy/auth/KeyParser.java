@@ -112,7 +112,8 @@ final class KeyParser {
                 .filter(certificate -> certificates.stream().noneMatch(other -> issued(certificate, other)))
                 .forEach(certificate -> found.add(certificate.getPublicKey()));
         if (found.isEmpty()) {
-            throw new IllegalArgumentException("no key (expected: a JWKS, or PUBLIC KEY or CERTIFICATE in PEM form)");
+            throw new IllegalArgumentException(
+                    "no key (expected: a JWKS, or PUBLIC KEY or CERTIFICATE in PEM form, saved as UTF-8)");
         }
         if (found.size() > KeySet.MAX_CANDIDATES) {
             throw new IllegalArgumentException(found.size() + " keys in PEM form (expected: at most "
