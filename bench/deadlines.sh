@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Measures what connections at rest cost their worker, in processor time and heap, and what moving their deadlines costs.
+# Measures what connections at rest cost their worker, in processor time and heap.
 #
-#   bench/deadlines.sh [CONNECTIONS] [SECONDS]      default: 100,000 connections, five measurements of 10 s each
+#   bench/deadlines.sh [CONNECTIONS] [SECONDS]      default: 100,000 connections, three measurements of 10 s each
 set -euo pipefail
 
 home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)

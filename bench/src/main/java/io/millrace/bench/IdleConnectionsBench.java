@@ -2,7 +2,6 @@ package io.millrace.bench;
 
 import io.millrace.proxy.config.ForwardedConfig;
 import io.millrace.proxy.net.loop.ConnectionOwner;
-import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
@@ -20,7 +19,6 @@ import io.millrace.proxy.traffic.wire.HeadRules;
 import io.millrace.proxy.traffic.wire.HeadRules.UnderscoreNames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.util.concurrent.Future;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.lang.management.ThreadMXBean;
@@ -28,12 +26,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
  * What connections at rest cost their worker: the processor time of its thread while nothing happens but time, and the heap of
- * each; and what deadlines cost that move as those of a busy listener do.
+ * each.
  *
  * <p>The connections are real but for their sockets, which have no descriptor: each has served one request and waits for the
  * next.
@@ -61,13 +58,7 @@ public final class IdleConnectionsBench implements AutoCloseable, ConnectionOwne
             null,
             null);
 
-    private static final long HEAD_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(60);
-
     private static final int BATCH = 1_000;
-    private static final long TURN_MILLIS = 10;
     private static final long SEED = 1;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -77,8 +68,6 @@ public final class IdleConnectionsBench implements AutoCloseable, ConnectionOwne
     private final HttpCounters counters = new HttpCounters();
     private final ByteBuf request = Unpooled.directBuffer().writeBytes(Messages.smallRequest());
     private final List<DownstreamConnection> connections = new ArrayList<>();
-    private final SplittableRandom random = new SplittableRandom(SEED);
-    private final Deadline exchange = new Resting();
     private long threadId;
     private int ended;
 
@@ -132,43 +121,6 @@ public final class IdleConnectionsBench implements AutoCloseable, ConnectionOwne
         return 100.0 * spent / (System.nanoTime() - beganNanos);
     }
 
-    /** Begins to move deadlines as requests do, at a rate, on connections in turn; until what is returned is cancelled. */
-    Future<?> moveDeadlines(int count, int requestsPerSecond) {
-        Deadline[] deadlines = new Deadline[count];
-        for (int i = 0; i < count; i++) {
-            deadlines[i] = new Resting();
-        }
-        onLoop(() -> {
-            for (Deadline each : deadlines) {
-                worker.setDeadline(each, random.nextLong(IDLE_NANOS));
-            }
-        });
-        int perTurn = (int) (requestsPerSecond * TURN_MILLIS / 1_000);
-        return worker.loop()
-                .scheduleAtFixedRate(
-                        () -> serveSome(deadlines, perTurn), TURN_MILLIS, TURN_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /* What a request moves: the bound of its head, of the connect and of the answer, and the idle time at its end. */
-    private void serveSome(Deadline[] deadlines, int count) {
-        for (int i = 0; i < count; i++) {
-            Deadline connection = deadlines[random.nextInt(deadlines.length)];
-            worker.setDeadline(connection, HEAD_NANOS);
-            worker.setDeadline(exchange, CONNECT_NANOS);
-            worker.setDeadline(exchange, ANSWER_NANOS);
-            worker.cancelDeadline(exchange);
-            worker.setDeadline(connection, IDLE_NANOS);
-        }
-    }
-
-    /** A connection that is idle for another while whenever its time is up. */
-    private final class Resting extends Deadline {
-        @Override
-        protected void onDeadline() {
-            worker.setDeadline(this, IDLE_NANOS);
-        }
-    }
-
     /**
      * What is left at the end of a collection. The current usage would include the threads' next allocation buffers, and the
      * serial collector leaves dead space in all but every fourth collection.
@@ -212,12 +164,6 @@ public final class IdleConnectionsBench implements AutoCloseable, ConnectionOwne
             }
             if (bench.ended() > 0) {
                 throw new IllegalStateException(bench.ended() + " connections have ended (expected: none)");
-            }
-            for (int rate : new int[] {1_000, 20_000}) {
-                Future<?> moving = bench.moveDeadlines(count, rate);
-                bench.corePercent(Duration.ofSeconds(2));
-                print("%,d deadlines of %,d requests/s: %.3f %% of a core", count, rate, bench.corePercent(each));
-                moving.cancel(false);
             }
         }
     }

@@ -3,7 +3,6 @@ package io.millrace.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,18 +25,6 @@ class IdleConnectionsBenchTest {
             assertThat(bench.corePercent(Duration.ofMillis(500)))
                     .as("percent of a core at rest")
                     .isLessThan(10);
-        }
-    }
-
-    @Test
-    void deadlinesMoveUntilTheyAreToldToStop() throws InterruptedException {
-        try (IdleConnectionsBench bench = new IdleConnectionsBench()) {
-            Future<?> moving = bench.moveDeadlines(100, 1_000);
-
-            assertThat(bench.corePercent(Duration.ofSeconds(1))).isPositive();
-            assertThat(moving.cancel(false))
-                    .as("still running, so no turn has thrown")
-                    .isTrue();
         }
     }
 }

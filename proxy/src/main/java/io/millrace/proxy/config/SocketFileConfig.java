@@ -11,7 +11,4 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record SocketFileConfig(
-        int mode, @Nullable String user, @Nullable String group) {
-
-    public static final SocketFileConfig DEFAULT = new SocketFileConfig(0660, null, null);
-}
+        int mode, @Nullable String user, @Nullable String group) {}

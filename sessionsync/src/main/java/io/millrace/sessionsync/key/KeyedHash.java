@@ -1,10 +1,10 @@
 package io.millrace.sessionsync.key;
 
 /**
- * SipHash-2-4: a hash of bytes under a secret key, in 64 or in 128 bits.
+ * SipHash-2-4: a 64-bit hash of bytes under a secret key.
  *
- * <p>Threading: an instance belongs to one thread, since it keeps the result; it allocates nothing.
- * <br>Spec: Aumasson and Bernstein, "SipHash: a fast short-input PRF", and the reference code's 128-bit form.
+ * <p>Threading: an instance belongs to one thread, since it keeps the state; it allocates nothing.
+ * <br>Spec: Aumasson and Bernstein, "SipHash: a fast short-input PRF".
  * <br>Why: a plain hash would let a client look for cookies that meet in one key, or anybody who sees the wire try cookies.
  */
 public final class KeyedHash {

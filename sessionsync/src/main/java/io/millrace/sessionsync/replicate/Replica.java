@@ -178,7 +178,7 @@ public final class Replica implements ClusterListener {
         return state;
     }
 
-    /** Says something to all nodes: of kind {@link ControlRecord#VOID}. */
+    /** Says something to all nodes: of kind {@link ControlRecord#VOID} or {@link ControlRecord#KEY}. */
     public void say(int kind, int scope, long subject, long value, long nowNanos, long wallMillis) {
         store.at(nowNanos, wallMillis);
         store.say(kind, scope, subject, value);

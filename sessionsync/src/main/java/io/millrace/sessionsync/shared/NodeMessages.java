@@ -13,7 +13,6 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Messages from one node to another, on the topics of {@link NodeReports}. They may be lost, repeated or reordered.
- * Older releases do not know them, so send only to a node that reports on the topic.
  *
  * <p>Threading: any thread.
  */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class NodeReports {
 
-    /** Topics are numbered from 0, which {@link SharedState} uses itself. Older nodes get only those below 8. */
+    /** Topics are numbered from 0, which {@link SharedState} uses itself. */
     public static final int TOPICS = 16;
 
     /** The longest report, which fits into one frame. */

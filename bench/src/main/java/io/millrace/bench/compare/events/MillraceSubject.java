@@ -19,23 +19,12 @@ record MillraceSubject(Rig rig, Path tree, boolean standby) implements Subject {
     private static final String LOG = "millrace.log";
     private static final Pattern WARMING = Pattern.compile("\"warmUp\"\\s*:\\s*\\{[^}]*\"warming\"");
 
-    /** Builds a missing class archive. A build that refuses {@code node.warm-up} runs without it. */
+    /** Builds a missing class archive. */
     static MillraceSubject prepare(Rig rig, Path tree, boolean standby) throws IOException {
         String program = tree + "/bin/millrace";
         String archive = "MILLRACE_ARCHIVE=" + System.getenv().getOrDefault("MILLRACE_ARCHIVE", "now");
         Commands.output(Rig.PATIENCE_SECONDS, List.of("env", "MILLRACE_JVM_OPTS=", archive, program, "version"));
-        Path probe = Files.writeString(rig.file("probe.yaml"), """
-                node: { warm-up: on }
-                listeners: [ { name: web, bind: "127.0.0.1:8080", protocol: http, pool: web } ]
-                pools: [ { name: web, endpoints: [ "127.0.0.1:8081" ] } ]
-                """);
-        return new MillraceSubject(
-                rig,
-                tree,
-                standby
-                        && !Commands.firstLine(
-                                        tree, "", "env", "MILLRACE_JVM_OPTS=", program, "check", probe.toString())
-                                .isEmpty());
+        return new MillraceSubject(rig, tree, standby);
     }
 
     @Override

@@ -12,9 +12,6 @@ import java.util.List;
  */
 public record Prelude(byte[] proxyHeaderOrNull, ClientTls tlsOrNull, List<String> offer) {
 
-    /** The protocol comes first. */
-    public static final Prelude NONE = new Prelude(null, null, ClientTls.NO_OFFER);
-
     /** For HTTP/1.1, which needs no agreement. */
     public static Prelude ofHttp1(byte[] proxyHeaderOrNull, ClientTls tlsOrNull) {
         return new Prelude(proxyHeaderOrNull, tlsOrNull, ClientTls.NO_OFFER);

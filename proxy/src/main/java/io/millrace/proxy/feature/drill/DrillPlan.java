@@ -43,10 +43,7 @@ public record DrillPlan(
             @Nullable Duration detectedWithin,
             @Nullable Duration trafficMovedWithin,
             @Nullable Duration trafficReturnedWithin,
-            @Nullable Integer failedRequests) {
-
-        public static final Expect NONE = new Expect(null, null, null, null);
-    }
+            @Nullable Integer failedRequests) {}
 
     /** Whether the plan fails this endpoint. */
     public boolean fails(String pool, String zone, EndpointConfig endpoint) {

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,13 +30,8 @@ public final class RollbackUpgrade {
      *
      * @param base64 null if it is too large
      * @param beforeRollout whether a rollback of the cluster returns to it
-     * @param included null from a build that reads only one file
      */
-    record SentFile(
-            String sha256,
-            @Nullable String base64,
-            boolean beforeRollout,
-            @Nullable List<IncludedFile> included) {}
+    record SentFile(String sha256, @Nullable String base64, boolean beforeRollout, List<IncludedFile> included) {}
 
     private RollbackUpgrade() {}
 
@@ -86,10 +80,7 @@ public final class RollbackUpgrade {
     private static ConfigReader.@Nullable Valid read(String name, SentFile file) {
         ConfigReader.Result result = file.base64() == null
                 ? null
-                : ConfigReader.readKept(
-                        name,
-                        Base64.getDecoder().decode(file.base64()),
-                        Objects.requireNonNullElse(file.included(), List.of()));
+                : ConfigReader.readKept(name, Base64.getDecoder().decode(file.base64()), file.included());
         if (result instanceof ConfigReader.Valid valid) {
             return valid;
         }

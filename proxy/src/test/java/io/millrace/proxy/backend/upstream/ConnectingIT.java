@@ -9,6 +9,7 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.net.tls.ClientTls;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestTransport;
@@ -53,7 +54,8 @@ class ConnectingIT {
             }
         };
         Worker worker = workers.all().get(0);
-        worker.execute(() -> new Connecting(worker, endpoint, listener).start(64 * 1024, TIMEOUT_NANOS, Prelude.NONE));
+        worker.execute(() -> new Connecting(worker, endpoint, listener)
+                .start(64 * 1024, TIMEOUT_NANOS, new Prelude(null, null, ClientTls.NO_OFFER)));
 
         assertThat(outcome.get(10, TimeUnit.SECONDS)).isEqualTo("refused");
         assertThat(endpoint.connectFailures().sum()).isEqualTo(1);

@@ -17,7 +17,7 @@ final class DrillLeasesTest {
             DrillPlan.Depth.STATE,
             Duration.ofMinutes(1),
             null,
-            DrillPlan.Expect.NONE);
+            new DrillPlan.Expect(null, null, null, null));
 
     private static Drill startedAt(int second, boolean hold) {
         Origin origin = new Origin("alice", "", "", Instant.ofEpochSecond(second));

@@ -71,7 +71,7 @@ final class DrillPlanReaderTest {
                         DrillPlan.Depth.STATE,
                         Duration.ofMinutes(5),
                         null,
-                        DrillPlan.Expect.NONE));
+                        new DrillPlan.Expect(null, null, null, null)));
     }
 
     @ParameterizedTest

@@ -20,6 +20,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ReportBuilderTest {
+    private static final DrillPlan.Expect NO_EXPECTATIONS = new DrillPlan.Expect(null, null, null, null);
     private static final Drill DRILL =
             SimulatedNode.drill("lose-a", new DrillPlan.Expect(null, Duration.ofSeconds(5), null, 0));
 
@@ -120,10 +121,10 @@ class ReportBuilderTest {
         node.failedNodes = List.of(new DrillReport.FailedNode("n1", 20L, 10_040L));
         node.servesUntilMillis = 3_000;
         standby.servesFromMillis = 3_000;
-        Drill zone = SimulatedNode.drill("lose-both", DrillPlan.Expect.NONE);
+        Drill zone = SimulatedNode.drill("lose-both", NO_EXPECTATIONS);
         List<DrillTarget> both = List.of(new DrillTarget.Zone(null, "a"), new DrillTarget.Node("n1"));
         DrillPlan plan =
-                new DrillPlan("both", both, DrillPlan.Depth.STATE, Duration.ofSeconds(10), null, DrillPlan.Expect.NONE);
+                new DrillPlan("both", both, DrillPlan.Depth.STATE, Duration.ofSeconds(10), null, NO_EXPECTATIONS);
         Drill drill = new Drill(zone.id(), plan, false, false, "n1", zone.origin());
 
         ShiftTimes times =
@@ -214,7 +215,7 @@ class ReportBuilderTest {
     void tooLittleTrafficDoesNotPassEvenWithoutExpectations() {
         for (int rate = 0; rate <= 1; rate++) {
             node.ratePerSecond = rate;
-            Drill bare = SimulatedNode.drill("bare", DrillPlan.Expect.NONE);
+            Drill bare = SimulatedNode.drill("bare", NO_EXPECTATIONS);
             for (DrillReport report : List.of(report(node), SimulatedNode.report(bare, EXPIRED, Map.of(), node))) {
                 assertThat(report.verdict()).isEqualTo(Verdict.INCONCLUSIVE);
                 assertThat(report.summary()).startsWith("Too little traffic to judge");
@@ -292,7 +293,7 @@ class ReportBuilderTest {
 
     @Test
     void aRestartedNodeDoesNotClaimThatNoAnswerHadToChange() {
-        Drill drill = SimulatedNode.drill("lose-east", new DrillTarget.AddressPool("east"), DrillPlan.Expect.NONE);
+        Drill drill = SimulatedNode.drill("lose-east", new DrillTarget.AddressPool("east"), NO_EXPECTATIONS);
         String claim = "no answer had to change";
         assertThat(ReportText.of(SimulatedNode.report(drill, EXPIRED, Map.of(), node)))
                 .contains(claim);
@@ -305,7 +306,7 @@ class ReportBuilderTest {
 
     @Test
     void usersTextStaysText() {
-        Drill drill = SimulatedNode.drill("<script>\"%s\u001b[2J", DrillPlan.Expect.NONE);
+        Drill drill = SimulatedNode.drill("<script>\"%s\u001b[2J", NO_EXPECTATIONS);
         DrillReport report = SimulatedNode.report(drill, EXPIRED, Map.of(), node);
         assertThat(ReportText.of(report)).doesNotContain("\u001b").contains("<script>\"%s?[2J");
         assertThat(ReportPage.of(report))

@@ -30,7 +30,7 @@ class ReportStoreTest {
     }
 
     private static DrillReport report(int number, boolean ended) {
-        Drill template = SimulatedNode.drill("lose-a", DrillPlan.Expect.NONE);
+        Drill template = SimulatedNode.drill("lose-a", new DrillPlan.Expect(null, null, null, null));
         Drill drill = new Drill("id-" + (100 + number), template.plan(), false, false, "n1", template.origin());
         Totals totals = new Totals(List.of(new Totals.Part(new SimulatedNode().recording(), 0)));
         return new ReportBuilder(drill, ended ? SimulatedNode.EXPIRED : null, totals)
