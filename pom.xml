@@ -52,7 +52,7 @@
     <bcrypt.version>0.10.2</bcrypt.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
-    <acme4j.version>4.0.0</acme4j.version>
+    <acme4j.version>5.1.0</acme4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <jspecify.version>1.0.1</jspecify.version>

@@ -116,7 +116,7 @@ final class AcmeClient implements AcmeCa {
             }
         }
         Login login = register(session, account.parse());
-        registered.accept(account.withUrl(login.getAccountLocation().toString()));
+        registered.accept(account.withUrl(login.getAccount().getLocation().toString()));
         return newOrder(login, request);
     }
 
@@ -159,7 +159,7 @@ final class AcmeClient implements AcmeCa {
             account.withKeyIdentifier(external.keyId(), external.hmacKey()).withMacAlgorithm("HS256");
         }
         Login login = account.createLogin(session);
-        LOG.info("acme: registered the account {}", login.getAccountLocation());
+        LOG.info("acme: registered the account {}", login.getAccount().getLocation());
         return login;
     }
 
