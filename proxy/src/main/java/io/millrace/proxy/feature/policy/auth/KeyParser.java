@@ -9,12 +9,16 @@ import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.millrace.proxy.config.value.CaFileType;
+import io.millrace.healthcheck.probe.Pem;
 import io.millrace.proxy.config.value.SecretFileType;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.EdECPublicKey;
@@ -23,12 +27,9 @@ import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class KeyParser {
-    private static final Pattern PEM =
-            Pattern.compile("-----BEGIN (PUBLIC KEY|CERTIFICATE)-----([^-]*)-----END \\1-----");
-
     private KeyParser() {}
 
     static KeySet file(Path file) {
@@ -99,21 +97,23 @@ final class KeyParser {
     private static KeySet pem(String text) {
         List<PublicKey> found = new ArrayList<>();
         List<X509Certificate> certificates = new ArrayList<>();
-        for (Matcher block = PEM.matcher(text); block.find(); ) {
-            if (block.group(1).equals("CERTIFICATE")) {
-                certificates.add(
-                        (X509Certificate) CaFileType.certificates(block.group()).get(0));
-            } else {
-                found.add(publicKey(block.group(2)));
+        try {
+            for (Pem.Block block : Pem.blocks(text.getBytes(StandardCharsets.UTF_8))) {
+                if (block.isCertificate()) {
+                    certificates.add(certificate(block.content()));
+                } else if (block.label().equals("PUBLIC KEY")) {
+                    found.add(publicKey(new X509EncodedKeySpec(block.content())));
+                }
             }
+        } catch (CertificateException damaged) {
+            throw new IllegalArgumentException(damaged.getMessage(), damaged);
         }
         // The CAs of a chain do not sign tokens.
         certificates.stream()
                 .filter(certificate -> certificates.stream().noneMatch(other -> issued(certificate, other)))
                 .forEach(certificate -> found.add(certificate.getPublicKey()));
         if (found.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "no key (expected: a JWKS, or PUBLIC KEY or CERTIFICATE in PEM form, saved as UTF-8)");
+            throw new IllegalArgumentException("no key (expected: a JWKS, or PUBLIC KEY or CERTIFICATE in PEM form)");
         }
         if (found.size() > KeySet.MAX_CANDIDATES) {
             throw new IllegalArgumentException(found.size() + " keys in PEM form (expected: at most "
@@ -129,9 +129,16 @@ final class KeyParser {
                 && !other.getSubjectX500Principal().equals(ca.getSubjectX500Principal());
     }
 
-    private static PublicKey publicKey(String base64) {
-        X509EncodedKeySpec encoded =
-                new X509EncodedKeySpec(Base64.getMimeDecoder().decode(base64));
+    private static X509Certificate certificate(byte[] der) {
+        try {
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+        } catch (CertificateException damaged) {
+            throw new IllegalArgumentException("a CERTIFICATE cannot be read (expected: X.509)", damaged);
+        }
+    }
+
+    private static PublicKey publicKey(X509EncodedKeySpec encoded) {
         for (String type : List.of("RSA", "EC", "Ed25519")) {
             try {
                 return KeyFactory.getInstance(type).generatePublic(encoded);

@@ -6,8 +6,10 @@ import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.spec.GuardSpecsTest;
 import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +54,9 @@ final class JwtSpecTest {
             { hunter2                                               | not a JWKS
             {"keys":[{"kty":"oct","k":"hunter2"}]}                  | no usable key
             -----BEGIN PUBLIC KEY-----AAAA-----END PUBLIC KEY-----  | cannot be read
+            -----BEGIN PUBLIC KEY-----hunter2                       | has no end
+            -----BEGIN PUBLIC KEY-----\\nhunter2-----END PUBLIC KEY----- | is not base64
+            -----BEGIN CERTIFICATE-----hunter2-----END CERTIFICATE-----  | cannot be read
             """)
     void reportsAKeyFileWithoutQuotingIt(String text, String message) throws IOException {
         Path file = Files.writeString(directory.resolve("keys"), text);
@@ -61,6 +66,33 @@ final class JwtSpecTest {
                 .asString()
                 .contains(message)
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void namesTheEncodingOfAKeyFileInUtf16() throws IOException {
+        String pem = Certificates.ecdsa("id.test").getCertificatePEM();
+        Path file = Files.writeString(directory.resolve("keys"), pem, StandardCharsets.UTF_16);
+
+        assertThat(problems(GuardSpecsTest.file(JWT + "keys: '" + file + "' } }")))
+                .singleElement()
+                .asString()
+                .contains("it is UTF-16 text");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#", "# ", "// ", "; "})
+    void aKeyThatIsCommentedOutIsNotUsed(String mark) throws IOException {
+        String current = publicKeyPem("current.test");
+        String retired = publicKeyPem("retired.test").replaceAll("(?m)^", mark);
+
+        assertThat(KeyParser.file(Files.writeString(directory.resolve("both"), retired + current)))
+                .isEqualTo(KeyParser.file(Files.writeString(directory.resolve("current"), current)));
+    }
+
+    private static String publicKeyPem(String name) {
+        byte[] key = Certificates.ecdsa(name).getKeyPair().getPublic().getEncoded();
+        return "-----BEGIN PUBLIC KEY-----\n" + Base64.getMimeEncoder().encodeToString(key)
+                + "\n-----END PUBLIC KEY-----\n";
     }
 
     @Test
