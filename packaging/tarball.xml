@@ -58,6 +58,7 @@
         <include>CONTRIBUTING.md</include>
         <include>docs/**</include>
         <include>bench/*.md</include>
+        <include>bench/peers/**</include>
         <!-- Not examples/certs, which holds locally generated private keys. -->
         <include>examples/*.yaml</include>
         <include>examples/*.yml</include>

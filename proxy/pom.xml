@@ -694,7 +694,7 @@
                     <data>
                       <type>archive</type>
                       <src>${packages.tarball}</src>
-                      <includes>*/*.md,*/docs/**,*/examples/**</includes>
+                      <includes>*/*.md,*/docs/**,*/bench/**,*/examples/**</includes>
                       <mapper>
                         <type>perm</type>
                         <strip>1</strip>
