@@ -24,13 +24,8 @@ public record WatchedPool(
         IntConsumer onGone,
         PoolSampler sampler) {
 
-    /** A pool whose requests are not sampled. */
-    public WatchedPool(PoolPlan plan, Consumer<Routing> onRouting, Supplier<long[]> picksByTier, IntConsumer onGone) {
-        this(plan, onRouting, picksByTier, onGone, null);
-    }
-
     /** A pool whose program does nothing for those that wait for an answer of a member that is gone. */
     public WatchedPool(PoolPlan plan, Consumer<Routing> onRouting, Supplier<long[]> picksByTier) {
-        this(plan, onRouting, picksByTier, member -> {});
+        this(plan, onRouting, picksByTier, member -> {}, null);
     }
 }
