@@ -8,7 +8,7 @@ package io.millrace.sessionsync.clock;
  * that has a version goes {@link #after} it.
  *
  * <p>Threading: one thread. Time: wall milliseconds come in; they may step as they like, versions do not step back.
- * <br>Limits: a version that is more than half a second ahead does not move this clock (counted), and one that is more than an
+ * <br>Limits: a version that is more than half a second ahead does not move this clock, and one that is more than an
  * hour ahead is to be refused ({@link #credible}).
  * <br>Why: one node with a wrong clock must not carry the others with it. Its entries keep the version they have, or the nodes
  * would not agree; that a later write still wins is what {@link #after} is for.
@@ -26,7 +26,6 @@ public final class HybridClock {
 
     private long last;
     private long highest;
-    private long notFollowed;
 
     /** The first version of a millisecond. */
     public static long version(long wallMillis) {
@@ -70,15 +69,8 @@ public final class HybridClock {
             return;
         }
         highest = Math.max(highest, seen);
-        if (millis(seen) > wallMillis + MAXIMUM_LEAD_MILLIS) {
-            notFollowed++;
-        } else {
+        if (millis(seen) <= wallMillis + MAXIMUM_LEAD_MILLIS) {
             last = seen;
         }
-    }
-
-    /** How many versions were too far ahead to be followed. */
-    public long notFollowed() {
-        return notFollowed;
     }
 }

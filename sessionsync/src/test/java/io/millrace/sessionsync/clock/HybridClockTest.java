@@ -49,14 +49,12 @@ class HybridClockTest {
     void followsAnotherClockThatIsALittleAhead() {
         clock.onSeen(HybridClock.version(NOON + HybridClock.MAXIMUM_LEAD_MILLIS), NOON);
         assertThat(HybridClock.millis(clock.now(NOON))).isEqualTo(NOON + HybridClock.MAXIMUM_LEAD_MILLIS);
-        assertThat(clock.notFollowed()).isZero();
     }
 
     @Test
-    void countsAndDoesNotFollowOneThatIsFarAhead() {
+    void doesNotFollowOneThatIsFarAhead() {
         clock.onSeen(HybridClock.version(NOON + HybridClock.MAXIMUM_LEAD_MILLIS + 1), NOON);
         assertThat(HybridClock.millis(clock.now(NOON))).isEqualTo(NOON);
-        assertThat(clock.notFollowed()).isEqualTo(1);
     }
 
     @Test
