@@ -21,7 +21,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.Socket;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -110,24 +109,13 @@ final class ChannelSocket extends TcpSocket {
         if (closed) {
             return;
         }
-        if (!connected.isSuccess()) {
+        Throwable failure = EphemeralPorts.failureOrNull(connected);
+        if (failure != null) {
             close();
-            listener.onConnectFailed(connected.cause());
-        } else if (connectedToItself()) {
-            close();
-            listener.onConnectFailed(new ConnectException("connected to itself"));
+            listener.onConnectFailed(failure);
         } else {
             listener.onConnected(this);
         }
-    }
-
-    /**
-     * Whether the kernel gave this socket the very port of this machine that it connects to, since nobody listens there: then
-     * clients would be answered with what they sent.
-     */
-    private boolean connectedToItself() {
-        InetSocketAddress local = channel.localAddress();
-        return local != null && local.equals(channel.remoteAddress());
     }
 
     @Override

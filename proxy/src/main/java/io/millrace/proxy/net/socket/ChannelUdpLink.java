@@ -70,9 +70,9 @@ final class ChannelUdpLink extends UdpLink {
         ChannelUdpLink link = new ChannelUdpLink(worker, channel, receiving);
         worker.loop().register(channel);
         ChannelFuture connect = channel.connect(peer);
-        if (connect.isDone() && !connect.isSuccess()) {
+        if (connect.isDone() && EphemeralPorts.failureOrNull(connect) instanceof Throwable failure) {
             link.close();
-            throw connect.cause() instanceof IOException io ? io : new IOException(connect.cause());
+            throw failure instanceof IOException io ? io : new IOException(failure);
         }
         connect.addListener(connected -> link.connected((ChannelFuture) connected));
         return link;
@@ -88,13 +88,14 @@ final class ChannelUdpLink extends UdpLink {
         if (waiting == null) {
             return;
         }
-        if (connected.isSuccess()) {
+        Throwable failure = EphemeralPorts.failureOrNull(connected);
+        if (failure == null) {
             waiting.forEach(payload -> channel.write(payload, channel.voidPromise()));
             channel.flush();
             return;
         }
         waiting.forEach(ByteBuf::release);
-        receiving.tell(connected.cause());
+        receiving.tell(failure);
     }
 
     @Override

@@ -1,14 +1,22 @@
 package io.millrace.proxy.net.socket;
 
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.unix.Socket;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The range of ports that the kernel gives to sockets which connect. Threading: any. */
+/**
+ * The range of ports that the kernel gives to sockets which connect. A socket to a closed local port in it can get that
+ * very port, and would then return to clients what they sent. Threading: any.
+ */
 public final class EphemeralPorts {
 
     private static final Path RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
     private static final int[] BOUNDS = read();
+    private static final String SELF_CONNECT = "connected to itself";
 
     private EphemeralPorts() {}
 
@@ -20,6 +28,20 @@ public final class EphemeralPorts {
 
     static boolean contain(int port) {
         return port >= BOUNDS[0] && port <= BOUNDS[1];
+    }
+
+    static void refuseSelfConnect(Socket socket, InetSocketAddress peer) throws ConnectException {
+        if (contain(peer.getPort()) && peer.equals(socket.localAddress())) {
+            throw new ConnectException(SELF_CONNECT);
+        }
+    }
+
+    /** Why a completed connect has failed, which includes a socket that is connected to itself. */
+    static Throwable failureOrNull(ChannelFuture connect) {
+        boolean self = connect.isSuccess()
+                && connect.channel().localAddress() instanceof InetSocketAddress local
+                && local.equals(connect.channel().remoteAddress());
+        return self ? new ConnectException(SELF_CONNECT) : connect.cause();
     }
 
     /** By lines, since a file of /proc/sys has no size and gives its content to the first read only: with room for all of it. */

@@ -14,7 +14,6 @@ import io.netty.channel.unix.FileDescriptor;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
@@ -260,9 +259,7 @@ public final class EpollProbeSockets implements ProbeSockets {
                 if ((ready & FAILED) != 0 && !socket.calls.finishConnect()) {
                     return;
                 }
-                if (EphemeralPorts.contain(address.getPort()) && address.equals(socket.calls.localAddress())) {
-                    throw new ConnectException("connected to itself");
-                }
+                EphemeralPorts.refuseSelfConnect(socket.calls, address);
             } catch (IOException e) {
                 handler.onConnectFailed(withAddress(e));
                 return;

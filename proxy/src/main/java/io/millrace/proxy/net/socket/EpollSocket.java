@@ -18,7 +18,6 @@ import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.NativeInetAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import org.slf4j.Logger;
@@ -335,9 +334,7 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
                 return;
             }
             connecting = null;
-            if (EphemeralPorts.contain(remote.getPort()) && remote.equals(localAddress())) {
-                throw new ConnectException("connected to itself");
-            }
+            EphemeralPorts.refuseSelfConnect(descriptor.calls(), remote);
         } catch (IOException e) {
             connecting = null;
             close();

@@ -69,6 +69,7 @@ final class EpollUdpLink extends UdpLink implements RawHandle, MovableUdpSocket 
                 binding.apply(link.descriptor.calls());
             }
             link.descriptor.calls().connect(peer);
+            EphemeralPorts.refuseSelfConnect(link.descriptor.calls(), peer);
             link.resume();
             return link;
         } catch (IOException | RuntimeException e) {

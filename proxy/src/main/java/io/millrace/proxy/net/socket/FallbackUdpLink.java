@@ -57,7 +57,13 @@ public final class FallbackUdpLink extends UdpLink implements UdpLinkHandler {
     /** As {@link Sockets#connectUdp}. */
     public static UdpLink connect(Worker worker, Peer peer, UdpLinkHandler handler) throws IOException {
         FallbackUdpLink link = new FallbackUdpLink(worker, peer, handler);
-        link.open(peer.atFallback.get());
+        try {
+            link.open(peer.atFallback.get());
+        } catch (IOException first) {
+            if (!link.trySwitch()) {
+                throw first;
+            }
+        }
         return link;
     }
 
