@@ -43,13 +43,9 @@ public final class CaFile {
         }
     }
 
-    static List<X509Certificate> read(Path file) throws IOException, CertificateException {
-        return parse(bytes(file));
-    }
-
     /** Errors: {@link CertificateException} for a file with a damaged certificate, or with none. */
-    public static List<X509Certificate> parse(byte[] file) throws CertificateException {
-        List<X509Certificate> certificates = certificates(file);
+    static List<X509Certificate> read(Path file) throws IOException, CertificateException {
+        List<X509Certificate> certificates = certificates(bytes(file));
         if (certificates.isEmpty()) {
             throw new CertificateException("it holds no certificate");
         }

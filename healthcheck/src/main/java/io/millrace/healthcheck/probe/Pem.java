@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Pem {
 
-    /** A block starts a line, or follows what {@code cat} leaves before it: a byte order mark or another block. */
+    /** A block starts a line, or follows another block as after {@code cat}. It may have a byte order mark. */
     private static final Pattern BLOCK = Pattern.compile(
-            "(?:^|(?<=-----)|\u00ef\u00bb\u00bf)[ \\t]*-----BEGIN ([A-Z0-9 ]{1,64})-----(.*?)"
+            "(?:^|(?<=-----))[ \\t\u00ef\u00bb\u00bf]*-----BEGIN ([A-Z0-9 ]{1,64})-----(.*?)"
                     + "(?:-----END ([A-Z0-9 ]{1,64})|-----|\\z)",
             Pattern.MULTILINE | Pattern.DOTALL);
 

@@ -1,10 +1,11 @@
 package io.millrace.proxy.config.value;
 
-import io.millrace.healthcheck.probe.CaFile;
 import io.millrace.proxy.config.schema.ValueType;
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,10 +18,16 @@ public final class CaFileType {
 
     /** Throws {@link IllegalArgumentException} if there is none. */
     public static List<Certificate> certificates(String text) {
+        String problem = "no certificate (expected: CA certificates in PEM form)";
         try {
-            return List.copyOf(CaFile.parse(text.getBytes(StandardCharsets.UTF_8)));
+            List<Certificate> found = List.copyOf(CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8))));
+            if (found.isEmpty()) {
+                throw new IllegalArgumentException(problem);
+            }
+            return found;
         } catch (CertificateException e) {
-            throw new IllegalArgumentException("not a file of CA certificates: " + e.getMessage(), e);
+            throw new IllegalArgumentException(problem, e);
         }
     }
 }

@@ -80,7 +80,7 @@ final class JwtSpecTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"#", "# ", "// ", "; "})
+    @ValueSource(strings = {"#", "# ", "// ", "; ", "# \uFEFF"})
     void aKeyThatIsCommentedOutIsNotUsed(String mark) throws IOException {
         String current = publicKeyPem("current.test");
         String retired = publicKeyPem("retired.test").replaceAll("(?m)^", mark);
