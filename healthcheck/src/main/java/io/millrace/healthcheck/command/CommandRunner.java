@@ -38,7 +38,6 @@ public final class CommandRunner {
     private final ThreadPoolExecutor threads;
     private final Set<OneRun> live = ConcurrentHashMap.newKeySet();
     private final LongAdder refused = new LongAdder();
-    private final LongAdder killed = new LongAdder();
 
     /**
      * @param name of the threads
@@ -101,11 +100,6 @@ public final class CommandRunner {
         return refused.sum();
     }
 
-    /** Programs killed so far. */
-    public long killed() {
-        return killed.sum();
-    }
-
     /**
      * Kills all that runs or waits, and refuses all that comes. Returns at once; a second call does nothing.
      *
@@ -155,9 +149,5 @@ public final class CommandRunner {
     void leftQueue(OneRun run) {
         threads.remove(run);
         live.remove(run);
-    }
-
-    void countKilled() {
-        killed.increment();
     }
 }

@@ -119,7 +119,6 @@ final class OneRun implements Run, Runnable {
         while (!process.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
             if (state.get() == State.CONDEMNED) {
                 killAll(process);
-                runner.countKilled();
                 return new Ending.Killed();
             }
             output.take();

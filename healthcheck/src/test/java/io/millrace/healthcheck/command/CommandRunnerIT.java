@@ -118,7 +118,6 @@ class CommandRunnerIT {
 
         assertThat(ending()).isEqualTo(new Ending.Killed());
         assertThat(Script.processesWith(mark)).isZero();
-        assertThat(runner.killed()).isEqualTo(1);
     }
 
     @Test
