@@ -3,6 +3,7 @@ package io.millrace.healthcheck.outlier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * What live traffic saw of one endpoint.
@@ -38,6 +39,8 @@ public final class Traffic {
     private final Streak gatewayStreak = new Streak(News.GATEWAY_FAILURES_IN_A_ROW);
     private final Streak appStreak = new Streak(News.APP_FAILURES_IN_A_ROW);
     private final AtomicInteger newsBits = new AtomicInteger();
+    private final LongAdder forwardedOk = new LongAdder();
+    private final LongAdder flows = new LongAdder();
     private volatile UrgentNews inbox;
     private volatile boolean estimating;
 
@@ -172,6 +175,16 @@ public final class Traffic {
     /** Good answers, and connections of layer 4 that came about. */
     public long ok() {
         return sum(Stripe.OK);
+    }
+
+    /** Connections that the endpoint has accepted without a {@link Passage}, because the kernel forwards them. */
+    public LongAdder forwardedOk() {
+        return forwardedOk;
+    }
+
+    /** The UDP flows that were sent to the endpoint, which need not reply. */
+    public LongAdder flows() {
+        return flows;
     }
 
     /** Connects that failed, exchanges that were reset or timed out, and answers 502, 503 and 504. */

@@ -5,25 +5,38 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A tier of a pool with manual failback that has failed over and waits for the operator.
+ * The copy of a held tier's state that is stored and replicated. Its hashes find the tier in another configuration.
  *
- * @param parts the share of {@link Selection#WHOLE} that the tier keeps; {@code WHOLE} reports the end of a hold
- * @param servers short identifiers of some of the tier's servers, so that the hold does not pass to other servers
- *     when a configuration swaps the tiers
+ * @param parts the share of {@link Selection#WHOLE} that the tier keeps
+ * @param confirmed whether a later tier has served a client
+ * @param servers hashes of some of the tier's servers
+ * @param successors the same for the later tiers
+ * @param neighbors hashes of the names of other pools that have these servers, and so are not this pool renamed
  */
 @NullMarked
-public record FailbackHold(String pool, int tier, int parts, List<String> servers) {
+public record FailbackHold(
+        String pool,
+        int tier,
+        int parts,
+        boolean confirmed,
+        List<String> servers,
+        List<String> successors,
+        List<String> neighbors) {
 
     public FailbackHold {
-        if (tier < 0 || parts < 0 || parts > Selection.WHOLE) {
+        if (tier < 0 || parts < 0 || parts >= Selection.WHOLE) {
             throw new IllegalArgumentException(
-                    "tier " + tier + " with " + parts + " parts (expected: 0 or more, and 0.." + Selection.WHOLE + ")");
+                    "tier " + tier + " with " + parts + " parts (expected: 0 or more, below " + Selection.WHOLE + ")");
         }
         servers = List.copyOf(servers);
+        successors = List.copyOf(successors);
+        neighbors = List.copyOf(neighbors);
     }
 
-    /** Whether this reports that the tier has its traffic back, because the tiers after it failed. */
-    public boolean ended() {
-        return parts == Selection.WHOLE;
-    }
+    /**
+     * A hold, and the pool and the tier that have its servers on this node.
+     *
+     * @param healthy whether a member of that tier passes its check
+     */
+    public record Applied(FailbackHold hold, String pool, int tier, boolean healthy) {}
 }

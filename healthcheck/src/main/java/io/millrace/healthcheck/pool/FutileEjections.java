@@ -4,10 +4,10 @@ import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.healthcheck.tier.Selection;
+import io.millrace.healthcheck.tier.TierEvent.Signal;
 import io.millrace.healthcheck.tier.TierSelection;
 import java.util.BitSet;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -89,12 +89,13 @@ final class FutileEjections {
     }
 
     /** If the outage is over, gives the tiers the shares that they had before it, and returns true. */
-    boolean tryUndo(TierSelection shares, int tiers, long nowNanos) {
+    boolean tryUndo(TierSelection shares, long nowNanos) {
         if (!outage || !served()) {
             return false;
         }
-        IntStream.range(0, tiers).forEach(shares::forget);
-        failbacks.forEach(progress -> shares.adopt(progress, nowNanos));
+        shares.on(Signal.OUTAGE_ENDED, nowNanos);
+        shares.on(Signal.SKIP_HOLD_DOWN, nowNanos);
+        shares.resume(failbacks, nowNanos);
         stop();
         return true;
     }

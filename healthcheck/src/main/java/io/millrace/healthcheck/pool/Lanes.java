@@ -9,6 +9,8 @@ import io.millrace.healthcheck.tier.LastResort;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.Selection;
 import io.millrace.healthcheck.tier.SlowStart;
+import io.millrace.healthcheck.tier.TierSelection;
+import io.millrace.healthcheck.tier.TierState;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -47,6 +49,32 @@ final class Lanes {
                 tiers, selection, member -> lanes.isFallback(member) || member.standsBy() && !lanes.serving.isEmpty());
     }
 
+    /**
+     * The tiers without the members of a held tier that no client may reach, not even as a retry or a last resort. That
+     * begins before the hold is confirmed, because the standby may serve its first client at any moment.
+     */
+    static List<List<Member>> usable(
+            PoolPlan plan, List<List<Member>> tiers, Selection selected, TierSelection shares) {
+        List<List<Member>> usable = new ArrayList<>(tiers);
+        for (int tier = 0; tier < tiers.size() && plan.tiers().hasStandby(); tier++) {
+            boolean replaced = selected.mode() == Mode.NORMAL && selected.share(tier) == 0;
+            if (shares.isFenced(tier) || (replaced && shares.state(tier) instanceof TierState.Held)) {
+                usable.set(tier, List.of());
+            }
+        }
+        return usable;
+    }
+
+    /** Adds the members that {@link #usable} has left out to a routing that was made without them. */
+    static void addHeld(Routing routing, List<List<Member>> tiers, List<List<Member>> usable) {
+        for (int tier = 0; tier < tiers.size(); tier++) {
+            for (Member member : usable.get(tier).isEmpty() ? tiers.get(tier) : List.<Member>of()) {
+                routing.held().set(member.index());
+                routing.down().set(member.index(), member.health() == Health.DOWN);
+            }
+        }
+    }
+
     /** A routing without lanes, while new traffic waits for first check results. */
     static Routing waiting(
             PoolPlan plan, List<List<Member>> tiers, Selection selection, boolean forAllMembers, long nowNanos) {
@@ -64,7 +92,8 @@ final class Lanes {
                 keepers(tiers, selection),
                 indexes(tiers, Member::pending),
                 indexes(tiers, member -> member.health() == Health.DOWN),
-                indexes(tiers, fallback));
+                indexes(tiers, fallback),
+                new BitSet());
     }
 
     private static BitSet indexes(List<List<Member>> tiers, Predicate<Member> wanted) {

@@ -5,6 +5,7 @@ import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.tier.SlowStart;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,10 @@ final class Member {
     private long decidedNanos;
     private Transition lastTransition;
     private long ejections;
+    private long countedClients;
+
+    /** The UDP flows that it had been sent when it last passed a check. */
+    private long receivedFlows;
 
     /** @param addedLater to a pool that was there already, as against one of its first members */
     Member(MemberPlan plan, int index, Health health, boolean addedLater, long nowNanos) {
@@ -62,6 +67,8 @@ final class Member {
         this.healthSinceNanos = nowNanos;
         this.leftNanos = nowNanos;
         this.turnedNanos = nowNanos;
+        onPassed();
+        hasNewClients();
     }
 
     MemberPlan plan() {
@@ -74,9 +81,29 @@ final class Member {
     }
 
     void plan(MemberPlan next, int nextIndex) {
+        boolean recounts = plan.traffic() != next.traffic();
         plan = next;
         index = nextIndex;
         wrongIdentity(wrongIdentity);
+        if (recounts) {
+            onPassed();
+            hasNewClients();
+        }
+    }
+
+    void onPassed() {
+        receivedFlows = plan.traffic().flows().sum();
+    }
+
+    /** Whether it has served a client since the last call. A UDP flow counts once a check has passed after it. */
+    boolean hasNewClients() {
+        Traffic traffic = plan.traffic();
+        long before = countedClients;
+        countedClients = traffic.ok()
+                + traffic.appFailures()
+                + traffic.forwardedOk().sum()
+                + (plan.check() == null ? traffic.flows().sum() : receivedFlows);
+        return countedClients > before;
     }
 
     Health health() {

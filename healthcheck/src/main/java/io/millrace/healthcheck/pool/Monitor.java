@@ -254,20 +254,28 @@ public final class Monitor {
         change(nowNanos -> watch.setDrill(failure, nowNanos));
     }
 
-    /** Reports the failback holds that pools begin or end. The listener runs on the loop and must not block. */
-    public void onHold(Consumer<FailbackHold> listener) {
-        change(nowNanos -> watch.onHold(listener));
+    /** Sets the listener for changes that pools make to the {@link #holds}. It runs on the loop and must not block. */
+    public void onHolds(Runnable listener) {
+        change(nowNanos -> watch.holds().listen(listener));
+    }
+
+    /** All failback holds, also those of pools and servers that it does not have. It waits for the loop. */
+    public List<FailbackHold> holds() {
+        return onLoop(watch.holds()::all);
+    }
+
+    /** The holds that apply to a tier. It waits for the loop. */
+    public List<FailbackHold.Applied> appliedHolds() {
+        return stopped ? List.of() : onLoop(watch.holds()::applied);
     }
 
     /**
-     * Replaces the failback holds that are imposed on a pool, which need not exist yet. A held tier gets more than its
-     * share only while no later tier can take the traffic. A tier whose hold is gone fails back.
+     * Takes stored or replicated holds, of pools that need not exist yet. A tier whose hold is removed fails back.
      *
-     * @param shared whether other nodes follow the same holds. Then only a failover seen here reports the end of one
-     * @param why the cause of a failback that follows, for events
+     * @param why the cause of a failover or a failback that follows, for events
      */
-    public void setHolds(String pool, List<FailbackHold> holds, boolean shared, String why) {
-        change(nowNanos -> watch.setHolds(pool, List.copyOf(holds), shared, why, nowNanos));
+    public void changeHolds(List<FailbackHold> set, List<FailbackHold> removed, String why) {
+        change(nowNanos -> watch.changeHolds(set, removed, why, nowNanos));
     }
 
     /**
@@ -290,7 +298,7 @@ public final class Monitor {
 
     /**
      * Treats pools as at a start. They forget their check results, ejections and failovers, end their pause, and check
-     * all members at once in tier order. Overrides and imposed holds stay.
+     * all members at once in tier order. Overrides and confirmed holds stay.
      *
      * @param pools each with the failbacks that it continues for another node
      */
@@ -309,11 +317,6 @@ public final class Monitor {
     /** The tiers that have lost traffic, by pool. It waits for the loop. */
     public Map<String, List<FailbackProgress>> failbacks() {
         return stopped ? Map.of() : onLoop(() -> watch.failbacks(nanoClock.getAsLong()));
-    }
-
-    /** The tiers of a pool that have an imposed hold and are healthy. It waits for the loop. */
-    public List<Integer> releasableTiers(String pool) {
-        return stopped ? List.of() : onLoop(() -> watch.releasableTiers(pool));
     }
 
     private void change(LongConsumer step) {

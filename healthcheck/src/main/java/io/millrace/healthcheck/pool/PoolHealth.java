@@ -16,6 +16,7 @@ import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.Selection;
 import io.millrace.healthcheck.tier.SlowStart;
 import io.millrace.healthcheck.tier.Supply;
+import io.millrace.healthcheck.tier.TierEvent.Signal;
 import io.millrace.healthcheck.tier.TierSelection;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import java.time.Instant;
@@ -45,7 +46,7 @@ import java.util.stream.IntStream;
 public final class PoolHealth {
 
     /** What the pool needs of its surroundings. */
-    record Surroundings(Journal journal, Supplier<long[]> picksByTier, Consumer<Check> suspect, long seed) {}
+    record Surroundings(Journal journal, Supplier<long[]> picksByTier, Consumer<Check> suspect, HoldTable holds, long seed) {}
 
     /**
      * Between two decisions: 20 ms, and 5 µs for each member. A zone of a thousand endpoints that dies is some dozen decisions
@@ -85,7 +86,8 @@ public final class PoolHealth {
     /** Whether the result check has undone ejections since the last decision. */
     private boolean undone;
 
-    private final ImposedHolds holds;
+    private final TierHolds holds;
+    private final TierClients clients = new TierClients();
     private final PoolDrill drill;
 
     /** Null unless requests are sampled. */
@@ -97,12 +99,11 @@ public final class PoolHealth {
     private List<List<Member>> tiers = List.of();
     private final Set<Member> watched = new LinkedHashSet<>();
     private final Gone gone = new Gone();
-    private final RestartGate restartGate = new RestartGate();
     private final PoolConfirmation confirmation = new PoolConfirmation();
     private final FutileEjections futile = new FutileEjections();
     private PoolOutage outage = new PoolOutage();
     private LastResortSelection lastResort = new LastResortSelection();
-    private FirstCheckGate gate = new FirstCheckGate();
+    private CheckGate gate = new CheckGate(List.of(), 0);
     private Selection selection;
     private Routing routing;
     private boolean news;
@@ -127,14 +128,14 @@ public final class PoolHealth {
                 result,
                 (member, sinceNanos) -> slow != null && slow.detector.saturated(member, sinceNanos),
                 surroundings.seed());
-        this.holds = new ImposedHolds(name, surroundings.suspect());
+        this.holds = new TierHolds(name, surroundings.holds());
         this.drill = new PoolDrill(name, events, this::suspect);
         apply(plan, List.of(), nowNanos);
     }
 
     /** Where a pool's traffic goes before anything is known: those who are probed are UNKNOWN, the others UP. */
     public static Routing initial(PoolPlan plan) {
-        Surroundings none = new Surroundings(new Journal(() -> Instant.EPOCH), null, check -> {}, 0);
+        Surroundings none = new Surroundings(new Journal(() -> Instant.EPOCH), null, check -> {}, new HoldTable(), 0);
         return new PoolHealth(plan, none, false, 0).decide(0);
     }
 
@@ -171,7 +172,6 @@ public final class PoolHealth {
         plan = next;
         List<List<Member>> tiersBefore = tiers;
         arrangeTiers();
-        holds.onTiers(tiers);
         futile.onMembers(members);
         result.onMembers(members);
         watched.retainAll(new HashSet<>(members));
@@ -180,8 +180,9 @@ public final class PoolHealth {
             tierSelection = new TierSelection(next.tiers());
         } else {
             tierSelection.apply(next.tiers());
-            forgetReassignedTiers(tiersBefore);
+            forgetReassignedTiers(tiersBefore, nowNanos);
         }
+        holds.onPlan(tiers, next.tiers().manualFailback());
         if (detectsOutliers) {
             outliers.apply(next.ejection(), members, nowNanos);
         }
@@ -241,7 +242,7 @@ public final class PoolHealth {
     }
 
     /* When an operator promotes the standby zone, it must not inherit the hold-down of the failed primary. */
-    private void forgetReassignedTiers(List<List<Member>> before) {
+    private void forgetReassignedTiers(List<List<Member>> before, long nowNanos) {
         if (before.size() < 2) {
             return;
         }
@@ -249,7 +250,7 @@ public final class PoolHealth {
         for (int tier = 0; tier < Math.min(tiers.size(), before.size()); tier++) {
             Set<Object> now = servers(tiers.get(tier));
             if (!Collections.disjoint(now, known) && Collections.disjoint(now, servers(before.get(tier)))) {
-                tierSelection.forget(tier);
+                tierSelection.on(tier, Signal.REPLACED, nowNanos);
                 gate.forgetShares();
             }
         }
@@ -332,7 +333,7 @@ public final class PoolHealth {
         if (outage.releaseDue(nowNanos)) {
             releaseVerdicts(nowNanos);
         }
-        boolean ended = outage.update(members) || futile.tryUndo(tierSelection, tiers.size(), nowNanos);
+        boolean ended = outage.update(members) || futile.tryUndo(tierSelection, nowNanos);
         if (ended) {
             releaseVerdicts(nowNanos);
             forgetOutage(nowNanos);
@@ -347,7 +348,7 @@ public final class PoolHealth {
     /** Failures during an outage of the whole pool do not show that one member is worse than another. */
     private void forgetOutage(long nowNanos) {
         outliers.restart("the pool has recovered from an outage", nowNanos);
-        tierSelection.restoreHolds();
+        tierSelection.on(Signal.OUTAGE_ENDED, nowNanos);
         for (Member member : members) {
             if (LastResortSelection.passes(member)) {
                 if (member.watch().pending()) {
@@ -384,21 +385,21 @@ public final class PoolHealth {
     /** A probe of a member ended, whatever it says of the verdict. */
     void probed(Member member, boolean passed, long nowNanos) {
         news |= outliers.probed(member, passed, nowNanos);
-        news |= passed && restartGate.onPassed(member);
-        if (passed && !restartGate.paused()) {
-            tierSelection.confirmHolds(member.plan().tier());
-            holds.onPassed(member.plan().tier());
+        if (passed) {
+            news |= gate.onPassed(member);
+            member.onPassed();
         }
     }
 
     /** See {@link Monitor#pause}. Returns whether the pool has paused by itself. */
     boolean pause(boolean paused, boolean onRecovery) {
-        news |= restartGate.set(paused, onRecovery);
-        return restartGate.recovering();
+        news |= gate.pause(paused, onRecovery);
+        return gate.recovering();
     }
 
     /** See {@link Monitor#restart}. The caller restarts the checks. */
     void restart(List<FailbackProgress> progress, long nowNanos) {
+        countClients(nowNanos);
         outliers.restart("the pool is checked anew", nowNanos);
         if (slow != null) {
             slow.detector.returnAll("the pool is checked anew", nowNanos);
@@ -412,9 +413,8 @@ public final class PoolHealth {
         outage = new PoolOutage();
         tierSelection = new TierSelection(plan.tiers());
         lastResort = new LastResortSelection();
-        gate = new FirstCheckGate();
-        holds.restart();
-        restartGate.restart(progress, nowNanos);
+        gate = new CheckGate(progress, nowNanos);
+        surroundings.holds().removeIf(hold -> hold.pool().equals(name) && !hold.confirmed());
         news = true;
     }
 
@@ -431,7 +431,7 @@ public final class PoolHealth {
     }
 
     /** See {@link Monitor#inherit}. Call it before the members' checks begin. */
-    void inherit(PoolMemory memory, long nowNanos) {
+    void inherit(PoolMemory memory, boolean returning, long nowNanos) {
         for (Member member : members) {
             PoolMemory.KnownMember known = memory.members().get(member.plan().name());
             if (known != null && checkOrNull(member) != null && member.health() == Health.UNKNOWN) {
@@ -444,7 +444,15 @@ public final class PoolHealth {
             if (slow != null) {
                 memory.ejections().forEach(ejection -> slow.detector.resume(ejection, nowNanos));
             }
-            restartGate.restart(memory.failbacksOf(plan), memory.atNanos());
+            List<FailbackProgress> failbacks = memory.failbacksOf(plan);
+            if (returning && plan.tiers().manualFailback()) {
+                // A rollback undoes no failback, and no failover that a client has used.
+                surroundings.holds().removeIf(hold -> hold.pool().equals(name)
+                        && !hold.confirmed()
+                        && FailbackProgress.of(hold.tier(), failbacks) == null);
+            } else {
+                gate = new CheckGate(failbacks, memory.atNanos());
+            }
         }
     }
 
@@ -520,21 +528,25 @@ public final class PoolHealth {
 
     /** The operator's word that traffic may return. */
     boolean failBack(AdminOverride.Origin origin, long nowNanos) {
-        boolean any = tierSelection.failBack(nowNanos);
+        boolean any = tierSelection.on(Signal.FAILBACK, nowNanos);
         shifts.letBack("let back by " + origin);
         news |= any;
         return any;
     }
 
-    ImposedHolds holds() {
-        return holds;
+    /** Takes holds from outside. {@code why} explains a failover or a failback that follows; null if a plan is the cause. */
+    void onHolds(String why, long nowNanos) {
+        holds.copyIn(tierSelection, why == null, nowNanos);
+        if (why != null) {
+            shifts.letBack(why);
+        }
     }
 
-    /** Replaces the failback holds that are kept elsewhere. {@code why} explains a failback that follows. */
-    void setHolds(List<FailbackHold> next, boolean shared, String why, long nowNanos) {
-        if (holds.set(next, shared, tierSelection, nowNanos)) {
-            shifts.letBack(why);
-            news = true;
+    /** Call it before a new plan, and before another object takes over the pool. */
+    void countClients(long nowNanos) {
+        if (plan.tiers().manualFailback() && selection != null) {
+            news |= clients.report(tiers, tier -> selection.share(tier) == 0, tierSelection, nowNanos);
+            holds.copyOut(tierSelection);
         }
     }
 
@@ -580,6 +592,9 @@ public final class PoolHealth {
             checkResult(nowNanos);
         }
         news |= futile.tick(selection);
+        if (!undecided(nowNanos)) {
+            countClients(nowNanos);
+        }
         news |= outliers.advance(nowNanos);
         watched.forEach(member -> lookAtPassOver(member, nowNanos));
         watched.removeIf(member -> !member.watch().pending());
@@ -608,7 +623,7 @@ public final class PoolHealth {
         if (slow != null) {
             slow.detector.returnAll(why, nowNanos);
         }
-        IntStream.range(0, tiers.size()).forEach(tierSelection::forget);
+        tierSelection.on(Signal.SKIP_HOLD_DOWN, nowNanos);
         shifts.letBack(why);
         undone = true;
         news = true;
@@ -631,7 +646,12 @@ public final class PoolHealth {
     /** Decides anew. Returns the same object as before when nothing changes. */
     Routing decide(long nowNanos) {
         boolean wasOutage = outage.ongoing();
+        if (plan.tiers().hasStandby()) {
+            // The standby keeps the traffic even if its first client is the one that ends an outage.
+            countClients(nowNanos);
+        }
         boolean recovered = tryEndOutage(nowNanos);
+        countClients(nowNanos);
         if (slow != null) {
             slow.detector.returnIfLast(nowNanos);
         }
@@ -651,28 +671,22 @@ public final class PoolHealth {
             supplies.add(tally.supply());
         }
         undone = false;
-        boolean open = restartGate.tryOpen(members, tierSelection);
-        skipHoldDownsIfNoMemberPasses(wasOutage);
-        holds.impose(tierSelection, plan.tiers().manualFailback());
+        boolean open = gate.tryOpen(members, tierSelection);
+        skipHoldDownsIfNoMemberPasses(wasOutage, nowNanos);
         Selection selected =
                 tierSelection.select(supplies, drill.active() ? suppliesWithoutDrill() : supplies, nowNanos);
         if (recovered && selected.share(0) == 1) {
             // The backups have no traffic to win back.
-            IntStream.range(1, tiers.size()).forEach(tierSelection::forget);
+            IntStream.range(1, tiers.size()).forEach(tier -> tierSelection.on(tier, Signal.SKIP_HOLD_DOWN, nowNanos));
         }
+        holds.copyOut(tierSelection);
+        List<List<Member>> usable = Lanes.usable(plan, tiers, selected, tierSelection);
         int awaitedTier =
-                open || tiers.isEmpty() ? gate.awaitedTier(plan.firstCheck(), selected, tierSelection, tiers) : 0;
+                open || tiers.isEmpty() ? gate.awaitedTier(plan.firstCheck(), selected, tierSelection, usable) : 0;
         boolean waits = awaitedTier >= 0;
         selection = waits
                 ? LastResortSelection.allTo(awaitedTier, Mode.RESERVE, tiers.size())
-                : lastResort.apply(plan.tiers().lastResort(), selected, tiers, nowNanos);
-        if (!waits && plan.firstCheck() != FirstCheck.SPREAD) {
-            // First results were awaited, so a backup that serves from the start does so for a real failure.
-            tierSelection.barBypassedTiers();
-        }
-        if (!waits) {
-            holds.onSelected(selected, tierSelection, plan.tiers().manualFailback());
-        }
+                : lastResort.apply(plan.tiers().lastResort(), selected, usable, nowNanos);
         long nextShareInNanos = tierSelection.nextChangeInNanos(nowNanos);
         wakeIn(Math.min(nextShareInNanos, Math.max(warmth.changeInNanos(), SLOW_START_PACE_NANOS)), nowNanos);
         boolean settled = nextShareInNanos == TierSelection.NEVER && warmth.tiersWarm();
@@ -681,8 +695,9 @@ public final class PoolHealth {
             shifts.decided(new Shifts.Decided(selection, supplies, tiers, settled), nowNanos);
         }
         Routing next = waits
-                ? Lanes.waiting(plan, tiers, selection, !open, nowNanos)
-                : Lanes.of(plan, tiers, selection, nowNanos);
+                ? Lanes.waiting(plan, usable, selection, !open, nowNanos)
+                : Lanes.of(plan, usable, selection, nowNanos);
+        Lanes.addHeld(next, tiers, usable);
         if (!waits && plan.tiers().overprovisioning() > 0) {
             lastResort.addKeepers(next.keepers(), members);
             futile.addKeepers(next.keepers());
@@ -693,12 +708,17 @@ public final class PoolHealth {
     }
 
     /** A hold-down keeps traffic on a tier that serves it. Without one, first results decide as they do at a start. */
-    private void skipHoldDownsIfNoMemberPasses(boolean wasOutage) {
+    private void skipHoldDownsIfNoMemberPasses(boolean wasOutage, long nowNanos) {
         if (members.stream().noneMatch(LastResortSelection::passes)) {
             members.stream()
-                    .filter(FirstCheckGate::mayBecomeAvailable)
+                    .filter(CheckGate::isAwaited)
                     .mapToInt(member -> member.plan().tier())
-                    .forEach(wasOutage ? tierSelection::forgetUnconfirmed : tierSelection::skipHoldDown);
+                    .forEach(tier -> {
+                        tierSelection.on(tier, Signal.SKIP_HOLD_DOWN, nowNanos);
+                        if (wasOutage) {
+                            tierSelection.on(tier, Signal.OUTAGE_ENDED, nowNanos);
+                        }
+                    });
         }
     }
 
@@ -765,13 +785,17 @@ public final class PoolHealth {
     }
 
     /** Ends what is being measured: the pool is gone. */
-    void end(long nowNanos) {
+    void end(boolean replaced, long nowNanos) {
+        if (!replaced) {
+            countClients(nowNanos);
+            surroundings.holds().onPool(holds, false, false);
+        }
         measuring.close(nowNanos);
     }
 
     PoolStatus status(Function<Check, CheckStatus> checks, long nowNanos) {
         boolean heldBack =
-                tierSelection.awaitsFailBack() || tierSelection.nextChangeInNanos(nowNanos) != TierSelection.NEVER;
+                tierSelection.mayFailBack() || tierSelection.nextChangeInNanos(nowNanos) != TierSelection.NEVER;
         List<MemberStatus> statuses = new ArrayList<>(members.size());
         double[] shares = routing.shares(members.size());
         for (Member member : members) {
@@ -790,6 +814,6 @@ public final class PoolHealth {
                     check == null ? null : checks.apply(check),
                     member.drilled()));
         }
-        return new PoolStatus(name, selection, heldBack, tierSelection.mayFailBack(), statuses);
+        return new PoolStatus(name, selection, heldBack, tierSelection.mayFailBack(), statuses, tierSelection.states(), nowNanos);
     }
 }

@@ -21,16 +21,18 @@ import java.util.stream.IntStream;
  * @param down the members that their health check has marked DOWN. Not to be changed
  * @param fallback the members to try when all in the lanes have failed: they are in connect backoff or ejected, but not DOWN. Not
  *     to be changed
+ * @param held the members that get no client until a manual failback. Not to be changed
  */
-public record Routing(Mode mode, List<Lane> lanes, BitSet keepers, BitSet pending, BitSet down, BitSet fallback) {
+public record Routing(
+        Mode mode, List<Lane> lanes, BitSet keepers, BitSet pending, BitSet down, BitSet fallback, BitSet held) {
 
     public Routing {
         lanes = List.copyOf(lanes);
     }
 
-    /** A routing without pending, DOWN or fallback members. */
+    /** A routing without pending, DOWN, fallback or held members. */
     public Routing(Mode mode, List<Lane> lanes, BitSet keepers) {
-        this(mode, lanes, keepers, new BitSet(), new BitSet(), new BitSet());
+        this(mode, lanes, keepers, new BitSet(), new BitSet(), new BitSet(), new BitSet());
     }
 
     /** A routing in which whoever may get traffic may keep it, and nobody else. */

@@ -2,10 +2,8 @@ package io.millrace.healthcheck.pool;
 
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
-import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.Selection;
 import io.millrace.healthcheck.tier.Supply;
-import io.millrace.healthcheck.tier.TierPolicy;
 import io.millrace.healthcheck.tier.TierSelection;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +27,7 @@ public final class RoutingForecast {
      */
     public static double[] shares(PoolPlan plan, PoolStatus status, Predicate<MemberPlan> lost) {
         List<List<Member>> present = tiers(status, member -> false);
-        TierSelection tierSelection = new TierSelection(plan.tiers());
-        if (status.heldBack()) {
-            keepHolds(tierSelection, plan.tiers(), status.selection(), supplies(present));
-        }
+        TierSelection shares = new TierSelection(plan.tiers(), status.tiers());
         LastResortSelection lastResort = new LastResortSelection();
         if (status.selection().parts().size() == present.size()) {
             // Only to record the tier that serves now.
@@ -40,37 +35,10 @@ public final class RoutingForecast {
             lastResort.confirmTakeover();
         }
         List<List<Member>> tiers = tiers(status, lost);
-        Selection selection =
-                lastResort.apply(plan.tiers().lastResort(), tierSelection.select(supplies(tiers), 0), tiers, 0);
-        return Lanes.of(plan, tiers, selection, 0).shares(status.members().size());
-    }
-
-    /** A tier that waits for its failback gets no more than it has now, unless no other tier can take the traffic. */
-    private static void keepHolds(
-            TierSelection tierSelection, TierPolicy policy, Selection now, List<Supply> supplies) {
-        if (now.mode() != Mode.NORMAL || now.parts().size() != supplies.size()) {
-            return;
-        }
-        tierSelection.apply(withManualFailback(policy));
-        for (int tier = 0; tier < supplies.size(); tier++) {
-            int parts = now.parts().get(tier);
-            if (tierSelection.select(supplies, 0).parts().get(tier) > parts) {
-                tierSelection.hold(tier, parts);
-            }
-        }
-    }
-
-    private static TierPolicy withManualFailback(TierPolicy policy) {
-        return new TierPolicy(
-                policy.overprovisioning(),
-                policy.minAvailable(),
-                policy.holdDown(),
-                policy.rampStepPercent(),
-                policy.rampInterval(),
-                true,
-                policy.panicPercent(),
-                policy.preferLocal(),
-                policy.lastResort());
+        Selection selected = shares.select(supplies(tiers), status.atNanos());
+        List<List<Member>> usable = Lanes.usable(plan, tiers, selected, shares);
+        Selection selection = lastResort.apply(plan.tiers().lastResort(), selected, usable, 0);
+        return Lanes.of(plan, usable, selection, 0).shares(status.members().size());
     }
 
     private static List<List<Member>> tiers(PoolStatus status, Predicate<MemberPlan> lost) {

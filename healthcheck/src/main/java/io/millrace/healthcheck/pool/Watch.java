@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,8 +49,7 @@ final class Watch {
     private final UrgentNews news;
     private final SplittableRandom seeds;
     private final Overrides overrides = new Overrides();
-    private final Map<String, Holds> holds = new HashMap<>();
-    private Consumer<FailbackHold> holdListener;
+    private final HoldTable holds = new HoldTable();
     private InjectedFailure drill;
     private Map<String, PoolMemory> inherited = Map.of();
     private boolean returning;
@@ -75,9 +73,6 @@ final class Watch {
 
     /** A member and its pool. */
     record Ref(PoolHealth pool, Member member) {}
-
-    /** The imposed failback holds of a pool, which need not exist yet. */
-    private record Holds(List<FailbackHold> holds, boolean shared) {}
 
     /** How many objects two lists share at their start and at their end. */
     private record Common(int head, int tail) {
@@ -214,22 +209,24 @@ final class Watch {
         }
     }
 
-    void onHold(Consumer<FailbackHold> listener) {
-        holdListener = listener;
-        inOrder.forEach(entry -> entry.pool.holds().listen(listener));
+    HoldTable holds() {
+        return holds;
     }
 
-    void setHolds(String pool, List<FailbackHold> next, boolean shared, String why, long nowNanos) {
-        if (next.isEmpty()) {
-            holds.remove(pool);
-        } else {
-            holds.put(pool, new Holds(next, shared));
-        }
-        Entry entry = entries.get(pool);
-        if (entry != null) {
-            entry.pool.setHolds(next, shared, why, nowNanos);
+    void changeHolds(List<FailbackHold> set, List<FailbackHold> removed, String why, long nowNanos) {
+        holds.change(set, removed);
+        for (Entry entry : withHolds(List.of(), why, nowNanos)) {
             entry.tell(entry.pool.decide(nowNanos));
         }
+    }
+
+    /** Gives these pools their holds, and all others whose holds have changed. Returns both, for a decision. */
+    private Set<Entry> withHolds(List<Entry> planned, String why, long nowNanos) {
+        Set<Entry> changed = new LinkedHashSet<>(planned);
+        holds.distribute().forEach(pool -> changed.add(entries.get(pool)));
+        changed.forEach(entry -> entry.pool.onHolds(why, nowNanos));
+        busy.addAll(changed);
+        return changed;
     }
 
     Set<String> pause(Set<String> paused, Set<String> onRecovery, long nowNanos) {
@@ -248,16 +245,18 @@ final class Watch {
 
     void restart(Map<String, List<FailbackProgress>> pools, long nowNanos) {
         Map<Check, Integer> tiers = new LinkedHashMap<>();
+        List<Entry> restarted = new ArrayList<>();
         entries.forEach((name, entry) -> {
             if (pools.containsKey(name)) {
+                restarted.add(entry);
                 entry.pool.restart(pools.get(name), nowNanos);
                 entry.pool.members().stream()
                         .filter(member -> PoolHealth.checkOrNull(member) != null)
                         .forEach(member ->
                                 tiers.merge(member.plan().check(), member.plan().tier(), Math::min));
-                entry.tell(entry.pool.decide(nowNanos));
             }
         });
+        withHolds(restarted, null, nowNanos).forEach(entry -> entry.tell(entry.pool.decide(nowNanos)));
         tiers.forEach(checker::restart);
     }
 
@@ -276,11 +275,6 @@ final class Watch {
         entries.forEach((name, entry) -> all.put(name, entry.pool.failbacks(nowNanos)));
         all.values().removeIf(List::isEmpty);
         return all;
-    }
-
-    List<Integer> releasableTiers(String pool) {
-        Entry entry = entries.get(pool);
-        return entry == null ? List.of() : entry.pool.holds().releasable();
     }
 
     List<AdminOverride> overrides() {
@@ -315,6 +309,7 @@ final class Watch {
                                 && inherited.containsKey(name)
                                 && !basis(known.watched).equals(basis(watched));
                 if (known != null) {
+                    known.pool.countClients(nowNanos);
                     unindex(known, touched);
                 }
                 entry = takenOver(anew ? null : known, watched, why, nowNanos);
@@ -335,21 +330,20 @@ final class Watch {
         all = hasManyPools()
                 ? List.of()
                 : inOrder.stream().flatMap(entry -> entry.refs.stream()).toList();
-        busy.addAll(changed);
         awake.addAll(changed);
         probe(touched, whole, nowNanos);
         touched.forEach(check -> shareIdentity(check, foreign.contains(check)));
         changed.forEach(entry -> entry.pool.drill(drill, nowNanos));
         changed.forEach(entry -> entry.refs.forEach(ref -> ref.pool().lookAtPassOver(ref.member(), nowNanos)));
-        changed.forEach(entry -> entry.tell(entry.pool.decide(nowNanos)));
+        withHolds(changed, null, nowNanos).forEach(entry -> entry.tell(entry.pool.decide(nowNanos)));
     }
 
     private void remove(Entry gone, Set<Check> touched, long nowNanos) {
         unindex(gone, touched);
-        entries.remove(gone.pool.plan().name(), gone);
+        boolean replaced = !entries.remove(gone.pool.plan().name(), gone);
         busy.remove(gone);
         awake.remove(gone);
-        gone.pool.end(nowNanos);
+        gone.pool.end(replaced, nowNanos);
     }
 
     void refuseDoubles(List<WatchedPool> pools) {
@@ -372,19 +366,14 @@ final class Watch {
         if (known == null) {
             Supplier<long[]> picks = watched.picksByTier() == null ? null : entry::picks;
             PoolHealth.Surroundings surroundings =
-                    new PoolHealth.Surroundings(journal, picks, checker::suspect, seeds.nextLong());
+                    new PoolHealth.Surroundings(journal, picks, checker::suspect, holds, seeds.nextLong());
             entry.pool = new PoolHealth(plan, surroundings, nowNanos);
-            entry.pool.holds().listen(holdListener);
-            Holds imposed = holds.get(plan.name());
-            if (imposed != null) {
-                entry.pool.setHolds(imposed.holds(), imposed.shared(), "", nowNanos);
-            }
         } else {
             entry.pool.apply(plan, why, nowNanos);
         }
         entry.pool.sample(watched.sampler(), nowNanos);
         if (inherited.containsKey(plan.name())) {
-            entry.pool.inherit(inherited.get(plan.name()), nowNanos);
+            entry.pool.inherit(inherited.get(plan.name()), returning, nowNanos);
         }
         return entry;
     }

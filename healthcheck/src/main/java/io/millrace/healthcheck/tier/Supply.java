@@ -38,6 +38,11 @@ public record Supply(
         return degradedWeight + unknownWeight;
     }
 
+    /** Whether members that were available have failed or left. One that was replaced by an unchecked one has not. */
+    boolean hasLostSince(Supply before) {
+        return availableWeight + unknownWeight < before.availableWeight;
+    }
+
     /** The same tier, when all of whom nothing is known turn out well. */
     Supply withUnknownAvailable() {
         return new Supply(

@@ -58,6 +58,11 @@ public record TierPolicy(
     /** A number of endpoints, or a share of a tier's weight in percent. */
     public record MinAvailable(int value, boolean percent) {}
 
+    /** Whether one tier has all traffic, and only an operator returns it: the pool has one writer and a standby. */
+    public boolean hasStandby() {
+        return overprovisioning == 0 && manualFailback;
+    }
+
     /** Whether two tiers may serve at once, and traffic may return without an operator. A standby database allows neither. */
     public boolean sharesTraffic() {
         return overprovisioning > 0 && !manualFailback;

@@ -31,6 +31,7 @@ class FailoverCasesTest {
     private static final AdminOverride.Origin ALICE = new AdminOverride.Origin("alice", "10.0.0.9", "", Instant.EPOCH);
     private static final TierPolicy SPILL = policy(1.4, false);
     private static final TierPolicy ALL_OR_NOTHING = policy(0, false);
+    private static final FailbackHold HOLD = new FailbackHold("db", 0, 0, true, List.of(), List.of(), List.of());
 
     private final MonitorRig rig = new MonitorRig();
 
@@ -69,10 +70,11 @@ class FailoverCasesTest {
         rig.run(ofSeconds(1));
     }
 
-    /** Imposes each reported hold, as a node does. */
-    private void recordHolds() {
-        rig.monitor.onHold(hold -> rig.later(
-                () -> rig.monitor.setHolds("db", hold.ended() ? List.of() : List.of(hold), false, "a failover")));
+    /** Fails a primary server over, with a client that confirms the hold. */
+    private void failOver(String server) {
+        kill(server);
+        rig.runWithTraffic(ofMillis(10));
+        revive(server);
     }
 
     private void kill(String server) {
@@ -187,8 +189,7 @@ class FailoverCasesTest {
             double overprovisioning, String primaries, String slower, double backupShare) {
         TierPolicy policy = policy(overprovisioning, true);
         start(policy, primaries, "b");
-        kill("a");
-        revive("a");
+        failOver("a");
         rig.kill("typo1");
         rig.kill("typo2");
         start(policy, "typo1", "typo2");
@@ -200,12 +201,8 @@ class FailoverCasesTest {
         assertThat(rig.share(1)).isEqualTo(backupShare);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theSlowStartOfADrilledBackupKeepsAManualHold(boolean recorded) {
-        if (recorded) {
-            recordHolds();
-        }
+    @Test
+    void theSlowStartOfADrilledBackupKeepsAManualHold() {
         start(policy(1.4, true), "a", "b");
         kill("a");
         revive("a");
@@ -221,14 +218,10 @@ class FailoverCasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, a, 1", "false, a, 1", "true, a a2, 0.3", "false, a a2, 0.3"})
-    void anOutageOfAllEndpointsKeepsTheSharesOfAManualHold(boolean recorded, String primaries, double backupShare) {
-        if (recorded) {
-            recordHolds();
-        }
+    @CsvSource({"a, 1", "a a2, 0.3"})
+    void anOutageOfAllEndpointsKeepsTheSharesOfAManualHold(String primaries, double backupShare) {
         start(policy(1.4, true), primaries, "b");
-        kill("a");
-        revive("a");
+        failOver("a");
         rig.kill(0);
         kill("b");
         assertThat(rig.routing.mode()).isEqualTo(Mode.NONE);
@@ -281,7 +274,6 @@ class FailoverCasesTest {
 
     @Test
     void aHeldServerDoesNotInheritTheShareOfTheTierThatItReturnsTo() {
-        recordHolds();
         start(policy(0, true), "a", "b");
         kill("a");
         revive("a");
@@ -312,12 +304,8 @@ class FailoverCasesTest {
         assertThat(rig.share(0)).isEqualTo(1);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aWeakHeldPrimaryDoesNotTakeTheShareOfAReplacedBackup(boolean recorded) {
-        if (recorded) {
-            recordHolds();
-        }
+    @Test
+    void aWeakHeldPrimaryDoesNotTakeTheShareOfAReplacedBackup() {
         start(policy(1.4, true), "a1 a2 a3", "b");
         List.of("a1", "a2").forEach(this::kill);
         double held = rig.share(0);
@@ -331,12 +319,8 @@ class FailoverCasesTest {
         assertThat(rig.share(0)).isEqualTo(held).isBetween(0.46, 0.47);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void addingABackupToAWeakPoolWithAManualHoldDelaysNothing(boolean recorded) {
-        if (recorded) {
-            recordHolds();
-        }
+    @Test
+    void addingABackupToAWeakPoolWithAManualHoldDelaysNothing() {
         start(policy(1.4, true), "a1 a2 a3", "b1 b2 b3");
         List.of("a1", "a2", "b1", "b2").forEach(this::kill);
         rig.delay("b4", ofMillis(300));
@@ -440,7 +424,7 @@ class FailoverCasesTest {
     @Test
     void aFailoverByAHoldNamesOnlyTheHold() {
         start(policy(0, true), "a", "b");
-        rig.monitor.setHolds("db", List.of(new FailbackHold("db", 0, 0, List.of())), true, "held by lb-2");
+        rig.monitor.changeHolds(List.of(HOLD), List.of(), "held by lb-2");
         rig.run(ofSeconds(1));
         assertThat(causesOfFailovers()).containsExactly("held by lb-2");
     }
@@ -449,7 +433,7 @@ class FailoverCasesTest {
     void aFailoverAfterAnOutageOfBothTiersNamesTheOutage() {
         start(policy(0, true), "a", "b");
         apply(policy(0, true), "-a", "-b");
-        rig.monitor.setHolds("db", List.of(new FailbackHold("db", 0, 0, List.of())), true, "held by lb-2");
+        rig.monitor.changeHolds(List.of(HOLD), List.of(), "held by lb-2");
         rig.run(ofSeconds(1));
         start(policy(0, true), "a", "b");
         assertThat(causesOfFailovers()).endsWith("tier 0 has recovered from the outage, and waits for its failback");

@@ -4,7 +4,9 @@ import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.PassOver;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.event.Transition;
+import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.News;
+import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.probe.Attempt;
 import io.millrace.healthcheck.probe.Probe;
@@ -63,7 +65,15 @@ final class MonitorRig {
     private int probes;
     private int turn;
 
+    private final int stepMillis;
+
     MonitorRig() {
+        this(1);
+    }
+
+    /** A rig whose clock moves in larger steps, for long histories. */
+    MonitorRig(int stepMillis) {
+        this.stepMillis = stepMillis;
         channel.freezeTime();
         Prober prober = (probe, target, listener) -> start(target, listener);
         Wire wire = new Wire(channel.eventLoop(), null, null);
@@ -178,6 +188,14 @@ final class MonitorRig {
                 .anyMatch(lane -> Arrays.stream(lane.members()).anyMatch(each -> each == index));
     }
 
+    /** Whether a new client, a retry or a sticky client could reach a member. */
+    boolean offers(String member) {
+        int index = plan.members().stream().map(MemberPlan::name).toList().indexOf(member);
+        return routing.keepers().get(index)
+                || routing.fallback().get(index)
+                || routing.lanes().stream().anyMatch(lane -> Arrays.binarySearch(lane.members(), index) >= 0);
+    }
+
     List<Transition.Kind> kinds() {
         return monitor.journal().latest().stream().map(Transition::kind).toList();
     }
@@ -196,8 +214,8 @@ final class MonitorRig {
     void run(Duration time) {
         long end = nanos + time.toNanos();
         while (end - nanos > 0) {
-            nanos += MILLI;
-            channel.advanceTimeBy(MILLI, TimeUnit.NANOSECONDS);
+            nanos += stepMillis * MILLI;
+            channel.advanceTimeBy(stepMillis, TimeUnit.MILLISECONDS);
             channel.runScheduledPendingTasks();
             channel.runPendingTasks();
         }
@@ -206,13 +224,14 @@ final class MonitorRig {
     /** Lets a client pick twice a millisecond, besides. */
     void runWithTraffic(Duration time) {
         for (long millis = 0; millis < time.toMillis(); millis++) {
-            pick();
-            pick();
+            sendClient();
+            sendClient();
             run(Duration.ofMillis(1));
         }
     }
 
-    private void pick() {
+    /** Lets one client pick, and try the other lanes if its connect fails. */
+    void sendClient() {
         for (int tries = 0; tries < routing.lanes().size(); tries++) {
             Routing.Lane lane = routing.lanes().get(tries == 0 ? laneByShare() : tries);
             turn++;
@@ -239,8 +258,12 @@ final class MonitorRig {
     }
 
     private boolean connect(MemberPlan member) {
-        if (!dead.contains(target(member.name()))) {
+        if (!dead.contains(member.check() == null ? target(member.name()) : member.check().target())) {
             member.passOver().succeeded();
+            Passage passage = new Passage();
+            passage.begin(member.traffic(), 0, nanos);
+            passage.answered(Answer.OK, nanos);
+            passage.end();
             return true;
         }
         if (member.passOver().failed(nanos)) {

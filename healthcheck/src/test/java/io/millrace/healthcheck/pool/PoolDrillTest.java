@@ -27,7 +27,7 @@ final class PoolDrillTest {
     private void startPool() {
         TierPolicy manual = new TierPolicy(
                 1.4, MonitorRig.TIERS.minAvailable(), Duration.ofMinutes(5), 25, Duration.ofSeconds(1), true, 0, false);
-        rig.monitor.onHold(hold -> holds.add(hold.parts()));
+        rig.monitor.onHolds(() -> rig.monitor.holds().forEach(hold -> holds.add(hold.parts())));
         rig.apply(new PoolPlan(
                 "web", null, manual, Duration.ZERO, null, rig.twoZones(2, true).members(), FirstCheck.AWAIT));
         rig.run(SETTLING);

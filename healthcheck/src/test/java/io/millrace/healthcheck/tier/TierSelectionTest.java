@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.tier.TierEvent.Signal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -266,16 +267,16 @@ class TierSelectionTest {
         use(Policies.manual(Policies.DEFAULT, true));
         shares(100, 100);
         shares(0, 100);
-        assertThat(tiers.failBack(now)).as("nobody is well").isFalse();
+        assertThat(tiers.on(Signal.FAILBACK, now)).as("nobody is well").isFalse();
         assertThat(history(3_600, 100, 100)).containsExactly("0s 0.0/1.0");
-        assertThat(tiers.awaitsFailBack()).isTrue();
+        assertThat(tiers.mayFailBack()).isTrue();
         assertThat(tiers.nextChangeInNanos(now)).isEqualTo(TierSelection.NEVER);
 
-        assertThat(tiers.failBack(now)).isTrue();
+        assertThat(tiers.on(Signal.FAILBACK, now)).isTrue();
         assertThat(history(11, 100, 100)).containsExactly("0s 0.1/0.9", "10s 0.2/0.8");
         assertThat(shares(0, 100)).containsExactly(0, 1);
         assertThat(history(3_600, 100, 100)).as("a later fall needs it anew").containsExactly("0s 0.0/1.0");
-        assertThat(tiers.awaitsFailBack()).isTrue();
+        assertThat(tiers.mayFailBack()).isTrue();
     }
 
     @Test
@@ -285,17 +286,8 @@ class TierSelectionTest {
         shares(100, 0, 100);
         history(200, 100, 100, 100);
 
-        assertThat(tiers.awaitsFailBack()).isFalse();
+        assertThat(tiers.mayFailBack()).isFalse();
         assertThat(shares(0, 100, 100)).containsExactly(0, 1, 0);
-    }
-
-    @Test
-    void manualFailbackAsksNobodyAboutATierThatWasDownFromTheStart() {
-        use(Policies.manual(Policies.DEFAULT, true));
-        assertThat(select(new Supply(4, 0, 0, 0, 0, 0, 4, 4), supply(0)).mode()).isEqualTo(Mode.RESERVE);
-        assertThat(shares(0, 100)).containsExactly(0, 1);
-
-        assertThat(history(31, 100, 100)).containsExactly("0s 0.0/1.0", "30s 0.1/0.9");
     }
 
     @Test
@@ -305,10 +297,10 @@ class TierSelectionTest {
         history(3, 100, 100);
 
         assertThat(tiers.mayFailBack()).isTrue();
-        assertThat(tiers.failBack(now)).isTrue();
+        assertThat(tiers.on(Signal.FAILBACK, now)).isTrue();
         assertThat(history(11, 100, 100)).containsExactly("0s 0.1/0.9", "10s 0.2/0.8");
         assertThat(tiers.mayFailBack()).as("the ramp is under way").isFalse();
-        assertThat(tiers.failBack(now)).as("the ramp is under way").isFalse();
+        assertThat(tiers.on(Signal.FAILBACK, now)).as("the ramp is under way").isFalse();
     }
 
     @Test
@@ -428,7 +420,7 @@ class TierSelectionTest {
         List<String> original = history(200, 100, 100);
 
         use(policy);
-        tiers.adopt(FailbackProgress.of(0, progress), now);
+        tiers.resume(progress, now);
 
         assertThat(history(200, 100, 100)).isEqualTo(original);
         assertThat(FailbackProgress.of(1, progress)).isNull();
@@ -440,10 +432,10 @@ class TierSelectionTest {
         shares(0, 100);
         history(35, 100, 100);
 
-        tiers.hold(0, 0);
+        tiers.on(0, new TierEvent.Recorded(0, true), now);
         assertThat(history(60, 100, 100)).containsExactly("0s 0.0/1.0");
 
-        tiers.lift(0, now);
+        tiers.on(0, Signal.RELEASED, now);
         assertThat(shares(100, 100)).containsExactly(0.1, 0.9);
     }
 
@@ -452,7 +444,7 @@ class TierSelectionTest {
         use(Policies.manual(Policies.DEFAULT, true));
         shares(100, 100);
         shares(50, 100);
-        tiers.lift(0, now);
+        tiers.on(0, Signal.RELEASED, now);
         shares(0, 100);
 
         assertThat(history(60, 100, 100)).containsExactly("0s 0.0/1.0");
@@ -463,7 +455,7 @@ class TierSelectionTest {
         use(Policies.manual(Policies.DEFAULT, true));
         shares(100, 100);
         tiers.select(List.of(supply(0), supply(100)), List.of(supply(100), supply(100)), now);
-        tiers.lift(0, now);
+        tiers.on(0, Signal.RELEASED, now);
         shares(0, 100);
 
         assertThat(history(60, 100, 100)).containsExactly("0s 0.0/1.0");

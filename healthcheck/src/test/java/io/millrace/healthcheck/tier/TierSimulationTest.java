@@ -114,7 +114,7 @@ class TierSimulationTest {
         private void actAsOperator() {
             operatorActed = true;
             if (random.nextBoolean()) {
-                selector.failBack(now);
+                selector.on(TierEvent.Signal.FAILBACK, now);
             } else {
                 policy = Policies.random(random);
                 selector.apply(policy);
@@ -237,7 +237,8 @@ class TierSimulationTest {
                 int was = Math.min(before.parts().get(i), strengthsBefore[i]);
                 int is = selection.parts().get(i);
                 boolean minimum = is == 0;
-                boolean allowed = is >= was || is >= strengths[i] || higherRose || minimum;
+                boolean borrowed = selector.state(i) instanceof TierState.Held held && is >= held.share();
+                boolean allowed = is >= was || borrowed || is >= strengths[i] || higherRose || minimum;
                 check(allowed, "a share falls with its strength or for a higher tier, not from " + was);
                 higherRose |= is > before.parts().get(i);
             }

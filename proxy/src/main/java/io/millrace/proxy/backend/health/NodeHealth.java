@@ -9,7 +9,6 @@ import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.outlier.UrgentNews;
 import io.millrace.healthcheck.pool.AdminOverride;
-import io.millrace.healthcheck.pool.FailbackHold;
 import io.millrace.healthcheck.pool.InjectedFailure;
 import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.Monitor;
@@ -332,16 +331,6 @@ public final class NodeHealth implements AutoCloseable {
         return monitor.preview(next);
     }
 
-    /** As {@link Monitor#onHold}. */
-    public synchronized void onHold(Consumer<FailbackHold> listener) {
-        monitor.onHold(listener);
-    }
-
-    /** As {@link Monitor#setHolds}. */
-    public synchronized void setHolds(String pool, List<FailbackHold> holds, boolean shared, String why) {
-        monitor.setHolds(pool, holds, shared, why);
-    }
-
     /** As {@link Monitor#pause}. */
     public synchronized Set<String> pause(Set<String> paused, Set<String> onRecovery) {
         return monitor.pause(paused, onRecovery);
@@ -360,11 +349,6 @@ public final class NodeHealth implements AutoCloseable {
     /** As {@link Monitor#failbacks}. */
     public synchronized Map<String, List<FailbackProgress>> failbacks() {
         return monitor.failbacks();
-    }
-
-    /** As {@link Monitor#releasableTiers}. */
-    public synchronized List<Integer> releasableTiers(String pool) {
-        return monitor.releasableTiers(pool);
     }
 
     /** What operators said at run time and what has not ended. */

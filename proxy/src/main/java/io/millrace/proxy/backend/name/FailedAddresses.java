@@ -38,7 +38,7 @@ final class FailedAddresses {
     /** An endpoint's counters, and when {@code ok} was last seen to rise. */
     private record Counts(long connectFailures, long gatewayFailures, long ok, long servedNanos) {
         static Counts of(Endpoint endpoint, @Nullable Counts before, long nowNanos) {
-            long ok = endpoint.traffic().ok() + endpoint.forwarded().ok().sum();
+            long ok = endpoint.ok();
             long servedNanos = before == null ? nowNanos - SERVED_NANOS : before.servedNanos();
             return new Counts(
                     endpoint.connectFailures().sum(),

@@ -315,10 +315,10 @@ public final class Pool {
         return true;
     }
 
-    /** Whether an endpoint is healthy, but loses its sticky clients because another tier gets all traffic. */
+    /** Whether an endpoint is healthy or held, and loses its sticky clients because another tier gets all traffic. */
     private boolean onIdleTier(int place) {
         Lanes current = lanes;
-        return !current.keeps(place) && current.contain(place);
+        return !current.keeps(place) && (current.contain(place) || current.holds(place));
     }
 
     private boolean restarting(Endpoint endpoint, long nowNanos) {

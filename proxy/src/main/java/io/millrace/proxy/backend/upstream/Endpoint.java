@@ -95,7 +95,7 @@ public final class Endpoint {
      *
      * @param failing whether a handshake has failed, and none has succeeded since
      */
-    public record Forwarded(LongAdder open, LongAdder ok, LongAdder failed, AtomicBoolean failing) {}
+    public record Forwarded(LongAdder open, LongAdder failed, AtomicBoolean failing) {}
 
     private final Identity identity;
     private final String nameInPool;
@@ -124,7 +124,7 @@ public final class Endpoint {
     private final LongAdder connectFailures = new LongAdder();
     private final LongAdder exchanges = new LongAdder();
     private final Forwarded forwarded =
-            new Forwarded(new LongAdder(), new LongAdder(), new LongAdder(), new AtomicBoolean());
+            new Forwarded(new LongAdder(), new LongAdder(), new AtomicBoolean());
 
     public Endpoint(Identity identity, int workers) {
         this.identity = identity;
@@ -279,7 +279,7 @@ public final class Endpoint {
 
     /** Requests and connections that succeeded, including forwarded ones. */
     public long ok() {
-        return traffic.ok() + forwarded.ok().sum();
+        return traffic.ok() + traffic.forwardedOk().sum();
     }
 
     /** It learns only in a pool with {@code overload}. */

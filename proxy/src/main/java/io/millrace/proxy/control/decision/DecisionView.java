@@ -34,9 +34,13 @@ public final class DecisionView {
         for (SharedRecord record : node) {
             ofNode.put(record.key(), record);
             Decision shared = latest.get(record.key());
+            Decision own = new Decision(record, OverrideScope.NODE);
+            // A hold that no client has confirmed must not weaken that of the cluster.
+            boolean yields = own.unused() && shared != null && shared.record().activeAt(wallMillis);
             if (record.activeAt(wallMillis)
+                    && !yields
                     && (shared == null || shared.record().version() < record.version())) {
-                latest.put(record.key(), new Decision(record, OverrideScope.NODE));
+                latest.put(record.key(), own);
             }
         }
         active = latest.values().stream()

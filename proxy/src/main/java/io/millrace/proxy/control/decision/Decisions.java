@@ -180,11 +180,6 @@ public final class Decisions {
         return !clusterName.isEmpty();
     }
 
-    /** Whether a failback hold could reach another node, a later process or a restarted pool. Otherwise it needs no record. */
-    public boolean keepsHolds() {
-        return directory != null || inCluster();
-    }
-
     /** The author of decisions that this node takes by itself. */
     public Origin automatic(String reason) {
         return new Origin("failover", node, reason, clocks.wall().instant());

@@ -44,7 +44,7 @@ public final class NodeDecisions {
         peers = new NodeConditions(decisions);
         decisions.defaultScope(defaultScope(config));
         overrides = new PoolOverrides(decisions, health);
-        holds = new PoolHolds(decisions, health, overrides, peers);
+        holds = new PoolHolds(decisions, health, overrides);
     }
 
     private static OverrideScope defaultScope(Config config) {

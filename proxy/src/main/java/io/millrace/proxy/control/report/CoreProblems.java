@@ -227,7 +227,8 @@ final class CoreProblems {
     private void ofHold(HoldReport hold) {
         String text = "pool " + hold.pool() + ": tier " + hold.tier() + " is held until a failback, since "
                 + Words.instant(hold.at()) + Words.where(hold.scope(), hold.node())
-                + (hold.unused() ? " (no client has used the backup yet)" : "");
+                + (hold.unused() ? " (no client has used the backup yet)" : "")
+                + "; to end it, run millrace ctl failback " + hold.pool();
         found.add(ProblemReport.of(Severity.MANUAL, text)
                 .following(List.of(Kind.POOL_RECOVERED.of(hold.pool()), Kind.POOL_WEAKENED.of(hold.pool()))));
     }

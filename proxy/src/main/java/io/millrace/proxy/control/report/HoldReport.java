@@ -29,9 +29,9 @@ public record HoldReport(
 
     public static HoldReport of(PoolHolds.Active active) {
         return new HoldReport(
-                active.hold().pool(),
-                active.hold().tier(),
-                100.0 * active.hold().parts() / Selection.WHOLE,
+                active.applied().pool(),
+                active.applied().tier(),
+                100.0 * active.applied().hold().parts() / Selection.WHOLE,
                 active.decision().scope(),
                 active.decision().node(),
                 active.decision().origin().at(),

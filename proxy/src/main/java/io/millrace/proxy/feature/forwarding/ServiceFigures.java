@@ -115,7 +115,10 @@ final class ServiceFigures {
         if (pool != null && endpoint != null) {
             pool.forwarded(endpoint, traffic.started());
             endpoint.connects().add(traffic.started());
-            endpoint.forwarded().ok().add(served);
+            endpoint.traffic().forwardedOk().add(served);
+            if (listener != null && !(listener.settings() instanceof ListenerSettings.Tcp)) {
+                endpoint.traffic().flows().add(traffic.started());
+            }
             if (served > 0) {
                 endpoint.forwarded().failing().set(false);
             }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node.cluster;
 
+import io.millrace.healthcheck.pool.FailbackHold;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.tier.FailbackProgress;
@@ -9,6 +10,7 @@ import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.health.Silence;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.decision.NodeCondition;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import java.time.Duration;
@@ -175,10 +177,26 @@ final class PoolRestarts {
         restart(pools.stream().filter(pool -> !failbacksOfPeers(pool).isEmpty()).toList());
     }
 
-    void restart(List<Pool> pools) {
+    /** Restarts the pools with an unconfirmed hold of a healthy tier that a peer has not lost. */
+    void restartContradicted(Collection<Pool> pools) {
+        Set<String> contradicted = health.monitor().appliedHolds().stream()
+                .filter(applied -> applied.healthy() && !applied.hold().confirmed())
+                .filter(applied -> decisions.peers().anyContradicts(peer -> {
+                    FailbackProgress there = peer.failback(applied.pool(), applied.tier());
+                    return peer.serves(applied.pool())
+                            && (there == null || there.parts() > applied.hold().parts());
+                }))
+                .map(FailbackHold.Applied::pool)
+                .collect(Collectors.toSet());
+        if (decisions.store().defaultScope() == OverrideScope.CLUSTER) {
+            restart(pools.stream().filter(pool -> contradicted.contains(pool.name())).toList());
+        }
+    }
+
+    private void restart(List<Pool> pools) {
         if (!pools.isEmpty()) {
             pools.forEach(Pool::nextRetryEpoch);
-            decisions.holds().restart(pools.stream().collect(Collectors.toMap(Pool::name, this::failbacksOfPeers)));
+            health.restart(pools.stream().collect(Collectors.toMap(Pool::name, this::failbacksOfPeers)));
             pools.forEach(pool -> dueNanos.remove(pool.name()));
         }
     }

@@ -254,12 +254,8 @@ public final class Recovery {
                         || nowNanos - phaseNanos >= readyWithinNanos)) {
             enter(Phase.CONNECTED);
         }
-        Set<String> contradicted =
-                decisions.holds().review(now.pools(), now.config().udpPools(), health.failbacks());
         if (phase == Phase.CONNECTED) {
-            restarts.restart(now.pools().stream()
-                    .filter(pool -> contradicted.contains(pool.name()))
-                    .toList());
+            restarts.restartContradicted(now.pools());
         }
         track(now, nowNanos);
         report(now);

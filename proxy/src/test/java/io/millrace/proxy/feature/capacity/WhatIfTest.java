@@ -18,6 +18,7 @@ import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.Selection;
+import io.millrace.healthcheck.tier.TierState;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
@@ -43,7 +44,7 @@ class WhatIfTest {
     private static final String WITH_BACKUP = TWO_SIDES.replace("name: b,", "name: b, role: backup,");
 
     private Selection selection = new Selection(Mode.NORMAL, List.of(Selection.WHOLE));
-    private boolean heldBack;
+    private List<TierState> states = List.of();
     private Map<String, Double> learned = Map.of();
 
     private WhatIf pool(String keys, double peak) {
@@ -67,7 +68,7 @@ class WhatIfTest {
                         null,
                         false))
                 .toList();
-        PoolStatus status = new PoolStatus("web", selection, heldBack, heldBack, members);
+        PoolStatus status = new PoolStatus("web", selection, !states.isEmpty(), !states.isEmpty(), members, states, 0);
         Map<String, Workload> peaks = peak == 0 ? Map.of() : Map.of("web", new Workload(peak, 1.0, 1.0));
         return new WhatIf(new Situation(
                 List.of(new Situation.PoolState(pool.config(), pool.plan(), status)),
@@ -180,7 +181,7 @@ class WhatIfTest {
     @Test
     void aHeldTierStaysIdleWhileTheBackupCanServe() {
         selection = new Selection(Mode.NORMAL, List.of(0, Selection.WHOLE));
-        heldBack = true;
+        states = List.of(new TierState.Held(0, 0, 0, 0L));
         WhatIf whatIf = pool("failover: { failback: manual }, " + WITH_BACKUP, 100);
 
         assertThat(zones(whatIf.present())).extracting(Destination::shareNow).containsExactly(0.0, 1.0);

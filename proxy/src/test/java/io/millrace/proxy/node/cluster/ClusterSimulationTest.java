@@ -345,15 +345,8 @@ final class ClusterSimulationTest {
         site.pass(1_000);
         assertThat(site.node(1).tier("db-0")).isZero();
 
-        assertThat(site.node(0)
-                        .pool("db-0")
-                        .pickOrNull(
-                                site.node(0).worker,
-                                null,
-                                0,
-                                site.node(0).worker.nowNanos()))
-                .isNotNull();
-        site.await("lb-1 is held", 1_000, () -> site.node(1).tier("db-0") == 1);
+        site.node(0).pool("db-0").endpoints().get(1).traffic().flows().increment();
+        site.await("lb-1 is held after the next check", 3_000, () -> site.node(1).tier("db-0") == 1);
     }
 
     @Test

@@ -240,6 +240,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     void link(UdpLink opened) {
         link = opened;
         endpoint.exchanges().increment();
+        endpoint.traffic().flows().increment();
     }
 
     /** It ends because neither side has spoken. Call it before {@link #release}. */
