@@ -5,7 +5,6 @@ cluster:                                     # copies open connections to the ot
   bind: 10.77.0.2:7946
   peers: [ 10.77.0.1:7946, 10.77.0.2:7946 ]
   tls: { certificate: forwarder-2.pem, key: forwarder-2.key, ca: ca.pem }
-  overrides: shared                          # one drain applies to both forwarders
 ha:
   addresses: [ 192.0.2.10 ]
   bgp: { local-as: 65001, neighbors: [ { address: 10.77.0.6, as: 65000 } ], bfd: 100ms }

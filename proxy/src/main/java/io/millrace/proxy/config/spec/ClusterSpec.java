@@ -53,7 +53,7 @@ final class ClusterSpec {
     private static final Key<OverrideScope> OVERRIDES = Key.withDefault(
             "overrides",
             Scalars.oneOf(OverrideScope.class, scope -> scope == OverrideScope.NODE ? "local" : "shared"),
-            "local",
+            "shared",
             "Whether overrides and failback holds apply to the node that takes them or to all nodes");
 
     static final Section SECTION = new Section(List.of(NAME, BIND, PEERS, TLS, DETECTION, READY_WITHIN, OVERRIDES));

@@ -195,7 +195,8 @@ class CacheOperationsIT {
     @Test
     void aPurgeThatStaysOnOneNodeOfAClusterByDefaultWarns() throws Exception {
         String peer = "127.0.0.1:" + ReservedPort.next();
-        AdminNode node = start("n0", "cluster: { bind: %s, peers: [ %s ], ready-within: 1s }".formatted(peer, peer));
+        AdminNode node = start(
+                "n0", "cluster: { bind: %s, peers: [ %s ], overrides: local, ready-within: 1s }".formatted(peer, peer));
 
         assertThat(node.change("/cache/purge", "{\"prefix\": \"/\"}")
                         .at("/warnings/0")
