@@ -1,0 +1,97 @@
+package io.millrace.proxy.config;
+
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.Sha256;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The pools of a configuration file by their servers, and the rule for which pool replaces which.
+ *
+ * <p>The servers of a pool are its listed addresses, its host names and its discovery source. Their order, zones and
+ * weights do not count, nor do the addresses that a name or a source has at the moment.
+ *
+ * @param servers a hash for each pool name, in the order of the file. It is stored, so its form must not change
+ */
+@NullMarked
+public record PoolIdentities(Map<String, String> servers) {
+
+    public static final PoolIdentities NONE = new PoolIdentities(Map.of());
+
+    /** The settings of a feature that finds the endpoints of pools. */
+    public interface Sources {
+        /** What identifies the source of each pool that has one. */
+        Map<String, String> identities();
+    }
+
+    public PoolIdentities {
+        servers = Collections.unmodifiableMap(new LinkedHashMap<>(servers));
+    }
+
+    public static PoolIdentities of(Config file) {
+        Sources sources = file.find(Sources.class);
+        return of(file.pools(), sources == null ? Map.of() : sources.identities());
+    }
+
+    private static PoolIdentities of(List<PoolConfig> pools, Map<String, String> sources) {
+        Map<String, String> servers = new LinkedHashMap<>();
+        for (PoolConfig pool : pools) {
+            SortedSet<String> listed = new TreeSet<>();
+            pool.zones().forEach(zone -> zone.endpoints().forEach(endpoint -> listed.add(text(endpoint))));
+            String all = sources.getOrDefault(pool.name(), "") + "\n" + String.join("\n", listed);
+            servers.put(
+                    pool.name(),
+                    Sha256.hex(all.getBytes(StandardCharsets.UTF_8)).substring(0, 16));
+        }
+        return new PoolIdentities(servers);
+    }
+
+    private static String text(EndpointConfig endpoint) {
+        return endpoint.hostName() == null
+                ? IpLiteral.textWithPort(endpoint.address())
+                : endpoint.serverName() + ":" + endpoint.address().getPort();
+    }
+
+    public Set<String> names() {
+        return servers.keySet();
+    }
+
+    /**
+     * The pool of {@code next} that replaces each of these pools under another name.
+     *
+     * <p>A pool replaces another if it gains exactly the servers that the other gives up, and at least one of the two
+     * names comes or goes. Several pools with the same servers pair up in the order of the files.
+     */
+    public Map<String, String> successorsIn(PoolIdentities next) {
+        Map<String, Queue<String>> gained = new HashMap<>();
+        next.servers.forEach((name, hash) -> {
+            if (!hash.equals(servers.get(name))) {
+                gained.computeIfAbsent(hash, _ -> new ArrayDeque<>()).add(name);
+            }
+        });
+        Map<String, String> successors = new LinkedHashMap<>();
+        servers.forEach((name, hash) -> {
+            Queue<String> candidates = gained.get(hash);
+            if (candidates != null && !hash.equals(next.servers.get(name))) {
+                candidates.stream()
+                        .filter(other -> !next.servers.containsKey(name) || !servers.containsKey(other))
+                        .findFirst()
+                        .ifPresent(other -> {
+                            candidates.remove(other);
+                            successors.put(name, other);
+                        });
+            }
+        });
+        return successors;
+    }
+}
