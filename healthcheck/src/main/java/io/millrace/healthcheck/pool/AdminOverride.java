@@ -39,10 +39,14 @@ public record AdminOverride(Scope scope, AdminState state, Integer weight, Origi
             return new Scope(null, zone, null);
         }
 
-        boolean covers(String ofPool, MemberPlan plan) {
-            boolean inPool = pool == null || pool.equals(ofPool);
-            return inPool
-                    && (member == null ? plan.zone().equals(zone) : plan.name().equals(member));
+        /** The same endpoint or zone in another pool. */
+        public Scope inPool(String other) {
+            return new Scope(other, zone, member);
+        }
+
+        /** What an override follows. Equal for the members ZONE/ADDRESS of one pool that differ only in the zone. */
+        public Scope target() {
+            return member == null ? this : ofMember(pool, member.substring(Math.max(0, member.indexOf('/'))));
         }
     }
 

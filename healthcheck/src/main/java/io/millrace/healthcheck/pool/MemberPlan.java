@@ -13,6 +13,7 @@ import io.millrace.healthcheck.schedule.Check;
  * @param weight 0..256; 0 for no new traffic
  * @param check null for an endpoint that nobody probes and that counts as UP
  * @param reportedDown whether such an endpoint counts as DOWN instead, because its registry reports it so
+ * @param own its configured state without that of its zone
  */
 public record MemberPlan(
         String name,
@@ -23,7 +24,8 @@ public record MemberPlan(
         Check check,
         PassOver passOver,
         Traffic traffic,
-        boolean reportedDown) {
+        boolean reportedDown,
+        AdminState own) {
 
     /** A member that no registry reports as down. */
     public MemberPlan(
@@ -35,7 +37,7 @@ public record MemberPlan(
             Check check,
             PassOver passOver,
             Traffic traffic) {
-        this(name, zone, tier, weight, admin, check, passOver, traffic, false);
+        this(name, zone, tier, weight, admin, check, passOver, traffic, false, admin);
     }
 
     /** Whether the operator wants it to get new traffic. */
@@ -45,11 +47,11 @@ public record MemberPlan(
 
     /** The same member with another check. */
     public MemberPlan withCheck(Check other) {
-        return new MemberPlan(name, zone, tier, weight, admin, other, passOver, traffic, reportedDown);
+        return new MemberPlan(name, zone, tier, weight, admin, other, passOver, traffic, reportedDown, own);
     }
 
     /** The same member as an operator wants it. */
     MemberPlan with(AdminState otherAdmin, int otherWeight) {
-        return new MemberPlan(name, zone, tier, otherWeight, otherAdmin, check, passOver, traffic, reportedDown);
+        return new MemberPlan(name, zone, tier, otherWeight, otherAdmin, check, passOver, traffic, reportedDown, own);
     }
 }

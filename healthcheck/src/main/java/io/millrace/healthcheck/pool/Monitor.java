@@ -231,8 +231,8 @@ public final class Monitor {
     }
 
     /**
-     * Replaces all overrides, for a program that keeps them itself and also ends them itself when they expire. The result
-     * does not depend on their order, or on earlier calls. Overrides of unknown pools and members apply once those exist.
+     * Replaces all overrides, for a program that keeps them itself and also ends them itself when they expire. They
+     * come oldest first, and earlier calls do not matter. Overrides of unknown pools and members apply once those exist.
      *
      * @param why the cause for events
      */

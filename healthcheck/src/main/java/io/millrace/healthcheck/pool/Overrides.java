@@ -3,6 +3,7 @@ package io.millrace.healthcheck.pool;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,21 +21,24 @@ final class Overrides {
 
     static final int MOST = 1_000;
     /*
-     * Words on the state are heard from the widest to the narrowest: the zone in all pools, the zone in this pool, the member. Of two
-     * that close, the stronger holds, so that a machine under repair stays out while its zone is drained and comes back. A narrower
-     * READY is an exception: of a zone, from what was said of it in all pools; of a member, from everything.
+     * Overrides stack: none ends another of a different scope. The strongest state applies, out of the configuration,
+     * the zone in all pools, the zone in this pool and the member. READY is an exception from the configuration and
+     * from the wider overrides that were set before it. An exception from nothing is not kept, or it would one day defy
+     * a configuration.
      *
-     * Whoever closes a zone means all of it, so that earlier exceptions end; and whoever opens it again means that nothing said of it
-     * holds any more. An exception from nothing is not kept, or it would one day defy a configuration.
-     *
-     * What was said of an endpoint outlives its absence, since it may come back and still be under repair. But who drains each endpoint
-     * before a new one takes its place leaves a word for each of them: when there is no room, such words go, the oldest first.
+     * An override outlives the absence of its endpoint, which may come back and still be under repair. When there is no
+     * room, such overrides go, the oldest first.
      */
     private final Map<Key, AdminOverride> words = new LinkedHashMap<>();
 
+    /** Rises with each override that is set. */
+    private final Map<Key, Integer> order = new HashMap<>();
+
+    private int sequence;
+
     private record Key(Scope scope, boolean onState) {
         static Key of(AdminOverride override) {
-            return new Key(override.scope(), override.state() != null);
+            return new Key(override.scope().target(), override.state() != null);
         }
     }
 
@@ -54,16 +58,23 @@ final class Overrides {
         return true;
     }
 
-    /** Replaces all overrides by these, which hold until the next call. Their order does not affect any plan. */
+    /** Replaces all overrides by these, oldest first. They hold until the next call. */
     void replace(List<AdminOverride> all) {
         words.clear();
-        all.forEach(override -> words.put(Key.of(override), override));
+        order.clear();
+        sequence = 0;
+        all.forEach(this::put);
+    }
+
+    private void put(AdminOverride override) {
+        words.put(Key.of(override), override);
+        order.put(Key.of(override), sequence++);
     }
 
     /** What {@link #all} would return after {@link #trySay}; empty if that would fail. Changes nothing. */
     Optional<List<AdminOverride>> preview(List<AdminOverride> next, Collection<PoolPlan> plans) {
         Overrides copy = new Overrides();
-        copy.words.putAll(words);
+        copy.replace(all());
         return copy.trySay(next, plans) ? Optional.of(copy.all()) : Optional.empty();
     }
 
@@ -75,7 +86,7 @@ final class Overrides {
         Set<Scope> present = new HashSet<>();
         for (PoolPlan plan : plans) {
             for (MemberPlan member : plan.members()) {
-                present.add(Scope.ofMember(plan.name(), member.name()));
+                present.add(Scope.ofMember(plan.name(), member.name()).target());
                 present.add(Scope.ofZone(plan.name(), member.zone()));
                 present.add(Scope.ofZoneInAllPools(member.zone()));
             }
@@ -94,28 +105,11 @@ final class Overrides {
     private void say(AdminOverride next, Collection<PoolPlan> plans) {
         Key key = Key.of(next);
         words.remove(key);
-        if (next.state() != null && next.scope().member() == null) {
-            words.keySet().removeIf(known -> known.onState() && isSupersededBy(next, known, plans));
-        }
         List<PoolPlan> without = plans.stream().map(this::planned).toList();
-        words.put(key, next);
+        put(next);
         if (!next.closes() && plans.stream().map(this::planned).toList().equals(without)) {
             words.remove(key);
         }
-    }
-
-    private boolean isSupersededBy(AdminOverride next, Key known, Collection<PoolPlan> plans) {
-        Scope scope = known.scope();
-        if (scope.member() == null) {
-            return next.scope().pool() == null
-                    && scope.zone().equals(next.scope().zone());
-        }
-        return words.get(known).state() == AdminState.READY
-                && plans.stream()
-                        .filter(plan -> plan.name().equals(scope.pool()))
-                        .flatMap(plan -> plan.members().stream())
-                        .anyMatch(member -> scope.covers(scope.pool(), member)
-                                && next.scope().covers(scope.pool(), member));
     }
 
     /** In the order in which they were said. */
@@ -133,31 +127,37 @@ final class Overrides {
     }
 
     private MemberPlan planned(String pool, MemberPlan member) {
-        AdminOverride weight = words.get(new Key(Scope.ofMember(pool, member.name()), false));
+        AdminOverride weight =
+                words.get(new Key(Scope.ofMember(pool, member.name()).target(), false));
         return member.with(state(pool, member), weight == null ? member.weight() : weight.weight());
     }
 
     private AdminState state(String pool, MemberPlan member) {
+        List<Scope> narrowestFirst = List.of(
+                Scope.ofMember(pool, member.name()).target(),
+                Scope.ofZone(pool, member.zone()),
+                Scope.ofZoneInAllPools(member.zone()));
         AdminState configured = member.admin();
-        AdminState everywhere = saidOrNull(Scope.ofZoneInAllPools(member.zone()));
-        AdminState inPool = saidOrNull(Scope.ofZone(pool, member.zone()));
-        AdminState own = saidOrNull(Scope.ofMember(pool, member.name()));
-        if (own == AdminState.READY) {
-            return own;
+        AdminState overridden = AdminState.READY;
+        int latestException = -1;
+        for (Scope scope : narrowestFirst) {
+            Key key = new Key(scope, true);
+            AdminOverride override = words.get(key);
+            if (override == null) {
+                continue;
+            }
+            if (override.state() == AdminState.READY) {
+                // An exception for a zone leaves out the members that are closed one by one.
+                configured = scope.member() != null || configured == AdminState.READY ? AdminState.READY : member.own();
+                latestException = Math.max(latestException, order.get(key));
+            } else if (order.get(key) > latestException) {
+                overridden = stronger(overridden, override.state());
+            }
         }
-        AdminState ofZone = inPool == AdminState.READY ? inPool : stronger(everywhere, inPool);
-        return stronger(configured, stronger(ofZone, own));
-    }
-
-    private AdminState saidOrNull(Scope scope) {
-        AdminOverride word = words.get(new Key(scope, true));
-        return word == null ? null : word.state();
+        return stronger(configured, overridden);
     }
 
     private static AdminState stronger(AdminState one, AdminState other) {
-        if (one == null || other == null) {
-            return one == null ? other : one;
-        }
         return one.compareTo(other) >= 0 ? one : other;
     }
 }

@@ -46,7 +46,16 @@ class MonitorTest {
         MemberPlan primary = rig.member("a0", 0, MonitorRig.check("a0"));
         MemberPlan backup = rig.member("b0", 1, MonitorRig.check("b0"));
         MemberPlan down = new MemberPlan(
-                "a0", "zone-0", 0, 1, primary.admin(), null, primary.passOver(), primary.traffic(), true);
+                "a0",
+                "zone-0",
+                0,
+                1,
+                primary.admin(),
+                null,
+                primary.passOver(),
+                primary.traffic(),
+                true,
+                primary.own());
         rig.apply(discovered(primary, backup));
         rig.runWithTraffic(Duration.ofSeconds(5));
         for (PoolPlan lost : List.of(discovered(down, backup), discovered(backup))) {

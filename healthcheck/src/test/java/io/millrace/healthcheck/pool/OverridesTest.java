@@ -31,7 +31,7 @@ class OverridesTest {
         List<MemberPlan> members = List.of(
                 member("a/1", "a", AdminState.READY),
                 member("a/2", "a", AdminState.MAINTENANCE),
-                member("b/1", "b", AdminState.READY));
+                member("b/3", "b", AdminState.READY));
         return new PoolPlan(name, null, MonitorRig.TIERS, Duration.ZERO, null, members);
     }
 
@@ -75,9 +75,14 @@ class OverridesTest {
         "*:a draining; web:a ready,                                   RMR DMR, 2",
         "*:a draining; web:a/1 ready,                                 RMR DMR, 2",
         "web:a/1 maintenance; web:a draining; web:a ready,            MMR RMR, 1",
-        "web:a/2 ready; web:a draining,                               DMR RMR, 1",
-        "web:a draining; *:a maintenance,                             MMR MMR, 1",
-        "web:a maintenance; *:a ready,                                RMR RMR, 0",
+        "web:a/2 ready; web:a draining,                               DDR RMR, 2",
+        "web:a/2 ready; web:a draining; web:a ready,                  RRR RMR, 1",
+        "*:a draining; web:a ready; *:a maintenance,                  MMR MMR, 2",
+        "web:a maintenance; *:a draining,                             MMR DMR, 2",
+        "web:a draining; *:a draining; *:a ready,                     DMR RMR, 1",
+        "web:b/1 draining,                                            DMR RMR, 1",
+        "web:a draining; *:a maintenance,                             MMR MMR, 2",
+        "web:a maintenance; *:a ready,                                MMR RMR, 1",
         "web:a/1 draining; *:a maintenance; *:a ready,                DMR RMR, 1",
         "web:nobody draining,                                         RMR RMR, 1",
     })

@@ -202,7 +202,7 @@ final class CtlCommand extends Ctl {
         steer(order, "state", "maintenance");
     }
 
-    @Command(description = "Force an endpoint into service. For a zone or link, clear its override.")
+    @Command(description = "Force an endpoint or a zone into service. For a link, clear its override.")
     void ready(@Mixin Order order) throws CommandFailure {
         steer(order, "state", "ready");
     }
@@ -279,7 +279,7 @@ final class CtlCommand extends Ctl {
         AdminClient client = client();
         Target target = target(words, client);
         Map<String, Object> body = scope.addTo(because(reason));
-        if (target.kind() != Target.Kind.ENDPOINT) {
+        if (target.other() != null) {
             body.put("state", "ready");
             showSteered(target, client.post(target.path(), body));
         } else {

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
  * @param resolve which of the addresses of a host name are endpoints
  * @param weight share of the traffic relative to the other endpoints of its tier, 0..256; 0 = no new traffic
  * @param state the stronger of its own and its zone's
+ * @param ownState its own alone
  * @param healthCheck replaces the pool's health check for an endpoint that sets {@code check-port}; else null
  * @param localhost whether {@code ::1} is tried when the address refuses; see {@link Localhost}
  * @param reportedDown whether the registry that it was discovered in reports it as failing
@@ -26,6 +27,7 @@ public record EndpointConfig(
         Resolve resolve,
         int weight,
         AdminState state,
+        AdminState ownState,
         HealthCheckConfig healthCheck,
         boolean localhost,
         boolean reportedDown,
@@ -52,6 +54,7 @@ public record EndpointConfig(
                 resolve,
                 weight,
                 state,
+                ownState,
                 healthCheck,
                 false,
                 reportedDown,

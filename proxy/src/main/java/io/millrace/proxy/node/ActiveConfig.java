@@ -7,6 +7,7 @@ import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.config.PoolIdentities;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.ConfigExtension;
 import io.millrace.proxy.control.FeaturePart;
@@ -145,7 +146,13 @@ final class ActiveConfig {
                 .next(resolvedPools, next.node().zone(), material.tls().pools(), cookies, sessions);
         tallies.update(next);
         Told told = new Told(accessLogs, tallies, features.all(), before.told().files());
+        if (reload) {
+            node.decisions().overrides().beforeSwitch(PoolIdentities.of(change.file()));
+        }
         switchTo(next, pools, material.tls(), told, reload);
+        if (reload) {
+            node.decisions().overrides().onSwitched();
+        }
         sources = new Contributions(change.file(), next);
         change.commit();
         if (bindsLast) {

@@ -52,9 +52,10 @@ class DeclarationsTest {
                 failback = PoolHolds.FAILBACK
                 hold = PoolHolds.HOLD
                 link-state = LinkDrains.KIND
+                pool-rename/1 = PoolRenames.KIND
                 reload = RolloutRecords.KIND
-                state = PoolOverrides.STATE
-                weight = PoolOverrides.WEIGHT
+                state = OverrideKey.STATE
+                weight = OverrideKey.WEIGHT
                 """);
     }
 

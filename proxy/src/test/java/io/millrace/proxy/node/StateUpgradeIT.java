@@ -254,6 +254,27 @@ final class StateUpgradeIT {
         assertThat(endpointsOf(start(text), 1, 4)).containsOnly("d");
     }
 
+    @Test
+    void overridesFollowAPoolThatAnUpgradeOrARestartRenames() throws Exception {
+        String text = "node: { state-dir: state }\n" + WEB + """
+                pools: [ { name: p, zones: [ { name: a, endpoints: [ "%s" ] }, { name: b, endpoints: [ "%s" ] },
+                                             { name: c, endpoints: [ "%s" ] } ] } ]
+                """.formatted(backend("a"), backend("b"), backend("c"));
+        Node old = start(text);
+        drain(old, "a");
+        InProcessUpgrade upgrade = begin(old, text.replaceAll("(name|pool): p\\b", "$1: q"));
+        drain(old, "b");
+        upgrade.pause();
+        upgrade.release();
+        old.stop(Duration.ZERO);
+
+        assertThat(endpointsOf(upgrade.successor(), 1, 4)).containsOnly("c");
+        upgrade.successor().stop(Duration.ZERO);
+        Node restarted = start(text.replaceAll("(name|pool): p\\b", "$1: r"));
+        assertThat(restarted.inForce().pools().getFirst().name()).isEqualTo("r");
+        assertThat(endpointsOf(restarted, 1, 4)).containsOnly("c");
+    }
+
     private static void drain(Node node, String zone) throws Exception {
         AdminOverride drain = new AdminOverride(
                 AdminOverride.Scope.ofZone("p", zone),

@@ -260,7 +260,8 @@ public final class Pools {
                         : check.of(config, tls == null ? null : new CheckMaterial(tls)),
                 endpoint.passOver(),
                 endpoint.traffic(),
-                config.reportedDown());
+                config.reportedDown(),
+                config.ownState());
     }
 
     /** The endpoints of this object that its successor {@code next} no longer has. */

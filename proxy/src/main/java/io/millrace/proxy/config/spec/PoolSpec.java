@@ -330,6 +330,7 @@ public final class PoolSpec {
                 endpoint.of(RESOLVE),
                 endpoint.of(WEIGHT),
                 own.compareTo(zoneState) > 0 ? own : zoneState,
+                own,
                 endpoint.says(CheckPortSpec.CHECK_PORT)
                         ? healthCheckOrNull(pool, CheckPortSpec.applyTo(pool.of(HEALTH_CHECK), endpoint))
                         : null,

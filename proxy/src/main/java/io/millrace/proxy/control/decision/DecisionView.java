@@ -2,6 +2,7 @@ package io.millrace.proxy.control.decision;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.config.PoolIdentities;
 import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.time.Instant;
@@ -26,9 +27,13 @@ public final class DecisionView {
     private final Map<RecordKey, Decision> latest = new HashMap<>();
     private final Map<RecordKey, SharedRecord> ofNode = new HashMap<>();
     private final List<Decision> active;
+    private final List<SharedRecord> node;
+    private final List<SharedRecord> cluster;
     private final long wallMillis;
 
     DecisionView(List<SharedRecord> node, List<SharedRecord> cluster, long wallMillis) {
+        this.node = node;
+        this.cluster = cluster;
         this.wallMillis = wallMillis;
         cluster.forEach(record -> latest.put(record.key(), new Decision(record, OverrideScope.CLUSTER)));
         for (SharedRecord record : node) {
@@ -47,6 +52,11 @@ public final class DecisionView {
                 .filter(decision -> decision.record().activeAt(wallMillis))
                 .sorted(Comparator.comparing(Decision::record, SharedRecord.ORDER))
                 .toList();
+    }
+
+    /** The state and weight records of one scope, for a node with these pools. */
+    OverrideRecords overrides(OverrideScope scope, PoolIdentities pools) {
+        return new OverrideRecords(scope == OverrideScope.NODE ? node : cluster, pools, wallMillis);
     }
 
     /** Oldest first. */

@@ -3,6 +3,7 @@ package io.millrace.proxy.control.decision;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.config.PoolIdentities;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.control.store.StoredFiles;
 import io.millrace.proxy.net.loop.Clocks;
@@ -79,6 +80,7 @@ public final class Decisions {
     private volatile SharedMap.Snapshot applied = SharedMap.Snapshot.EMPTY;
     private @Nullable Future<?> expiry;
     private @Nullable StoredState lastSaved;
+    private volatile PoolIdentities pools = PoolIdentities.NONE;
     private boolean open;
 
     /** Reads and starts nothing yet. {@code clusterName} is null without a cluster. */
@@ -116,6 +118,7 @@ public final class Decisions {
         if (stored.clusterName().equals(clusterName)) {
             shared.records().restore(stored.cluster());
         }
+        pools = stored.pools();
         open = true;
         merge(stored);
     }
@@ -133,7 +136,37 @@ public final class Decisions {
 
     StoredState state() {
         return new StoredState(
-                clusterName, own.snapshot().records(), shared.records().snapshot());
+                clusterName, own.snapshot().records(), shared.records().snapshot(), pools);
+    }
+
+    /** The pools of this node's file. */
+    PoolIdentities pools() {
+        return pools;
+    }
+
+    /** Takes the pools of the next file, and moves the overrides of those that it renames. */
+    synchronized void movePools(PoolIdentities next) {
+        refresh();
+        long nowMillis = clocks.wall().millis();
+        Author author = new Author(node, "configuration", node, "the pools have changed", nowMillis);
+        long version = nextVersion(nowMillis);
+        OverrideRecords ofCluster = view.overrides(OverrideScope.CLUSTER, pools);
+        own.merge(view.overrides(OverrideScope.NODE, pools).moveTo(next, ofCluster, version, author));
+        if (inCluster()) {
+            share(ofCluster.moveTo(next, ofCluster, version, author));
+        }
+        pools = next;
+        refresh();
+    }
+
+    private void share(List<SharedRecord> records) {
+        if (!records.isEmpty()) {
+            shared.write(records);
+        }
+    }
+
+    private long nextVersion(long nowMillis) {
+        return Math.max(own.nextVersion(nowMillis), shared.records().nextVersion(nowMillis));
     }
 
     /** What the cluster replicates. */
@@ -261,7 +294,7 @@ public final class Decisions {
         long nowMillis = origin.at().toEpochMilli();
         String by = origin.by().substring(0, Math.min(origin.by().length(), SharedRecord.MAX_CHARS));
         Author author = new Author(node, by, origin.from(), origin.reason(), nowMillis);
-        long version = Math.max(own.nextVersion(nowMillis), shared.records().nextVersion(nowMillis));
+        long version = nextVersion(nowMillis);
         List<SharedRecord> records = new ArrayList<>();
         for (Edit edit : edits) {
             records.add(new SharedRecord(edit.key(), version++, edit.value(), author, edit.untilMillis()));
@@ -305,6 +338,7 @@ public final class Decisions {
         if (!open) {
             return;
         }
+        overwriteOutdated();
         SharedMap.Snapshot cluster = shared.records().snapshot();
         DecisionView before = view;
         view = new DecisionView(
@@ -312,7 +346,10 @@ public final class Decisions {
         clearReplaced();
         logNews(before);
         followers.forEach(follower -> guarded(() -> follower.accept(view)));
-        StoredState state = new StoredState(clusterName, own.snapshot().records(), cluster);
+        List<SharedRecord> ofNode = own.snapshot().records();
+        // A lone node without records has nothing that a rename could move, and needs no file.
+        boolean needsPools = inCluster() || !ofNode.isEmpty();
+        StoredState state = new StoredState(clusterName, ofNode, cluster, needsPools ? pools : PoolIdentities.NONE);
         if (files != null && !state.equals(lastSaved)) {
             lastSaved = state;
             saved = files.save(StateFile.NAME, () -> StateFile.encode(state)).toCompletableFuture();
@@ -321,6 +358,17 @@ public final class Decisions {
             confirmOnceSaved(cluster);
         }
         scheduleExpiry();
+    }
+
+    /* An override has several keys after a rename or a move, and a call writes only one of them. */
+    private void overwriteOutdated() {
+        long nowMillis = clocks.wall().millis();
+        OverrideRecords ofNode = new OverrideRecords(own.snapshot().records(), pools, nowMillis);
+        OverrideRecords ofCluster =
+                new OverrideRecords(shared.records().snapshot().records(), pools, nowMillis);
+        own.merge(ofNode.outdated());
+        own.merge(ofNode.replacedBy(ofCluster));
+        share(ofCluster.outdated());
     }
 
     /* Otherwise they would return when the cluster's tombstone is evicted. */

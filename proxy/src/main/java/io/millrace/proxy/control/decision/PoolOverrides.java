@@ -6,14 +6,18 @@ import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.config.PoolIdentities;
+import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -24,15 +28,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * State and weight overrides of endpoints and zones, as decisions.
  *
- * <p>The node that takes a call works out which other overrides it ends, and writes tombstones for them. What applies
- * is then a function of the records alone, whatever the order in which they arrived.
+ * <p>An override follows its pool through a rename, and its endpoint into another zone. What applies is a function of
+ * the records and this node's pools, whatever the order in which the records arrived.
  */
 @NullMarked
 public final class PoolOverrides {
-
-    /* Subjects: POOL/ZONE/ENDPOINT, POOL/ZONE, or ZONE for all pools. */
-    private static final RecordKind STATE = new RecordKind("state");
-    private static final RecordKind WEIGHT = new RecordKind("weight");
 
     /** An override that applies, and the decision behind it. */
     public record Active(AdminOverride override, Decision decision) {}
@@ -40,6 +40,11 @@ public final class PoolOverrides {
     private final Decisions decisions;
     private final NodeHealth health;
     private volatile List<Active> applied = List.of();
+
+    /** The old names of renamed pools by their new ones, while health checks still know the old. */
+    private Map<String, String> leaving = Map.of();
+
+    private List<AdminOverride> sent = List.of();
 
     public PoolOverrides(Decisions decisions, NodeHealth health) {
         this.decisions = decisions;
@@ -52,6 +57,26 @@ public final class PoolOverrides {
         return applied;
     }
 
+    /** Takes the pools of the next file. Both names of a renamed pool have its overrides until {@link #onSwitched}. */
+    public void beforeSwitch(PoolIdentities next) {
+        decisions.guarded(() -> {
+            if (!next.equals(decisions.pools())) {
+                leaving = decisions.pools().successorsIn(next).entrySet().stream()
+                        .filter(rename -> !next.names().contains(rename.getKey()))
+                        .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
+                decisions.movePools(next);
+            }
+        });
+    }
+
+    /** Call it when the pools of {@link #beforeSwitch} are active. */
+    public void onSwitched() {
+        decisions.guarded(() -> {
+            leaving = Map.of();
+            apply(decisions.view());
+        });
+    }
+
     /** Sets the overrides of one call, which share their target and origin. */
     public CompletableFuture<Delivery> set(List<AdminOverride> next, @Nullable OverrideScope requested)
             throws DecisionRefusedException {
@@ -60,40 +85,50 @@ public final class PoolOverrides {
     }
 
     private List<Edit> plan(List<AdminOverride> next, OverrideScope scope) throws DecisionRefusedException {
-        Set<RecordKey> remaining = health.preview(next).orElseThrow(DecisionRefusedException::tooMany).stream()
-                .map(PoolOverrides::key)
-                .collect(Collectors.toSet());
-        Set<RecordKey> named = next.stream().map(PoolOverrides::key).collect(Collectors.toSet());
+        Set<OverrideKey> remaining = targets(health.preview(next).orElseThrow(DecisionRefusedException::tooMany));
+        Set<OverrideKey> named = targets(next);
         List<Edit> edits = new ArrayList<>();
         for (Active known : applied) {
-            RecordKey key = known.decision().key();
-            if (remaining.contains(key)) {
+            OverrideKey key = OverrideKey.of(known.override());
+            if (remaining.contains(key.target())) {
                 continue;
             }
             boolean outOfScope = scope == OverrideScope.NODE && known.decision().shared();
-            if (outOfScope && (named.contains(key) || next.stream().noneMatch(PoolOverrides::closes))) {
-                throw DecisionRefusedException.appliesToCluster("the override of " + key.subject());
+            if (outOfScope && named.contains(key.target())) {
+                throw DecisionRefusedException.appliesToCluster(
+                        "the override of " + key.recordKey().subject());
             }
-            if (!outOfScope && !named.contains(key)) {
-                edits.add(Edit.clear(key));
+            if (!outOfScope && !named.contains(key.target())) {
+                edits.add(Edit.clear(known.decision().key()));
             }
         }
         for (AdminOverride override : next) {
-            RecordKey key = key(override);
+            OverrideKey key = OverrideKey.of(override);
             edits.add(
-                    remaining.contains(key) ? Edit.set(key, value(override), override.untilOrNull()) : Edit.clear(key));
+                    remaining.contains(key.target())
+                            ? Edit.set(key.recordKey(), value(override), override.untilOrNull())
+                            : Edit.clear(key.recordKey()));
         }
         return edits;
     }
 
-    /** Clears the state and the weight of an endpoint. */
+    private static Set<OverrideKey> targets(List<AdminOverride> overrides) {
+        return overrides.stream().map(each -> OverrideKey.of(each).target()).collect(Collectors.toSet());
+    }
+
+    /** Clears the state of a zone, or the state and the weight of an endpoint. Those of other scopes stay. */
     public CompletableFuture<Delivery> clear(Scope target, Origin origin, @Nullable OverrideScope requested)
             throws DecisionRefusedException {
         OverrideScope scope = decisions.scope(requested);
-        return decisions.change(
-                scope,
-                origin,
-                view -> Edit.clearAll(List.of(STATE.key(subject(target)), WEIGHT.key(subject(target))), scope, view));
+        return decisions.change(scope, origin, view -> {
+            Stream<RecordKey> known = applied.stream()
+                    .filter(active -> active.override().scope().target().equals(target.target()))
+                    .map(active -> active.decision().key());
+            Stream<RecordKey> named = Stream.of(OverrideKey.STATE, OverrideKey.WEIGHT)
+                    .filter(kind -> target.member() != null || kind.equals(OverrideKey.STATE))
+                    .map(kind -> new OverrideKey(kind, target).recordKey());
+            return Edit.clearAll(Stream.concat(known, named).distinct().toList(), scope, view);
+        });
     }
 
     /** Whether this node alone takes an endpoint or a zone of this pool out of service. */
@@ -111,77 +146,73 @@ public final class PoolOverrides {
     }
 
     private void apply(DecisionView view) {
-        List<Active> next = effective(view);
-        if (next.equals(applied)) {
-            return;
+        List<Active> next = effective(view, decisions.pools());
+        List<AdminOverride> overrides = new ArrayList<>();
+        for (Active active : next) {
+            AdminOverride override = active.override();
+            overrides.add(override);
+            String oldName = override.scope().pool() == null
+                    ? null
+                    : leaving.get(override.scope().pool());
+            if (oldName != null) {
+                overrides.add(new AdminOverride(
+                        override.scope().inPool(oldName),
+                        override.state(),
+                        override.weight(),
+                        override.origin(),
+                        override.lasting()));
+            }
         }
+        if (!overrides.equals(sent)) {
+            health.setOverrides(overrides, cause(next, view));
+            sent = overrides;
+        }
+        applied = next;
+    }
+
+    private String cause(List<Active> next, DecisionView view) {
         Set<Active> before = new HashSet<>(applied);
         Set<Active> after = new HashSet<>(next);
-        String cause = Stream.concat(before.stream(), after.stream())
+        return Stream.concat(before.stream(), after.stream())
                 .filter(active -> before.contains(active) != after.contains(active))
                 .map(active -> active.decision().key())
                 .max(Comparator.comparingLong(view::version))
                 .map(view::cause)
                 .orElse("");
-        health.setOverrides(next.stream().map(Active::override).toList(), cause);
-        applied = next;
     }
 
-    static List<Active> effective(DecisionView view) {
-        List<Active> effective = new ArrayList<>();
-        for (Decision decision : view.active()) {
-            AdminOverride override = parse(decision);
-            if (override != null && !superseded(override, decision.record().version(), view)) {
-                effective.add(new Active(override, decision));
+    /** An active override of the node hides an earlier one of the cluster, as in {@link DecisionView}. */
+    static List<Active> effective(DecisionView view, PoolIdentities pools) {
+        OverrideRecords ofCluster = view.overrides(OverrideScope.CLUSTER, pools);
+        Map<OverrideKey, Active> effective = new HashMap<>();
+        for (OverrideScope scope : List.of(OverrideScope.CLUSTER, OverrideScope.NODE)) {
+            for (OverrideRecords.Entry entry : view.overrides(scope, pools).current()) {
+                Decision decision = new Decision(entry.record(), scope);
+                AdminOverride override = parse(entry.local(), decision);
+                if (override != null && ofCluster.laterThan(entry) == null) {
+                    effective.put(entry.local().target(), new Active(override, decision));
+                }
             }
         }
-        return List.copyOf(effective);
+        return effective.values().stream()
+                .sorted(Comparator.comparing(active -> active.decision().record(), SharedRecord.ORDER))
+                .toList();
     }
 
-    /* A later call on a zone ends the narrower exceptions, also those that its node had not seen. */
-    private static boolean superseded(AdminOverride override, long version, DecisionView view) {
-        Scope scope = override.scope();
-        if (scope.pool() == null || (scope.member() != null && override.state() != AdminState.READY)) {
-            return false;
-        }
-        String zone = scope.member() == null
-                ? scope.zone()
-                : scope.member().substring(0, scope.member().indexOf('/'));
-        return Stream.of(Scope.ofZoneInAllPools(zone), Scope.ofZone(scope.pool(), zone))
-                .anyMatch(wider -> view.version(STATE.key(subject(wider))) > version);
-    }
-
-    /** Null for another kind of record, or for a value that a later version wrote. */
-    private static @Nullable AdminOverride parse(Decision decision) {
-        if (!STATE.matches(decision) && !WEIGHT.matches(decision)) {
-            return null;
-        }
-        String[] parts = decision.key().subject().split("/", 3);
-        Scope scope = switch (parts.length) {
-            case 1 -> Scope.ofZoneInAllPools(parts[0]);
-            case 2 -> Scope.ofZone(parts[0], parts[1]);
-            default -> Scope.ofMember(parts[0], parts[1] + "/" + parts[2]);
-        };
+    /** Null for a value that a later version wrote. */
+    private static @Nullable AdminOverride parse(OverrideKey key, Decision decision) {
+        Scope scope = key.scope();
         Origin origin = decision.origin();
         Instant until = decision.until();
         Duration lasting = until == null ? null : Duration.between(origin.at(), until);
         try {
-            return STATE.matches(decision)
+            return OverrideKey.STATE.matches(decision)
                     ? new AdminOverride(
                             scope, AdminState.valueOf(decision.value().toUpperCase(Locale.ROOT)), null, origin, lasting)
                     : new AdminOverride(scope, null, Integer.valueOf(decision.value()), origin, lasting);
         } catch (IllegalArgumentException unknown) {
             return null;
         }
-    }
-
-    private static RecordKey key(AdminOverride override) {
-        return (override.state() == null ? WEIGHT : STATE).key(subject(override.scope()));
-    }
-
-    private static String subject(Scope scope) {
-        return (scope.pool() == null ? "" : scope.pool() + "/")
-                + (scope.member() == null ? scope.zone() : scope.member());
     }
 
     private static String value(AdminOverride override) {

@@ -12,6 +12,10 @@ public record RecordKind(String name) {
     }
 
     public boolean matches(Decision decision) {
-        return decision.key().kind().equals(name);
+        return matches(decision.key());
+    }
+
+    boolean matches(RecordKey key) {
+        return key.kind().equals(name);
     }
 }

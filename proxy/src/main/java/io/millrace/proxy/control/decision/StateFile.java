@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.decision;
 
+import io.millrace.proxy.config.PoolIdentities;
 import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.sessionsync.shared.SharedMap.Snapshot;
 import io.millrace.sessionsync.shared.SharedRecord;
@@ -7,7 +8,9 @@ import io.millrace.sessionsync.shared.SharedRecord.Author;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.NullMarked;
 import tools.jackson.core.JacksonException;
@@ -39,6 +42,7 @@ final class StateFile {
                 .put("syncedVersion", stored.cluster().syncedVersion());
         write(stored.node(), state.putArray("nodeRecords"));
         write(stored.cluster().records(), state.putArray("clusterRecords"));
+        stored.pools().servers().forEach(state.putObject("pools")::put);
         ObjectNode file = MAPPER.createObjectNode().put("version", VERSION).put("crc32", checksum(state));
         file.set("state", state);
         return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(file);
@@ -76,7 +80,10 @@ final class StateFile {
             }
             Snapshot cluster = new Snapshot(
                     read(state.path("clusterRecords")), number(state, "horizon"), number(state, "syncedVersion"));
-            return new StoredState(text(state, "cluster"), read(state.path("nodeRecords")), cluster);
+            Map<String, String> pools = new LinkedHashMap<>();
+            state.path("pools").propertyNames().forEach(pool -> pools.put(pool, text(state.path("pools"), pool)));
+            return new StoredState(
+                    text(state, "cluster"), read(state.path("nodeRecords")), cluster, new PoolIdentities(pools));
         } catch (JacksonException e) {
             throw new IOException("damaged: not valid JSON", e);
         } catch (IllegalArgumentException e) {

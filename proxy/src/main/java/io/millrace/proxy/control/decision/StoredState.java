@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.decision;
 
+import io.millrace.proxy.config.PoolIdentities;
 import io.millrace.sessionsync.shared.SharedMap.Snapshot;
 import io.millrace.sessionsync.shared.SharedRecord;
 import java.util.List;
@@ -10,11 +11,12 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param clusterName empty for a node without a cluster
  * @param node the records of this node alone
+ * @param pools those of the last active configuration, by which a later process recognizes a renamed pool
  */
 @NullMarked
-record StoredState(String clusterName, List<SharedRecord> node, Snapshot cluster) {
+record StoredState(String clusterName, List<SharedRecord> node, Snapshot cluster, PoolIdentities pools) {
 
     static StoredState empty(String clusterName) {
-        return new StoredState(clusterName, List.of(), Snapshot.EMPTY);
+        return new StoredState(clusterName, List.of(), Snapshot.EMPTY, PoolIdentities.NONE);
     }
 }

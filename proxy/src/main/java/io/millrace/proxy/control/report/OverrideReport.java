@@ -37,9 +37,9 @@ public record OverrideReport(
         @JsonPropertyDescription("The node that took the call")
         String node) {
 
-    public static OverrideReport of(PoolOverrides.Active active) {
+    /** @param scope that of the override, with the zone in which its endpoint is now */
+    public static OverrideReport of(PoolOverrides.Active active, AdminOverride.Scope scope) {
         AdminOverride override = active.override();
-        AdminOverride.Scope scope = override.scope();
         int slash = scope.member() == null ? 0 : scope.member().indexOf('/');
         return new OverrideReport(
                 scope.pool(),

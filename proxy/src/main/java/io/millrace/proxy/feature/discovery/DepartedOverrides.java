@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
-import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.PoolOverrides;
@@ -52,15 +51,15 @@ public final class DepartedOverrides {
 
     /** Sweeps the followed pools. The endpoints of a troubled one may be out of date. */
     public void sweep(Predicate<String> followed, Predicate<String> troubled, long nowNanos) {
-        Map<String, Set<String>> members = new HashMap<>();
+        Map<String, Set<Scope>> members = new HashMap<>();
         Map<Scope, Long> next = new HashMap<>();
         for (PoolOverrides.Active each : node.decisions().overrides().active()) {
-            Scope target = each.override().scope();
+            Scope target = each.override().scope().target();
             if (target.member() == null || !followed.test(target.pool())) {
                 continue;
             }
             boolean present =
-                    members.computeIfAbsent(target.pool(), this::members).contains(target.member());
+                    members.computeIfAbsent(target.pool(), this::members).contains(target);
             Long seen = seenNanos.get(target);
             // An endpoint that this node has never had may exist for the peer that made the override.
             if (present
@@ -76,11 +75,11 @@ public final class DepartedOverrides {
         seenNanos = next;
     }
 
-    private Set<String> members(String pool) {
+    private Set<Scope> members(String pool) {
         return node.active().pools().stream()
                 .filter(each -> each.name().equals(pool))
                 .flatMap(each -> each.endpoints().stream())
-                .map(Endpoint::nameInPool)
+                .map(endpoint -> Scope.ofMember(pool, endpoint.nameInPool()).target())
                 .collect(Collectors.toSet());
     }
 

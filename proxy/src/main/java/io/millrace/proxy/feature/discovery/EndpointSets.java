@@ -145,6 +145,7 @@ final class EndpointSets {
                     Resolve.ALL,
                     each.weight(),
                     own.compareTo(state) > 0 ? own : state,
+                    own,
                     null,
                     Localhost.isAt(each.address()),
                     each.state() == Instance.State.FAILING,

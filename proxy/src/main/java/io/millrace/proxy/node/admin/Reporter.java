@@ -3,6 +3,7 @@ package io.millrace.proxy.node.admin;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.millrace.healthcheck.Availability;
+import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.PoolStatus;
@@ -19,6 +20,7 @@ import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.StatusMember;
+import io.millrace.proxy.control.decision.PoolOverrides;
 import io.millrace.proxy.control.report.BandwidthGroupReport;
 import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.ConfigReport;
@@ -70,6 +72,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Who looks at a node and tells what is there. Threading: any thread but a worker; it may wait for the health thread. */
@@ -395,8 +398,19 @@ public final class Reporter {
 
     /** In the order in which they were said. */
     public List<OverrideReport> overrides() {
-        return node.decisions().overrides().active().stream()
-                .map(OverrideReport::of)
+        List<PoolOverrides.Active> active = node.decisions().overrides().active();
+        Set<String> overridden =
+                active.stream().map(each -> each.override().scope().pool()).collect(Collectors.toSet());
+        Map<Scope, Scope> present = new HashMap<>();
+        node.inForce().pools().stream()
+                .filter(pool -> overridden.contains(pool.name()))
+                .flatMap(pool -> pool.endpoints().stream().map(each -> Scope.ofMember(pool.name(), each.nameInPool())))
+                .forEach(scope -> present.putIfAbsent(scope.target(), scope));
+        return active.stream()
+                .map(each -> {
+                    Scope scope = each.override().scope();
+                    return OverrideReport.of(each, present.getOrDefault(scope.target(), scope));
+                })
                 .toList();
     }
 

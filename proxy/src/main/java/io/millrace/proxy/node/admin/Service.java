@@ -178,10 +178,16 @@ public final class Service {
                         call -> Answer.json(zone(call))),
                 Route.post(
                         "/pools/{pool}/zones/{zone}",
-                        "Set or clear the state override of a zone in one pool",
+                        "Override the state of a zone in one pool",
                         Change.class,
                         ZoneReport.class,
                         this::changeZone),
+                Route.post(
+                        "/pools/{pool}/zones/{zone}/restore",
+                        "Clear the override of a zone in one pool",
+                        Reason.class,
+                        ZoneReport.class,
+                        this::restoreZone),
                 Route.get(
                         "/zones/{zone}",
                         "Show the zones of this name in all pools",
@@ -189,10 +195,16 @@ public final class Service {
                         call -> Answer.json(zones(call))),
                 Route.post(
                         "/zones/{zone}",
-                        "Set or clear the state override of a zone in all pools",
+                        "Override the state of a zone in all pools",
                         Change.class,
                         ZoneInPools.class,
                         this::changeZones),
+                Route.post(
+                        "/zones/{zone}/restore",
+                        "Clear the override of a zone in all pools; those of single pools stay",
+                        Reason.class,
+                        ZoneInPools.class,
+                        this::restoreZones),
                 Route.get(
                         "/overrides",
                         "List runtime overrides of the configuration",
@@ -333,6 +345,20 @@ public final class Service {
         Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
         return Scoped.respond(
                 steering.change(Scope.ofZoneInAllPools(call.named("zone")), call), warnings.apply(zones(call)));
+    }
+
+    private Answer restoreZone(Call call) throws Problem {
+        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
+        return Scoped.respond(
+                steering.restore(Scope.ofZone(call.named("pool"), zone(call).name()), call),
+                warnings.apply(zone(call)));
+    }
+
+    private Answer restoreZones(Call call) throws Problem {
+        zones(call);
+        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
+        return Scoped.respond(
+                steering.restore(Scope.ofZoneInAllPools(call.named("zone")), call), warnings.apply(zones(call)));
     }
 
     private Answer failBack(Call call) throws Problem {

@@ -296,6 +296,24 @@ public class ConsoleIT {
 
     @Test
     @Tag("admin")
+    void restoreEndsTheExceptionOfOnePool() throws IOException {
+        node.change("/zones/zone-a", "{\"state\": \"draining\"}");
+        node.change("/pools/shop/zones/zone-a", "{\"state\": \"ready\", \"expires\": \"1h\"}");
+        awaitFinding("Zone zone-a of shop: ready");
+
+        steer("Restore", "zone-a");
+        browser.press(Browser.ENTER);
+
+        browser.await("!document.querySelector('#findings').textContent.includes('zone-a of shop: ready')");
+        assertThat(node.json("/overrides").at("/overrides")).hasSize(1);
+        assertThat(node.json("/pools/shop/zones/zone-a")
+                        .at("/endpoints/0/state")
+                        .asString())
+                .isEqualTo("draining");
+    }
+
+    @Test
+    @Tag("admin")
     void aLongListOfProblemsUnfolds() throws IOException {
         for (RecordingBackend each : List.of(one, two, backup)) {
             node.change("/pools/shop/endpoints/" + each.address(), "{\"state\": \"draining\"}");

@@ -30,7 +30,7 @@ class SharedOverridesIT {
     private TwoZones zones;
 
     private List<Integer> ports;
-    private String overrides = "shared";
+    private String overrides = "";
 
     @BeforeEach
     void startBackends() throws Exception {
@@ -41,8 +41,7 @@ class SharedOverridesIT {
     private String text(int node) {
         List<String> peers = ports.stream().map(port -> "127.0.0.1:" + port).toList();
         return zones.text(
-                "n" + node,
-                "cluster: { bind: %s, peers: %s, overrides: %s }".formatted(peers.get(node), peers, overrides));
+                "n" + node, "cluster: { bind: %s, peers: %s%s }".formatted(peers.get(node), peers, overrides));
     }
 
     private AdminNode start(int node) throws Exception {
@@ -93,8 +92,29 @@ class SharedOverridesIT {
 
     @Test
     @Tag("cluster")
-    void overridesAreLocalUnlessACallSaysOtherwise() throws Exception {
-        overrides = "local";
+    void nodesThatRenameAPoolOneAfterTheOtherShareItsOverrides() throws Exception {
+        AdminNode n0 = start(0);
+        AdminNode n1 = start(1);
+        String renamed = zones.backupPath().replace("/app/", "/orders/");
+        n0.change(zones.backupPath(), DRAIN);
+        n0.edit(text(0).replace(": app", ": orders"));
+        n0.change("/reload", "{}");
+        assertThat(read(n0, renamed, "/state").asString()).isEqualTo("draining");
+
+        n0.change(renamed, "{\"weight\": 4}");
+        awaitValue(n1, zones.backupPath(), "/weight", "4");
+        n1.change(zones.backupPath() + "/restore", "{}");
+        awaitValue(n0, renamed, "/state", "ready");
+
+        n1.edit(text(1).replace(": app", ": orders"));
+        n1.change("/reload", "{}");
+        assertThat(read(n1, "/overrides", "/overrides")).isEmpty();
+    }
+
+    @Test
+    @Tag("cluster")
+    void localOverridesStayOnTheirNodeUnlessACallSaysOtherwise() throws Exception {
+        overrides = ", overrides: local";
         AdminNode n0 = start(0);
         AdminNode n1 = start(1);
 

@@ -7,6 +7,7 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.CleanState;
+import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -140,6 +141,62 @@ class SteeringIT {
         node.change(endpoint, "{\"state\": \"draining\", \"expires\": \"1s\"}");
         Await.until("it is over", () -> node.node().health().overrides().isEmpty());
         assertThat(whoAnswers()).containsExactly("one", "other");
+    }
+
+    @Test
+    void overridesOfAZoneStack() throws Exception {
+        node.change("/pools/app/zones/a", "{\"state\": \"draining\", \"expires\": \"24h\"}");
+        node.change("/zones/a", "{\"state\": \"draining\", \"expires\": \"1h\"}");
+        node.change("/zones/a/restore", "{}");
+        assertThat(whoAnswers()).containsExactly("other");
+        assertThat(node.post("/zones/a/restore", "{}").status()).isEqualTo(409);
+
+        node.change("/zones/a", "{\"state\": \"draining\"}");
+        node.change("/pools/app/zones/a", "{\"state\": \"ready\", \"expires\": \"1h\"}");
+        assertThat(whoAnswers()).containsExactly("one", "other");
+        node.change("/pools/app/zones/a/restore", "{}");
+        assertThat(whoAnswers()).containsExactly("other");
+        assertThat(node.json("/overrides").at("/overrides")).hasSize(1);
+    }
+
+    @Test
+    @ExpectedLog("^POOL_EMPTY ")
+    void readyOpensAZoneThatTheFileClosesButNotItsClosedEndpoints() throws Exception {
+        node.edit(
+                withZones("{ name: a, state: maintenance, endpoints: [ '%s', { address: '%s', state: draining } ] }"));
+        node.change("/reload", "{}");
+
+        JsonNode zone = node.change("/pools/app/zones/a", "{\"state\": \"ready\"}");
+
+        assertThat(zone.at("/endpoints/1/state").asString()).isEqualTo("draining");
+        assertThat(whoAnswers()).containsExactly("one");
+    }
+
+    @Test
+    void anOverrideFollowsItsEndpointIntoAnotherZoneAndARenamedPool() throws Exception {
+        node.change(endpoint, "{\"state\": \"maintenance\"}");
+        node.edit(withZones("{ name: c, endpoints: [ '%s', '%s' ] }").replace("app", "orders"));
+        node.change("/reload", "{}");
+        assertThat(whoAnswers()).containsExactly("other");
+        JsonNode listed = node.json("/overrides").at("/overrides");
+        assertThat(listed).hasSize(1);
+        assertThat(listed.at("/0/pool").asString() + "/" + listed.at("/0/zone").asString())
+                .isEqualTo("orders/c");
+
+        node.change("/rollback", "{}");
+        assertThat(whoAnswers()).containsExactly("other");
+
+        node.change("/reload", "{}");
+        node.change(endpoint.replace("app", "orders") + "/restore", "{}");
+        node.change("/rollback", "{}");
+        assertThat(whoAnswers()).containsExactly("one", "other");
+    }
+
+    private String withZones(String zones) {
+        return "admin: { bind: 127.0.0.1:0 }\n"
+                + Setup.listener("web", "http", List.of("access-log: off"))
+                + "pools: [ { name: app, balance: round-robin, failover: { slow-start: 0s }, zones: [ %s ] } ]\n"
+                        .formatted(zones.formatted(one.address(), other.address()));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.millrace.proxy.control.decision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.config.PoolIdentities;
 import io.millrace.sessionsync.shared.SharedMap;
 import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.Author;
@@ -17,7 +18,7 @@ class EffectiveOverridesTest {
     private static final long NOW = 100;
 
     @Test
-    void aLaterZoneCallEndsNarrowerExceptionsInEveryOrderOfArrival() {
+    void theLatestRecordOfEachTargetAppliesInEveryOrderOfArrival() {
         List<SharedRecord> records = new ArrayList<>(List.of(
                 state("app/a/one", 1, "ready"),
                 state("app/a/two", 2, "maintenance"),
@@ -25,14 +26,20 @@ class EffectiveOverridesTest {
                 state("a", 4, "draining"),
                 state("app/a/three", 5, "ready"),
                 state("app/b", 6, "draining"),
-                state("b", 7, null)));
+                state("b", 7, null),
+                state("app/b/one", 8, null)));
         for (int seed = 0; seed < 50; seed++) {
             Collections.shuffle(records, new Random(seed));
             SharedMap map = new SharedMap(() -> {});
             records.forEach(record -> map.merge(List.of(record)));
 
             assertThat(effective(List.of(), map.snapshot().records()))
-                    .containsExactly("app/a/two maintenance", "a draining", "app/a/three ready");
+                    .containsExactly(
+                            "app/a/two maintenance",
+                            "app/a maintenance",
+                            "a draining",
+                            "app/a/three ready",
+                            "app/b draining");
         }
     }
 
@@ -54,7 +61,7 @@ class EffectiveOverridesTest {
     }
 
     private static List<String> effective(List<SharedRecord> node, List<SharedRecord> cluster) {
-        return PoolOverrides.effective(new DecisionView(node, cluster, NOW)).stream()
+        return PoolOverrides.effective(new DecisionView(node, cluster, NOW), PoolIdentities.NONE).stream()
                 .map(active -> active.decision().key().subject() + " "
                         + active.decision().value())
                 .toList();

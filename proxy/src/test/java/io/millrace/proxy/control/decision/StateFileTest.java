@@ -31,7 +31,7 @@ class StateFileTest {
                 stored.node(),
                 stored.cluster().records(),
                 stored.node().get(0).author().atMillis());
-        assertThat(PoolOverrides.effective(view))
+        assertThat(PoolOverrides.effective(view, stored.pools()))
                 .extracting(active -> active.override().scope().member() + " "
                         + active.override().state() + " " + active.override().weight() + " "
                         + active.override().origin())

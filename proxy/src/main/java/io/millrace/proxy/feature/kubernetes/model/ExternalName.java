@@ -114,6 +114,7 @@ record ExternalName(String name, int port, boolean isListed) {
                 Resolve.ALL,
                 1,
                 AdminState.READY,
+                AdminState.READY,
                 null,
                 false,
                 false,

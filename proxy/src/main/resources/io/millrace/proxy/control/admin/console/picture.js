@@ -92,10 +92,10 @@ function orderOf(override) {
     restoring: {
       word: 'Restore',
       title: titleOf(override),
-      about: `It is ${word}: ${why}. The file will hold again.`,
+      about: `It is ${word}: ${why}. The file and any other overrides will hold again.`,
       reason: 'done',
-      path: override.endpoint ? `${path}/restore` : path,
-      body: override.endpoint ? {scope: override.scope} : {state: 'ready', scope: override.scope},
+      path: `${path}/restore`,
+      body: {scope: override.scope},
     },
   };
 }
@@ -113,7 +113,10 @@ function steeringOf(scope, orders, closed, reason, alone) {
   }
   const common = {title: titleOf(scope), path: pathOf(scope), expires: true};
   return closed
-    ? {...common, word: 'Use', about: 'It is closed by the file or with its zone. It will take traffic all the same.', reason: '', body: {state: 'ready'}}
+    ? {...common, word: 'Use', reason: '', body: {state: 'ready'},
+      about: scope.endpoint
+        ? 'It is closed by the file or with its zone. It will take traffic all the same.'
+        : `The zone will take traffic, except where an endpoint${scope.pool ? '' : ' or a pool'} has a state of its own.`}
     : {...common, word: 'Drain', reason, body: {state: 'draining'}, harm: alone.length > 0,
       about: alone.length > 0
         ? `Nobody else can serve ${list(alone)}: clients will be refused.`

@@ -27,6 +27,7 @@ final class ReverseMappingTest {
                 1,
                 null,
                 null,
+                null,
                 Localhost.isAt(new InetSocketAddress(IpLiteral.parseOrNull(address), 8080)),
                 false,
                 null,
