@@ -14,6 +14,7 @@ import io.millrace.gtm.model.TrafficOverride;
 import io.millrace.gtm.source.GeoData;
 import io.millrace.gtm.source.GeoHeap;
 import io.millrace.gtm.zone.ServiceResolver;
+import io.millrace.healthcheck.name.AddressStore;
 import io.millrace.healthcheck.name.NamePolicy;
 import io.millrace.healthcheck.name.Names;
 import io.millrace.healthcheck.pool.AdminOverride;
@@ -227,9 +228,15 @@ public final class TrafficManager implements AutoCloseable {
         }
     }
 
-    /** Reloads the GeoIP and resolver files that have changed. The watcher thread calls it every second. */
+    /** Keeps the addresses of checked host names for a restart. Call it before the first configuration. */
+    public void useStore(AddressStore store) {
+        names.useStore(store);
+    }
+
+    /** Saves addresses, and reloads the GeoIP and resolver files that have changed. The watcher thread calls it every second. */
     void checkFiles() {
         try {
+            names.save();
             names.checkSystemFiles();
             synchronized (geoReading) {
                 reloadGeoFiles();

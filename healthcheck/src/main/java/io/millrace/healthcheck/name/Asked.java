@@ -1,6 +1,8 @@
 package io.millrace.healthcheck.name;
 
 import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetAddress;
+import java.util.List;
 
 /**
  * One name that somebody wants to know, and where its next question stands.
@@ -15,6 +17,9 @@ final class Asked {
 
     /** The full name that last had addresses: the name itself, or the name with a search domain; null until one had. */
     String resolvedAs;
+
+    /** The addresses from before a restart, while they wait for the first lookup. */
+    List<InetAddress> stored = List.of();
 
     /** When the last lookup ended. */
     long answeredNanos;

@@ -15,6 +15,11 @@ public record KnownName(List<InetAddress> addresses, String trouble, long troubl
         addresses = List.copyOf(addresses);
     }
 
+    /** Whether it has no address, and its first lookup has not ended. */
+    public boolean pending() {
+        return addresses.isEmpty() && !lost();
+    }
+
     /** Whether the last question was not answered. */
     public boolean lost() {
         return !trouble.isEmpty();

@@ -47,11 +47,18 @@ final class NameMemory {
     /** Whether the last answers said that the name has none of the remembered addresses. */
     private boolean gone;
 
+    /** Whether the addresses are those of a {@link #restore}, and no lookup has ended since. */
+    private boolean restored;
+
     /** Takes in what came of one question for each family. */
     void onAnswers(Answer a4, Answer a6, NamePolicy.Families families, long nowNanos) {
         List<InetAddress> next4 = remembered(ipv4, a4);
         List<InetAddress> next6 = remembered(ipv6, a6);
         gone = next4.isEmpty() && next6.isEmpty();
+        if (gone && restored) {
+            inherit(List.of());
+        }
+        restored = false;
         if (gone) {
             String reason = a4.kind() == Answer.Kind.FAILED ? a4.reason() : a6.reason();
             onTrouble(reason.isEmpty() ? "no address of a machine" : reason, nowNanos);
@@ -165,6 +172,20 @@ final class NameMemory {
 
     KnownName known() {
         return new KnownName(addresses, trouble, troubleSinceNanos);
+    }
+
+    /**
+     * Starts from stored addresses. They go if the first lookup finds that the name has none, because nobody has watched
+     * whether another server got them.
+     */
+    void restore(List<InetAddress> stored) {
+        inherit(stored.stream()
+                .filter(NameMemory::ofOneMachine)
+                .distinct()
+                .sorted(NUMERICAL)
+                .limit(Names.MAX_ADDRESSES)
+                .toList());
+        restored = true;
     }
 
     /** Starts from the addresses that another process knew. */

@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,9 @@ public final class Names {
 
     /** As probes have: enough to drift apart within some rounds. */
     private static final int JITTER_PERCENT = 10;
+
+    /** Long enough for a second name server to answer where the first is silent. */
+    private static final long STORED_AFTER_MILLIS = 2_500;
 
     private static final Logger LOG = LoggerFactory.getLogger(Names.class);
 
@@ -74,6 +78,7 @@ public final class Names {
     private boolean addressesChanged;
     private boolean stopped;
     private volatile Map<String, KnownName> known = Map.of();
+    private volatile @Nullable AddressStore store;
 
     private record Waiter(Set<String> names, CompletableFuture<Map<String, KnownName>> done) {}
 
@@ -93,7 +98,7 @@ public final class Names {
     /**
      * Asks for these names from now on and for no others. What is known of a name stays known, and it is resolved again.
      *
-     * @return what is known, as soon as each of the names had an answer or a failure
+     * @return what is known, as soon as each of the names had an answer or a failure, or has its stored addresses
      */
     public synchronized CompletableFuture<Map<String, KnownName>> apply(NamePolicy policy, Set<String> names) {
         SystemNames system = names.isEmpty() ? null : files.read();
@@ -145,6 +150,39 @@ public final class Names {
     public void inherit(Map<String, List<InetAddress>> addresses) {
         Map<String, List<InetAddress>> copy = Map.copyOf(addresses);
         wire.loop().execute(() -> inherited.putAll(copy));
+    }
+
+    /**
+     * Uses stored addresses for a name whose first lookup fails, or takes more than {@value #STORED_AFTER_MILLIS} ms. Call
+     * it before the first {@link #apply}, and {@link #save} about once a second from then on.
+     */
+    public void useStore(AddressStore addresses) {
+        store = addresses;
+    }
+
+    /** Passes what is known to the store, if there is one. Threading: any thread. */
+    public void save() {
+        AddressStore to = store;
+        if (to != null) {
+            to.update(known);
+        }
+    }
+
+    private void restoreIfUnanswered(Asked name) {
+        if (!name.dropped && !name.stored.isEmpty()) {
+            restore(name);
+            addressesChanged = true;
+            gather();
+            waiters.forEach(waiter -> waiter.names().remove(name.name));
+            tellWaiters();
+        }
+    }
+
+    private static void restore(Asked name) {
+        if (!name.stored.isEmpty()) {
+            name.memory.restore(name.stored);
+            name.stored = List.of();
+        }
     }
 
     private void askEarly(Asked name) {
@@ -206,6 +244,12 @@ public final class Names {
             if (!asked.containsKey(name)) {
                 Asked added = new Asked(name);
                 added.memory.inherit(inherited.getOrDefault(name, List.of()));
+                if (store != null && !inherited.containsKey(name)) {
+                    added.stored = store.stored(name);
+                }
+                if (!added.stored.isEmpty()) {
+                    wire.loop().schedule(() -> restoreIfUnanswered(added), STORED_AFTER_MILLIS, TimeUnit.MILLISECONDS);
+                }
                 asked.put(name, added);
                 ask(added);
             }
@@ -250,6 +294,7 @@ public final class Names {
 
     private void take(Asked name, Resolution.Result result) {
         KnownName before = name.memory.known();
+        restore(name);
         NamePolicy policy = inquiry.policy();
         long nowNanos = nanoClock.getAsLong();
         int leftOutBefore = name.memory.leftOut();
@@ -363,6 +408,11 @@ public final class Names {
 
     /** Asks nothing more. Returns at once; what is under way on the loop ends by itself. */
     public void stop() {
+        AddressStore to = store;
+        if (to != null) {
+            to.update(known);
+            to.flush();
+        }
         wire.loop().execute(() -> {
             stopped = true;
             asked.values().forEach(Asked::drop);

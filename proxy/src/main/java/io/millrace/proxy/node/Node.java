@@ -16,6 +16,8 @@ import io.millrace.proxy.control.decision.DecisionUpgrade;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.WarmUpReport;
+import io.millrace.proxy.control.store.AddressFile;
+import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -480,6 +482,9 @@ public final class Node {
             }
             new DecisionUpgrade(decisions.store())
                     .open(inheritance, () -> features.all().forEach(FeaturePart::open));
+            if (decisions.directory() != null) {
+                hostNames.useStore(AddressFile.open(decisions.directory(), "host-names.json", Clocks.SYSTEM));
+            }
             active.signCookiesWith(
                     new GeneratedSecrets(decisions.directory(), SecretsUpgrade.cookieSecrets(inheritance)));
         } catch (IOException e) {

@@ -5,6 +5,7 @@ import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition.Kind;
+import io.millrace.healthcheck.name.AddressStore;
 import io.millrace.healthcheck.name.KnownName;
 import io.millrace.healthcheck.name.NameCounters;
 import io.millrace.healthcheck.name.NamePolicy;
@@ -107,6 +108,7 @@ public final class HostNames implements AutoCloseable {
         if (waits) {
             await(asked);
         }
+        names.save();
         health.retainHostNames(
                 (pool, name) -> wanted.getOrDefault(name, Set.of()).contains(pool));
         watch(!wanted.isEmpty());
@@ -143,6 +145,11 @@ public final class HostNames implements AutoCloseable {
         return last.pools();
     }
 
+    /** Keeps the addresses for a restart. Call it before the first {@link #apply}. */
+    public void useStore(AddressStore store) {
+        names.useStore(store);
+    }
+
     /** As {@link Names#inherit}. */
     public void inherit(Map<String, List<InetAddress>> addresses) {
         addresses.forEach((name, known) -> recent.add(name, known, NanoClock.now()));
@@ -151,7 +158,11 @@ public final class HostNames implements AutoCloseable {
     /** The addresses of the names in use, and of those that a recent change has removed. */
     public Map<String, List<InetAddress>> recentAddresses() {
         long nowNanos = NanoClock.now();
-        names.known().forEach((name, known) -> recent.add(name, known.addresses(), nowNanos));
+        names.known().forEach((name, known) -> {
+            if (!known.pending()) {
+                recent.add(name, known.addresses(), nowNanos);
+            }
+        });
         return recent.all(nowNanos);
     }
 
@@ -194,6 +205,7 @@ public final class HostNames implements AutoCloseable {
     }
 
     private void refreshStaleNames() {
+        names.save();
         names.checkSystemFiles();
         names.refresh(failing.find(pools.get(), poolsByName, names.known(), NanoClock.now()));
         names.forget(failed.find(pools.get(), poolsByName, names.known(), NanoClock.now()));

@@ -16,6 +16,9 @@ import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.RecoveryPart;
 import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.store.AddressFile;
+import io.millrace.proxy.control.store.StateDirectory;
+import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.Transport;
@@ -186,6 +189,10 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
         Prober prober = hasListeners ? new StartupProber(health.prober(), () -> started) : health.prober();
         TrafficManager manager = new TrafficManager(
                 health.wire(), prober, NanoClock::now, WallClock.source(), Seeds.next(), node.maxProbes());
+        StateDirectory state = node.store();
+        if (state != null) {
+            manager.useStore(AddressFile.open(state, "gtm-host-names.json", Clocks.SYSTEM));
+        }
         starting = !started && !hasListeners;
         manager.listen(events -> GtmEvents.record(events, health.journal(), NanoClock.now()));
         TrafficUpgrade.inherit(node.inheritance(), manager);

@@ -24,6 +24,7 @@ public final class NameServer implements AutoCloseable {
 
     private final int ttlSeconds;
     private volatile boolean failing;
+    private volatile boolean silent;
 
     /** With a TTL of one second. */
     public NameServer() throws IOException {
@@ -52,6 +53,11 @@ public final class NameServer implements AutoCloseable {
         failing = true;
     }
 
+    /** From now on, no query gets a response. */
+    public void fallsSilent() {
+        silent = true;
+    }
+
     /** Its address as a configuration file names it. */
     public String address() {
         return "127.0.0.1:" + socket.getLocalPort();
@@ -62,6 +68,9 @@ public final class NameServer implements AutoCloseable {
             while (true) {
                 DatagramPacket packet = new DatagramPacket(new byte[1500], 1500);
                 socket.receive(packet);
+                if (silent) {
+                    continue;
+                }
                 ByteBuffer reply = reply(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()));
                 socket.send(new DatagramPacket(reply.array(), reply.position(), packet.getSocketAddress()));
             }
