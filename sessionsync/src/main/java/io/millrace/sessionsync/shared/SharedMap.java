@@ -32,6 +32,9 @@ public final class SharedMap {
     /** One bit of a {@code long} for each. */
     static final int BUCKETS = Long.SIZE;
 
+    /** More than {@link #nextVersion} can add to the time of a version. */
+    private static final long REWIND_MARGIN_MILLIS = 70_000;
+
     private static final Comparator<SharedRecord> BY_END =
             Comparator.comparingLong(SharedRecord::endMillis).thenComparing(SharedRecord.ORDER);
 
@@ -69,9 +72,38 @@ public final class SharedMap {
         this.onChange = onChange;
     }
 
-    /** A version for a new record: the wall time, or above all that this map has seen if that is later. */
+    /**
+     * A version for a new record: the wall time, or above all that this map has seen if that is later.
+     *
+     * <p>Why: a clock that was ahead leaves a version that the wall time reaches only much later. Until then, the low
+     * bits count the seconds up to that version, so writers that do not see each other's records are still ordered by time.
+     */
     public synchronized long nextVersion(long wallMillis) {
-        return Math.max(HybridClock.version(wallMillis), newest + 1);
+        long leadMillis = HybridClock.millis(newest) - wallMillis;
+        if (leadMillis <= 0) {
+            return Math.max(HybridClock.version(wallMillis), newest + 1);
+        }
+        long ceiling = newest | (leadMillis / 1000 < 0xffff ? 0xffffL : 0xffff_ffffL);
+        return Math.max(ceiling - (HybridClock.millis(ceiling) - wallMillis) / 1000, newest + 1);
+    }
+
+    /**
+     * Lowers the versions that are ahead of both the wall time and {@code others}, so that a later record of another map
+     * wins. They stay in their order, and above the rest. Only for a map that is not replicated.
+     */
+    public synchronized void rewind(Snapshot others, long wallMillis) {
+        long floor = others.records().isEmpty() ? 0 : others.records().getLast().version();
+        long limitMillis = Math.max(wallMillis, HybridClock.millis(floor)) + REWIND_MARGIN_MILLIS;
+        if (HybridClock.millis(newest) <= limitMillis) {
+            return;
+        }
+        newest = floor;
+        for (SharedRecord old : snapshot().records()) {
+            remove(old);
+            long version = HybridClock.millis(old.version()) <= limitMillis ? old.version() : newest + 1;
+            mergeOne(new SharedRecord(old.key(), version, old.value(), old.author(), old.untilMillis()));
+        }
+        onChange.run();
     }
 
     /** Merges records as one change. Returns whether the map changed. */

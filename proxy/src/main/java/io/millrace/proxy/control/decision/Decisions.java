@@ -341,6 +341,13 @@ public final class Decisions {
         overwriteOutdated();
         SharedMap.Snapshot cluster = shared.records().snapshot();
         DecisionView before = view;
+        if (inCluster()) {
+            // A record from a clock that was ahead must not hide the cluster's records that arrive after the
+            // correction.
+            own.rewind(
+                    before.equals(DecisionView.EMPTY) ? cluster : applied,
+                    clocks.wall().millis());
+        }
         view = new DecisionView(
                 own.snapshot().records(), cluster.records(), clocks.wall().millis());
         clearReplaced();
