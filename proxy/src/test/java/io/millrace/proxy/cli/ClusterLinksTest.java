@@ -15,7 +15,7 @@ class ClusterLinksTest {
         return NodeStatus.of(new AdminClient.Answer(200, """
                 {"node": {"readiness": {"ready": true}},
                  "cluster": {"ready": true, "unreachable": ["lb-5"], "peers": [
-                   {"name": "lb-2", "link": "direct", "via": [], "ready": true},
+                   {"name": "lb-2", "link": "direct", "via": [], "ready": true, "clockAhead": true},
                    {"name": "lb-4", "link": "relayed", "via": ["lb-2", "lb-3"], "ready": true}]}}
                 """)).core().withProblems(List.of(), List.of());
     }
@@ -30,12 +30,14 @@ class ClusterLinksTest {
     }
 
     @Test
-    void linksThatAreDownAreProblems() throws CommandFailure {
+    void linksThatAreDownAndWrongClocksAreProblems() throws CommandFailure {
         assertThat(SummaryLines.of(status().summary(), 20, true))
                 .map(Line::text)
                 .containsExactly(
                         "no known fault affects clients",
                         "cluster node lb-5 is unreachable",
+                        "the clock of cluster node lb-2 is more than an hour ahead of this node's,"
+                                + " so its sessions are refused; correct the wrong clock",
                         "cluster node lb-4 is relayed through lb-2, lb-3");
     }
 }

@@ -7,7 +7,8 @@ package io.millrace.sessionsync.clock;
  * as numbers. Two writes of one node may share a version unless they are about the same thing: who writes anew about something
  * that has a version goes {@link #after} it.
  *
- * <p>Threading: one thread. Time: wall milliseconds come in; they may step as they like, versions do not step back.
+ * <p>Threading: one thread. Time: wall milliseconds come in; they may step as they like. Versions step back only
+ * with a {@link #reset}.
  * <br>Limits: a version that is more than half a second ahead does not move this clock, and one that is more than an
  * hour ahead is to be refused ({@link #credible}).
  * <br>Why: one node with a wrong clock must not carry the others with it. Its entries keep the version they have, or the nodes
@@ -61,6 +62,17 @@ public final class HybridClock {
     /** The version of a write now that is later than all this clock has seen, also than what it did not follow. */
     public long afterAll(long wallMillis) {
         return after(highest, wallMillis);
+    }
+
+    /** Whether this clock has given or seen a version that is not {@link #credible} at this time. */
+    public boolean tooFarAhead(long wallMillis) {
+        return !credible(Math.max(last, highest), wallMillis);
+    }
+
+    /** Forgets all versions. The caller passes those that remain to {@link #onSeen}. */
+    public void reset() {
+        last = 0;
+        highest = 0;
     }
 
     /** Follows a version that came from elsewhere, as far as it is not too far ahead. */

@@ -98,6 +98,17 @@ public final class ControlMap {
         return true;
     }
 
+    /** Gives one of this map's records another version, which may be lower. */
+    public void restamp(ControlRecord old, long version, long wallMillis) {
+        remove(old);
+        if (old.kind() == ControlRecord.VOID) {
+            voids.lower(old.subject(), version);
+        }
+        merge(
+                new ControlRecord(old.kind(), old.scope(), old.subject(), version, old.origin(), old.value()),
+                wallMillis);
+    }
+
     /* The key stays as long as the cluster. */
     private ControlRecord oldest() {
         ControlRecord first = byAge.first();

@@ -245,7 +245,13 @@ public final class ReplicaThread implements AutoCloseable {
 
     private void tellOfClocks(long nowNanos) {
         long ahead = replica.state().entriesAhead();
-        if (ahead > entriesAhead && tellClocks.take(nowNanos)) {
+        if (ahead == entriesAhead) {
+            return;
+        }
+        if (replica.state().peers().stream().noneMatch(ReplicaState.PeerState::clockAhead)) {
+            // A later warning would blame clocks that are right again.
+            entriesAhead = ahead;
+        } else if (tellClocks.take(nowNanos)) {
             LOG.warn(
                     "sessions: {} of other nodes were refused, assigned more than an hour ahead of this node's clock (expected: clocks of all nodes set right)",
                     ahead - entriesAhead);

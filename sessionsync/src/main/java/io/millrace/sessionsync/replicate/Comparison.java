@@ -137,6 +137,7 @@ final class Comparison {
             endedAtNanos = nowNanos;
             state = peer.puller().takeFailed() ? State.FAILED : ahead ? State.CLOCKS_APART : State.DONE;
             if (state == State.DONE) {
+                peer.clockAhead(false);
                 peer.spareUntil(nowNanos + known * SPARED_NANOS_PER_KNOWN);
             }
         } else if (!compared && nowNanos - deadlineNanos >= 0) {

@@ -95,6 +95,7 @@ final class Dispatch implements FrameHandler {
             boolean tooFarAhead = store.ahead() != ahead;
             if (tooFarAhead) {
                 peer.onLoss();
+                peer.clockAhead(true);
             }
             if (piece) {
                 comparison.onPulled(peer, told.size(), store.lacked() - lacked, tooFarAhead);

@@ -50,6 +50,13 @@ final class LastUses {
         }
     }
 
+    /** Drops the times that were read before a step of the wall clock. */
+    void onClockStep(long wallMillis) {
+        slots = null;
+        missingUntil.values().removeIf(until -> until != MISSING);
+        recordUntilMillis = missingUntil.isEmpty() ? 0 : wallMillis + RECORD_MILLIS;
+    }
+
     private static int origin(String peer) {
         return Mix.origin(peer) & 0xffff;
     }

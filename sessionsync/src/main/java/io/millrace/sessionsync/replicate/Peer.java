@@ -26,6 +26,7 @@ final class Peer {
     private Long differences;
     private ControlRecord toldOfAll;
     private boolean back;
+    private boolean clockAhead;
 
     Peer(Member member, Store store, Post post) {
         this.member = member;
@@ -98,6 +99,15 @@ final class Peer {
     /** Something may have got lost that only the next comparison finds. */
     void onLoss() {
         lossy = true;
+    }
+
+    /** Whether sessions of the peer were refused as too far ahead, and no comparison has come out clean since. */
+    boolean clockAhead() {
+        return clockAhead;
+    }
+
+    void clockAhead(boolean ahead) {
+        clockAhead = ahead;
     }
 
     /** The latest comparison brought so much that this node had that the next one can wait until then, unless something gets lost. */

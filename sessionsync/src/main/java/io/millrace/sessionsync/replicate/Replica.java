@@ -348,6 +348,10 @@ public final class Replica implements ClusterListener {
         if (from.isEmpty()) {
             return;
         }
+        // Only a comparison shows that a clock is right again, so every second one is with such a peer.
+        if (comparison.state() != Comparison.State.CLOCKS_APART && from.stream().anyMatch(Peer::clockAhead)) {
+            from = from.stream().filter(Peer::clockAhead).toList();
+        }
         Peer with = from.get(random.nextInt(from.size()));
         if (!with.spared(nowNanos)) {
             comparison.start(with, nowNanos);
@@ -426,7 +430,12 @@ public final class Replica implements ClusterListener {
         for (Peer peer : peers.values()) {
             Outbound delta = peer.outbound(Store.DELTA);
             seen.add(new ReplicaState.PeerState(
-                    peer.member().name(), peer.ready(), delta.lag(), delta.resends(), peer.differencesOrNull()));
+                    peer.member().name(),
+                    peer.ready(),
+                    delta.lag(),
+                    delta.resends(),
+                    peer.differencesOrNull(),
+                    peer.clockAhead()));
         }
         return new ReplicaState(
                 joining.ready(),

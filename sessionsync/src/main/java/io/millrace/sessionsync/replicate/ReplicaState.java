@@ -46,8 +46,9 @@ public record ReplicaState(
      * @param resends how often something had to be told again
      * @param differences the sessions of the peer that this node lacked, or had otherwise, when it last compared its tables with the
      *     peer's; it took them in then, unless its table is full or clocks are apart; null before that
+     * @param clockAhead whether its sessions are refused as too far ahead of this node's clock
      */
-    public record PeerState(String name, boolean ready, long lag, long resends, Long differences) {}
+    public record PeerState(String name, boolean ready, long lag, long resends, Long differences, boolean clockAhead) {}
 
     public ReplicaState {
         peers = List.copyOf(peers);

@@ -1,6 +1,7 @@
 package io.millrace.sessionsync.replicate;
 
 import io.millrace.sessionsync.clock.HybridClock;
+import io.millrace.sessionsync.clock.VersionFilter;
 import io.millrace.sessionsync.control.ControlMap;
 import io.millrace.sessionsync.control.ControlRecord;
 import io.millrace.sessionsync.key.Mix;
@@ -12,6 +13,7 @@ import io.millrace.sessionsync.table.SessionReader;
 import io.millrace.sessionsync.table.SessionTable;
 import io.millrace.sessionsync.table.TableShape;
 import io.millrace.sessionsync.table.Voids;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -29,6 +31,7 @@ final class Store implements Publisher.Drain {
     private final Pace pace;
     private final int origin;
     private final ControlMap control;
+    private final ClockSteps steps;
     private final ChangeLog[] logs;
     private volatile Tables tables = Tables.NONE;
     /** Null unless a successor copies the tables. */
@@ -47,6 +50,7 @@ final class Store implements Publisher.Drain {
         this.pace = pace;
         origin = Mix.origin(settings.self().name());
         control = new ControlMap(voids, clock, origin, onControl);
+        steps = new ClockSteps(clock, origin, this::restamp);
         logs = new ChangeLog[] {new ChangeLog(CONTROL_CHANGES), new ChangeLog(settings.logChanges())};
         tables(settings.tables());
     }
@@ -55,6 +59,38 @@ final class Store implements Publisher.Drain {
     void at(long nanos, long wall) {
         nowNanos = nanos;
         wallMillis = wall;
+        steps.onTime(wall);
+    }
+
+    /*
+     * Void sessions go first, or a lower version of their endpoint's record would revive them. The others get the version
+     * after that of the records, so they stay.
+     */
+    private long restamp(VersionFilter wrong) {
+        clock.reset();
+        uses.onClockStep(wallMillis);
+        tables.all().forEach(table -> table.sweepAll(wrong, nowNanos, wallMillis));
+        List<ControlRecord> wrongRecords = new ArrayList<>();
+        for (ControlRecord record : control.records()) {
+            if (wrong.matches(record.version(), record.origin())) {
+                wrongRecords.add(record);
+            } else {
+                clock.onSeen(record.version(), wallMillis);
+            }
+        }
+        long version = clock.afterAll(wallMillis);
+        for (ControlRecord record : wrongRecords) {
+            control.restamp(record, version, wallMillis);
+            logs[CONTROL].append(record.kind(), record.scope(), record.subject());
+        }
+        for (SessionTable table : tables.all()) {
+            table.restamp(
+                    wrong,
+                    version + 1,
+                    (hi, lo) -> changed(Change.REPLACED, table.shape().name(), hi, lo));
+        }
+        clock.onSeen(version + 2, wallMillis);
+        return version + 1;
     }
 
     long nowNanos() {

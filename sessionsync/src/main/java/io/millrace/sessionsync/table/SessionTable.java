@@ -1,6 +1,7 @@
 package io.millrace.sessionsync.table;
 
 import io.millrace.sessionsync.clock.HybridClock;
+import io.millrace.sessionsync.clock.VersionFilter;
 import io.millrace.sessionsync.key.KeyKind;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -259,6 +260,42 @@ public final class SessionTable {
                 sweepSlot(nowNanos);
             }
         }
+    }
+
+    /** Receives the key of an entry. */
+    public interface KeyConsumer {
+        void accept(long hi, long lo);
+    }
+
+    /** Removes all entries that are gone, and shows the clock the versions of the rest, except the {@code wrong} ones. */
+    public void sweepAll(VersionFilter wrong, long nowNanos, long wallMillis) {
+        for (Shard shard : shards) {
+            for (int slot = 0; slot < shard.capacity(); slot++) {
+                while (!shard.empty(slot) && gone(shard, slot, nowNanos)) {
+                    remove(shard, slot);
+                }
+                if (!shard.empty(slot) && !matches(wrong, shard, slot)) {
+                    clock.onSeen(shard.get(slot, Slots.VERSION), wallMillis);
+                }
+            }
+        }
+    }
+
+    /** Gives the {@code wrong} entries another version, which may be lower. */
+    public void restamp(VersionFilter wrong, long version, KeyConsumer onChange) {
+        for (Shard shard : shards) {
+            for (int slot = 0; slot < shard.capacity(); slot++) {
+                if (!shard.empty(slot) && matches(wrong, shard, slot)) {
+                    long endpoint = shard.get(slot, Slots.ENDPOINT);
+                    replace(shard, slot, hash(shard, slot), version, endpoint, shard.get(slot, Slots.META));
+                    onChange.accept(shard.get(slot, Slots.HI), shard.get(slot, Slots.LO));
+                }
+            }
+        }
+    }
+
+    private static boolean matches(VersionFilter filter, Shard shard, int slot) {
+        return filter.matches(shard.get(slot, Slots.VERSION), Meta.origin(shard.get(slot, Slots.META)));
     }
 
     /** The sum over all entries, equal on two nodes whose tables agree. Any thread; what is changing may be half in it. */

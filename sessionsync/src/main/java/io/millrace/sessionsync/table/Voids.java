@@ -19,7 +19,7 @@ public final class Voids {
 
     /*
      * Endpoint and version in turn, by linear probing from the endpoint's lower bits; at most half full. A new endpoint is
-     * written after its version, a version only grows, and what is forgotten is left out of a new array: a reader sees what was, or what is. The place that it
+     * written after its version, a version changes in one write, and what is forgotten is left out of a new array: a reader sees what was, or what is. The place that it
      * found empty may be another endpoint's when it looks there again.
      */
     private static final VarHandle LONGS = MethodHandles.arrayElementVarHandle(long[].class);
@@ -50,6 +50,13 @@ public final class Voids {
             size++;
         }
         return true;
+    }
+
+    /** Lowers the version up to which the sessions of an endpoint are void, if it is higher. */
+    public void lower(long endpoint, long version) {
+        if (upTo(endpoint) > version) {
+            put(pairs, endpoint, version);
+        }
     }
 
     /** The number of endpoints. */

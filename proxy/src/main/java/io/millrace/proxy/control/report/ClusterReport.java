@@ -47,7 +47,11 @@ public record ClusterReport(
             @JsonPropertyDescription(
                     "Sessions of that node which this one lacked, or had otherwise, when it last compared its tables"
                             + " with that one's; it took them in then, unless its table is full or clocks are apart")
-            Long differences) {}
+            Long differences,
+
+            @JsonPropertyDescription(
+                    "Whether the peer's sessions are refused, because its clock is more than an hour ahead of this node's")
+            boolean clockAhead) {}
 
     /** All sessions of a pool in one word. */
     public record DigestReport(

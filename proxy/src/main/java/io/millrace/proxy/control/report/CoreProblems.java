@@ -104,6 +104,12 @@ final class CoreProblems {
             if (!peer.via().isEmpty()) {
                 add(Severity.WARNING, "cluster node " + peer.name() + " is relayed through " + Words.list(peer.via()));
             }
+            if (peer.clockAhead()) {
+                add(
+                        Severity.WARNING,
+                        "the clock of cluster node " + peer.name() + " is more than an hour ahead of this node's,"
+                                + " so its sessions are refused; correct the wrong clock");
+            }
         }
     }
 

@@ -35,6 +35,7 @@ final class PeerReports {
 
     private static PeerReport report(PeerState peer, PeerLink link) {
         Link kind = link.link() == PeerLink.Kind.DIRECT ? Link.DIRECT : Link.RELAYED;
-        return new PeerReport(peer.name(), kind, link.via(), peer.ready(), peer.lag(), peer.differences());
+        return new PeerReport(
+                peer.name(), kind, link.via(), peer.ready(), peer.lag(), peer.differences(), peer.clockAhead());
     }
 }
