@@ -233,7 +233,10 @@ public final class TrafficManager implements AutoCloseable {
         names.useStore(store);
     }
 
-    /** Saves addresses, and reloads the GeoIP and resolver files that have changed. The watcher thread calls it every second. */
+    /**
+     * Saves addresses, and reloads the GeoIP and resolver files that have changed. The watcher thread calls it every
+     * second.
+     */
     void checkFiles() {
         try {
             names.save();

@@ -175,8 +175,8 @@ final class NameMemory {
     }
 
     /**
-     * Starts from stored addresses. They go if the first lookup finds that the name has none, because nobody has watched
-     * whether another server got them.
+     * Starts from stored addresses. They go if the first lookup finds that the name has none, because nobody has
+     * watched whether another server got them.
      */
     void restore(List<InetAddress> stored) {
         inherit(stored.stream()

@@ -153,8 +153,8 @@ public final class Names {
     }
 
     /**
-     * Uses stored addresses for a name whose first lookup fails, or takes more than {@value #STORED_AFTER_MILLIS} ms. Call
-     * it before the first {@link #apply}, and {@link #save} about once a second from then on.
+     * Uses stored addresses for a name whose first lookup fails, or takes more than {@value #STORED_AFTER_MILLIS} ms.
+     * Call it before the first {@link #apply}, and {@link #save} about once a second from then on.
      */
     public void useStore(AddressStore addresses) {
         store = addresses;

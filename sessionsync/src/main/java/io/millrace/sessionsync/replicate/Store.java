@@ -63,8 +63,8 @@ final class Store implements Publisher.Drain {
     }
 
     /*
-     * Void sessions go first, or a lower version of their endpoint's record would revive them. The others get the version
-     * after that of the records, so they stay.
+     * Void sessions go first, or a lower version of their endpoint's record would revive them. The others get the
+     * version after that of the records, so they stay.
      */
     private long restamp(VersionFilter wrong) {
         clock.reset();

@@ -76,7 +76,8 @@ public final class SharedMap {
      * A version for a new record: the wall time, or above all that this map has seen if that is later.
      *
      * <p>Why: a clock that was ahead leaves a version that the wall time reaches only much later. Until then, the low
-     * bits count the seconds up to that version, so writers that do not see each other's records are still ordered by time.
+     * bits count the seconds up to that version, so writers that do not see each other's records are still ordered by
+     * time.
      */
     public synchronized long nextVersion(long wallMillis) {
         long leadMillis = HybridClock.millis(newest) - wallMillis;
@@ -88,8 +89,8 @@ public final class SharedMap {
     }
 
     /**
-     * Lowers the versions that are ahead of both the wall time and {@code others}, so that a later record of another map
-     * wins. They stay in their order, and above the rest. Only for a map that is not replicated.
+     * Lowers the versions that are ahead of both the wall time and {@code others}, so that a later record of another
+     * map wins. They stay in their order, and above the rest. Only for a map that is not replicated.
      */
     public synchronized void rewind(Snapshot others, long wallMillis) {
         long floor = others.records().isEmpty() ? 0 : others.records().getLast().version();

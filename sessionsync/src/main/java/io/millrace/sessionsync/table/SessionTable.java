@@ -267,7 +267,9 @@ public final class SessionTable {
         void accept(long hi, long lo);
     }
 
-    /** Removes all entries that are gone, and shows the clock the versions of the rest, except the {@code wrong} ones. */
+    /**
+     * Removes all entries that are gone, and shows the clock the versions of the rest, except the {@code wrong} ones.
+     */
     public void sweepAll(VersionFilter wrong, long nowNanos, long wallMillis) {
         for (Shard shard : shards) {
             for (int slot = 0; slot < shard.capacity(); slot++) {

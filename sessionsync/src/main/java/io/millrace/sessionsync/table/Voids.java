@@ -19,8 +19,9 @@ public final class Voids {
 
     /*
      * Endpoint and version in turn, by linear probing from the endpoint's lower bits; at most half full. A new endpoint is
-     * written after its version, a version changes in one write, and what is forgotten is left out of a new array: a reader sees what was, or what is. The place that it
-     * found empty may be another endpoint's when it looks there again.
+     * written after its version, a version changes in one write, and what is forgotten is left out of a new array: a
+     * reader sees what was, or what is. The place that it found empty may be another endpoint's when it looks there
+     * again.
      */
     private static final VarHandle LONGS = MethodHandles.arrayElementVarHandle(long[].class);
 

@@ -50,7 +50,8 @@ public record ClusterReport(
             Long differences,
 
             @JsonPropertyDescription(
-                    "Whether the peer's sessions are refused, because its clock is more than an hour ahead of this node's")
+                    "Whether the peer's sessions are refused, because its clock is more than an hour ahead of this"
+                            + " node's")
             boolean clockAhead) {}
 
     /** All sessions of a pool in one word. */
