@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class KeyParser {
+    /** A whole key, with or without comment marks on its lines. */
+    private static final Pattern WHOLE_KEY =
+            Pattern.compile("-----BEGIN (PUBLIC KEY|[A-Z0-9 ]{0,8}CERTIFICATE)-----[^-]*+-----END \\1-----");
+
+    /** The end of a file that is cut off within the first line of a block. */
+    private static final Pattern CUT_OFF = Pattern.compile("(?m)^-{1,5}(B[A-Z0-9 ]{0,70}-{0,4})?\\z");
+
     private KeyParser() {}
 
     static KeySet file(Path file) {
@@ -112,7 +120,7 @@ final class KeyParser {
         certificates.stream()
                 .filter(certificate -> certificates.stream().noneMatch(other -> issued(certificate, other)))
                 .forEach(certificate -> found.add(certificate.getPublicKey()));
-        if (found.isEmpty()) {
+        if (found.isEmpty() && !hasCommentedKey(text)) {
             throw new IllegalArgumentException("no key (expected: a JWKS, or PUBLIC KEY or CERTIFICATE in PEM form)");
         }
         if (found.size() > KeySet.MAX_CANDIDATES) {
@@ -122,6 +130,11 @@ final class KeyParser {
         List<SigningKey> keys = new ArrayList<>();
         found.forEach(key -> add(jwkOrNull(key), keys));
         return new KeySet(keys);
+    }
+
+    /** For a text without an active key: whether its keys were withdrawn, rather than not written yet. */
+    private static boolean hasCommentedKey(String text) {
+        return WHOLE_KEY.matcher(text).find() && !CUT_OFF.matcher(text).find();
     }
 
     private static boolean issued(X509Certificate ca, X509Certificate other) {

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.policy.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.spec.GuardSpecsTest;
@@ -87,6 +88,28 @@ final class JwtSpecTest {
 
         assertThat(KeyParser.file(Files.writeString(directory.resolve("both"), retired + current)))
                 .isEqualTo(KeyParser.file(Files.writeString(directory.resolve("current"), current)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#", "# ", "// ", "; "})
+    void aFileWhoseOnlyKeyIsCommentedOutHasNoKeys(String mark) throws IOException {
+        String retired = publicKeyPem("retired.test").replaceAll("(?m)^", mark);
+
+        assertThat(KeyParser.file(Files.writeString(directory.resolve("keys"), retired)))
+                .isEqualTo(KeyParser.published("{\"keys\":[]}"));
+    }
+
+    @Test
+    void aFileThatEndsWithinAKeyIsAFailedRead() throws IOException {
+        String retired = publicKeyPem("retired.test").strip().replaceAll("(?m)^", "# ");
+        String text = retired + "\n" + publicKeyPem("current.test");
+        for (int length = 0; length < text.indexOf("\n-----END"); length++) {
+            String part = text.substring(0, length);
+            if (!part.strip().equals(retired)) {
+                Path file = Files.writeString(directory.resolve("keys"), part);
+                assertThatIllegalArgumentException().as(part).isThrownBy(() -> KeyParser.file(file));
+            }
+        }
     }
 
     private static String publicKeyPem(String name) {
