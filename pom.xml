@@ -430,6 +430,11 @@
               <!-- Of the JDK's HTTP server, which tests and the demo use; read once. Without it each answer takes 40 ms. -->
               <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
             </systemPropertyVariables>
+            <environmentVariables>
+              <!-- Empty: a node that a test starts has no default state directory, and so nothing from an earlier run. -->
+              <MILLRACE_STATE_DIR/>
+              <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
+            </environmentVariables>
           </configuration>
           <executions>
             <execution>

@@ -6,6 +6,8 @@
 #
 # MILLRACE_DNS_PORT is the DNS port on loopback; default 9790. The pools have no health checks.
 set -euo pipefail
+# No default state directory: a node stores nothing in the home directory, and finds nothing from an earlier round.
+export MILLRACE_STATE_DIR=
 export LC_ALL=C MILLRACE_JVM_OPTS="-Xmx256m ${MILLRACE_JVM_OPTS:-}"
 
 home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)

@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # What the scripts of this folder share; they source it.
 
+# No default state directory: a node stores nothing in the home directory, and finds nothing from an earlier round.
+export MILLRACE_STATE_DIR=
+
 # Sets `java`, a command: MILLRACE_JAVA names it or its JDK folder, else it is the one in PATH. Sets `jvm_options`, those with which
 # Netty works as it does in bin/millrace.
 choose_java() {

@@ -57,7 +57,7 @@ final class AcmeOptions {
                 + entry(
                         "--state-dir",
                         "state-dir",
-                        absolute(Objects.requireNonNullElseGet(stateDir, AcmeOptions::defaultStateDir)))
+                        absolute(Objects.requireNonNullElse(stateDir, DefaultStateDirectory.base(System.getenv()))))
                 + "acme:\n"
                 + entry("--email", "email", email)
                 + "  accept-terms: true\n"
@@ -74,12 +74,6 @@ final class AcmeOptions {
             case "acme.ca-file" -> "--acme-ca-file";
             default -> null;
         };
-    }
-
-    private static String defaultStateDir() {
-        String base = Objects.requireNonNullElse(System.getenv("XDG_STATE_HOME"), "");
-        String home = Objects.requireNonNullElse(System.getenv("HOME"), System.getProperty("user.home"));
-        return (base.startsWith("/") ? base : home + "/.local/state") + "/millrace";
     }
 
     /** So that the printed file means the same wherever it is saved. */

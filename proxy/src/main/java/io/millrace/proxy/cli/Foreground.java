@@ -9,6 +9,8 @@ import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.control.client.ConfigFile;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.FatalError;
+import io.millrace.proxy.control.decision.DecisionUpgrade;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.socket.SystemdNotifier;
 import io.millrace.proxy.net.transfer.Inheritance;
@@ -72,8 +74,9 @@ final class Foreground {
         try (Upgrades upgrades = new Upgrades(file, arguments, environment)) {
             StringWriter failure = new StringWriter();
             PrintWriter failures = new PrintWriter(failure);
+            DefaultStateDirectory state = new DefaultStateDirectory(file, environment);
             ConfigReader.Valid read = ConfigFile.readToRunOrNull(file, failures);
-            int exitCode = read == null ? ExitCode.MISUSED : run(file, read, failures, started, upgrades);
+            int exitCode = read == null ? ExitCode.MISUSED : run(file, read, failures, started, upgrades, state);
             // A needless flush would repeat a log line that once met a full disk.
             if (!failure.toString().isEmpty()) {
                 err.print(failure);
@@ -97,12 +100,15 @@ final class Foreground {
      */
     static int run(Path file, ConfigReader.Valid read, PrintWriter err, Consumer<Orders> started)
             throws InterruptedException {
-        return run(file, read, err, started, null);
+        return run(file, read, err, started, null, null);
     }
 
-    /** @param upgrades null for a node that cannot be upgraded */
+    /**
+     * @param upgrades null for a node that cannot be upgraded
+     * @param state null for a node without a default state directory
+     */
     private static int run(
-            Path file, ConfigReader.Valid read, PrintWriter err, Consumer<Orders> started, Upgrades upgrades)
+            Path file, ConfigReader.Valid read, PrintWriter err, Consumer<Orders> started, Upgrades upgrades, DefaultStateDirectory state)
             throws InterruptedException {
         try {
             LOG.info("{}; {}", String.join(", ", Versions.lines()), read.text().file());
@@ -114,7 +120,7 @@ final class Foreground {
                 if (upgrades == null || !upgrades.warmUp(warmUp, read.config())) {
                     rehearse(read.config(), upgrades != null && upgrades.isSuccessor());
                 }
-                run(file, read, orders, started, upgrades, warmUp);
+                run(file, read, orders, started, upgrades, state, warmUp);
             }
             return ExitCode.FINE;
         } catch (IOException lost) {
@@ -140,10 +146,13 @@ final class Foreground {
             Orders orders,
             Consumer<Orders> started,
             Upgrades upgrades,
+            DefaultStateDirectory state,
             WarmUp warmUp)
             throws NodeStartException, IOException, InterruptedException {
         Inheritance inheritance = upgrades == null ? Inheritance.none() : upgrades.inherit();
-        try (RunningNode running = RunningNode.start(file, read, inheritance, List.of(warmUp))) {
+        StateDirectory directory = state == null ? null : state.open(read.config().node(), DecisionUpgrade.inheritedDirectory(inheritance));
+        List<?> supplied = directory == null ? List.of(warmUp) : List.of(warmUp, directory);
+        try (RunningNode running = RunningNode.start(file, read, inheritance, supplied)) {
             started.accept(orders);
             warmUp.follow(running.node());
             if (upgrades != null) {

@@ -33,8 +33,9 @@ public final class Training {
     private static final int EXCHANGES = 60_000;
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /** With the port of the listener left open. */
+    /** With further keys of the node and the port of the listener left open. */
     private static final String CONFIGURATION = """
+            node: { state-dir: off%s }
             admin: { bind: "127.0.0.1:0" }
             listeners:
               - { name: web, bind: "127.0.0.1:%d", protocol: http, pool: web }
@@ -47,7 +48,6 @@ public final class Training {
     /** What a member of a cluster has besides. */
     private static final String MEMBER = """
                 affinity: { table: { on: source } }
-            node: { name: "%d", warm-up: off }
             cluster:
               bind: "127.0.0.1:%d"
               peers: [ "127.0.0.1:%d" ]
@@ -67,9 +67,9 @@ public final class Training {
         log.info("{}; {}", Main.isPlainRun(args), Versions.lines());
         try {
             LogSetup.silently(() -> new FirstRequests(Transport.AUTO, true, EXCHANGES, LIMIT_NANOS).run(0));
-            ConfigReader.read("training", CONFIGURATION.formatted(80));
+            ConfigReader.read("training", CONFIGURATION.formatted("", 80));
             if (args.length == 0) {
-                run(CONFIGURATION.formatted(0), orders -> orders.askStop(NanoClock.now()));
+                run(CONFIGURATION.formatted("", 0), orders -> orders.askStop(NanoClock.now()));
             } else {
                 runTwoOfACluster();
             }
@@ -130,7 +130,7 @@ public final class Training {
     }
 
     private static String member(int port, int peer, Path certificate) {
-        return CONFIGURATION.formatted(0) + MEMBER.formatted(port, port, peer, certificate, certificate, certificate);
+        return CONFIGURATION.formatted(", warm-up: off, name: \"" + port + "\"", 0) + MEMBER.formatted(port, peer, certificate, certificate, certificate);
     }
 
     private static void writeCertificate(Path pem) throws IOException {

@@ -3,6 +3,7 @@ package io.millrace.proxy.config;
 import io.millrace.proxy.config.value.FileRef;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * What this process is called, where it stands and what it runs on.
@@ -13,7 +14,8 @@ import java.time.Duration;
  * @param shutdownGrace how long what runs may take to finish after that, 0 = not at all
  * @param memoryBudgetBytes what clients and backends can make it hold, 0 = derived from the limits of the process
  * @param prioritizeTraffic whether the admin API and JIT compiler threads get a lower CPU priority
- * @param stateDir where overrides and failback holds are stored, null for nowhere
+ * @param stateDir where overrides and failback holds are stored, null if neither file nor environment names a place
+ * @param stateDirOff whether the file also rules out the default of {@code millrace run}
  * @param batchEvents whether a busy worker pauses briefly to handle more events for each wake-up
  * @param cookieSecretFile the secrets of sticky cookies that name no file, null for a generated secret
  */
@@ -27,6 +29,15 @@ public record NodeConfig(
         long memoryBudgetBytes,
         boolean prioritizeTraffic,
         Path stateDir,
+        boolean stateDirOff,
         boolean batchEvents,
         FileRef cookieSecretFile,
-        WarmUpMode warmUp) {}
+        WarmUpMode warmUp) {
+
+    /** Packages set it, so that an upgrade needs no change of the file. Empty means no state directory. */
+    public static final String STATE_DIR_VARIABLE = "MILLRACE_STATE_DIR";
+
+    public boolean hasSameStateDir(NodeConfig other) {
+        return Objects.equals(stateDir, other.stateDir) && stateDirOff == other.stateDirOff;
+    }
+}

@@ -18,6 +18,7 @@ import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.WarmUpReport;
 import io.millrace.proxy.control.store.AddressFile;
 import io.millrace.proxy.net.loop.Clocks;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -125,7 +126,7 @@ public final class Node {
                 new NodeHealth(workers.all(), transport.transport(), Seeds.next(), Descriptors.probes(freeDescriptors));
         workers.watchFrom(health.wire().loop());
         hostNames = new HostNames(health, () -> snapshot().pools().all(), Seeds.next(), this::refreshEndpoints);
-        decisions = new NodeDecisions(config, health);
+        decisions = new NodeDecisions(config, health, stateDirectoryOrNull(node, supplied));
         tls = new NodeTls(next -> Stream.concat(
                         health.fromFiles(next).stream(), features().collect(part -> part.watchedFiles(next)).stream())
                 .toList());
@@ -144,6 +145,19 @@ public final class Node {
         nodeMeters.add(metrics -> NodeMeters.addState(metrics, decisions));
         features = new NodeFeatures(this, file, supplied, logs, Descriptors.probes(freeDescriptors));
         active = new ActiveConfig(this, config, features, listeners, logs, nodeMeters, files);
+    }
+
+    /** The configured one, or else the default that the command line has supplied. */
+    private static StateDirectory stateDirectoryOrNull(NodeConfig node, List<?> supplied) {
+        if (node.stateDir() != null) {
+            return new StateDirectory(node.stateDir());
+        }
+        for (Object each : supplied) {
+            if (each instanceof StateDirectory directory) {
+                return directory;
+            }
+        }
+        return null;
     }
 
     /** Starts with a checked configuration. Errors: {@link NodeStartException}, and nothing runs. */

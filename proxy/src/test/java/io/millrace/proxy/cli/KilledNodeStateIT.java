@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The state directory that a package sets, with real processes and {@code ctl}. */
+/** The state directory that a package sets and the default one, with real processes and {@code ctl}. */
 @Tag("process")
 class KilledNodeStateIT {
 
@@ -42,6 +42,36 @@ class KilledNodeStateIT {
                 assertThat(second.lines()).anyMatch(line -> line.contains("in use by another node"));
             }
         }
+    }
+
+    @Test
+    void byDefaultADrainSurvivesKillAndASecondNodeRunsWithoutState() throws Exception {
+        Files.writeString(directory.resolve("lb.yaml"), """
+                node: { workers: 1 }
+                admin: { bind: 127.0.0.1:0 }
+                listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, pool: app } ]
+                pools: [ { name: app, endpoints: [ 127.0.0.1:9, 127.0.0.1:10 ] } ]
+                """);
+        try (MillraceProcess node = startWithDefault()) {
+            ctl(node, "drain", "app/127.0.0.1:9", "--reason", "new disk");
+            node.signal("KILL");
+            node.awaitExit();
+        }
+        try (MillraceProcess node = startWithDefault()) {
+            assertThat(ctl(node, "status")).contains("new disk");
+            try (MillraceProcess second = startWithDefault()) {
+                assertThat(ctl(second, "status")).doesNotContain("new disk");
+                assertThat(second.lines()).anyMatch(line -> line.matches(".*without a state directory.*in use.*"));
+            }
+        }
+    }
+
+    private MillraceProcess startWithDefault() throws Exception {
+        return new MillraceProcess(
+                List.of("env", "-u", "MILLRACE_STATE_DIR", "XDG_STATE_HOME=" + directory.resolve("state")),
+                List.of(),
+                "run",
+                directory.resolve("lb.yaml").toString());
     }
 
     private MillraceProcess start() throws Exception {

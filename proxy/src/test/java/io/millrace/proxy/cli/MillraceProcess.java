@@ -36,6 +36,8 @@ public final class MillraceProcess implements AutoCloseable {
     MillraceProcess(Path javaHome, List<String> wrapper, List<String> jvmOptions, String... args) throws IOException {
         // Whoever runs the tests may have these ignored, as nohup and scripts do, and a child inherits that.
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=HUP,INT,TERM"));
+        // No default state directory, also when Maven has not started the tests.
+        command.add("MILLRACE_STATE_DIR=");
         command.addAll(wrapper);
         command.add(javaHome.resolve("bin/java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Dmillrace.rehearsal.exchanges=0"));

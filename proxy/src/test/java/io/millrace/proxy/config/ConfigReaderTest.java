@@ -152,6 +152,7 @@ public final class ConfigReaderTest {
                         false,
                         null,
                         false,
+                        false,
                         null,
                         WarmUpMode.AUTO));
         assertThat(config.limits()).isEqualTo(new LimitsConfig(0));
@@ -266,6 +267,7 @@ public final class ConfigReaderTest {
                         0,
                         false,
                         null,
+                        false,
                         false,
                         null,
                         WarmUpMode.AUTO));

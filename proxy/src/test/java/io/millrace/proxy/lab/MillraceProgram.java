@@ -35,6 +35,7 @@ public final class MillraceProgram implements AutoCloseable {
         write(config);
         Map<String, String> all = new HashMap<>(environment);
         all.putIfAbsent("MILLRACE_JVM_OPTS", QUICK_START);
+        all.putIfAbsent("MILLRACE_STATE_DIR", "");
         all.put("MILLRACE_JAVA", System.getProperty("java.home"));
         process = new ChildProcess(all, LAUNCHER.toString(), "run", file.toString());
         port = awaitPort();

@@ -154,9 +154,9 @@ public final class ConfigSpec {
                         .flatMap(route -> PolicySpec.routePools(route.value())));
     }
 
-    /** Whether the node has a state directory, from the file or from its environment. */
-    public static boolean hasStateDir(Values root) {
-        return root.of(NODE) == null || NodeSpec.stateDirOrNull(root.of(NODE)) != null;
+    /** Whether the file rules out a state directory. Otherwise only the start shows whether the node has one. */
+    public static boolean stateDirOff(Values root) {
+        return root.of(NODE) != null && NodeSpec.stateDirOff(root.of(NODE));
     }
 
     /** Whether there is a cluster without TLS. */

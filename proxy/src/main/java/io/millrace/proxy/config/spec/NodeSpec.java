@@ -65,11 +65,11 @@ final class NodeSpec {
             "auto",
             "Send sample traffic within the process for up to 30 s, so that it takes a sudden load at full speed; auto is"
                     + " on with cluster, ha or kubernetes, and in the upgrade of a busy node. Always off when embedded");
-    private static final String STATE_DIR_VARIABLE = "MILLRACE_STATE_DIR";
     private static final Key<FileRef> STATE_DIR = Key.optional(
             "state-dir",
             new DirectoryOrOff(),
-            "$" + STATE_DIR_VARIABLE + ", else off",
+            "$" + NodeConfig.STATE_DIR_VARIABLE
+                    + ", else for millrace run a directory for the file below $XDG_STATE_HOME or ~/.local/state",
             "Directory in which overrides, failback holds and ACME certificates survive a restart. A change needs"
                     + " millrace upgrade or a restart");
     private static final Key<FileRef> COOKIE_SECRET_FILE = Key.optional(
@@ -112,18 +112,22 @@ final class NodeSpec {
                 node.of(MEMORY_BUDGET),
                 node.of(PRIORITIZE_TRAFFIC),
                 stateDirOrNull(node),
+                stateDirOff(node),
                 node.of(BATCH_EVENTS),
                 node.of(COOKIE_SECRET_FILE),
                 node.of(WARM_UP));
     }
 
-    /* Packages set the variable, so that an upgrade needs no change of the file. */
+    static boolean stateDirOff(Values node) {
+        return node.says(STATE_DIR) && node.of(STATE_DIR) == null;
+    }
+
     static Path stateDirOrNull(Values node) {
         if (node.says(STATE_DIR)) {
             FileRef directory = node.of(STATE_DIR);
             return directory == null ? null : directory.path();
         }
-        String packaged = System.getenv(STATE_DIR_VARIABLE);
+        String packaged = System.getenv(NodeConfig.STATE_DIR_VARIABLE);
         return packaged == null || packaged.isEmpty() ? null : Path.of(packaged);
     }
 

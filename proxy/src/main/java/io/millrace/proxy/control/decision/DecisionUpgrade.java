@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Passes on overrides, holds and drill leases, and then the state directory. */
 @NullMarked
@@ -24,14 +25,27 @@ public final class DecisionUpgrade implements UpgradePart {
         this.decisions = decisions;
     }
 
+    /** The state directory that the predecessor holds; null for none. Call it before {@link #open}. */
+    public static @Nullable Path inheritedDirectory(Inheritance inheritance) throws IOException {
+        List<TransferMessage> offered = inheritance.peek(DECISIONS);
+        if (offered.isEmpty()) {
+            return null;
+        }
+        DataInputStream in = offered.get(0).body();
+        TransferMessage.readBytes(in);
+        String path = in.readUTF();
+        return path.isEmpty() ? null : Path.of(path);
+    }
+
     /** Opens the state directory, runs {@code openFeatures}, and applies the inherited or the stored decisions. */
     public void open(Inheritance inheritance, Runnable openFeatures) throws IOException {
+        Path held = inheritedDirectory(inheritance);
         List<TransferMessage> offered = inheritance.take(DECISIONS);
         DataInputStream in = offered.isEmpty() ? null : offered.get(0).body();
         StoredState inherited = in == null ? null : StateFile.decode(TransferMessage.readBytes(in));
         StateDirectory directory = decisions.directory();
         if (directory != null) {
-            if (in == null || !directory.path().equals(Path.of(in.readUTF()))) {
+            if (!directory.path().equals(held)) {
                 directory.claim();
             }
             inheritance.onceReleased(directory::takeOver);

@@ -13,7 +13,6 @@ import io.millrace.sessionsync.shared.SharedRecord.Author;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import io.millrace.sessionsync.shared.SharedState;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -87,14 +86,14 @@ public final class Decisions {
     public Decisions(
             String node,
             @Nullable String clusterName,
-            @Nullable Path stateDirectory,
+            @Nullable StateDirectory directory,
             ScheduledExecutorService thread,
             Clocks clocks) {
         this.thread = thread;
         this.clocks = clocks;
         this.node = node;
         this.clusterName = clusterName == null ? "" : clusterName;
-        this.directory = stateDirectory == null ? null : new StateDirectory(stateDirectory);
+        this.directory = directory;
         this.files = directory == null ? null : directory.files("decisions", StateFile.MAX_BYTES);
     }
 

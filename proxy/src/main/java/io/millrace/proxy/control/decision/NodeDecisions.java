@@ -4,12 +4,11 @@ import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.socket.TrustedUsers;
-import java.nio.file.Path;
-import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ public final class NodeDecisions {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeDecisions.class);
 
-    private final @Nullable Path stateDir;
+    private final NodeConfig started;
     private final boolean inCluster;
     private final boolean clusterHasTls;
     private final Decisions decisions;
@@ -30,17 +29,17 @@ public final class NodeDecisions {
     private final PoolOverrides overrides;
     private final PoolHolds holds;
 
-    public NodeDecisions(Config config, NodeHealth health) {
-        this(config, health, OnDemandThread.named("millrace-decisions"), Clocks.SYSTEM);
+    public NodeDecisions(Config config, NodeHealth health, @Nullable StateDirectory directory) {
+        this(config, health, directory, OnDemandThread.named("millrace-decisions"), Clocks.SYSTEM);
     }
 
-    public NodeDecisions(Config config, NodeHealth health, ScheduledExecutorService thread, Clocks clocks) {
+    public NodeDecisions(Config config, NodeHealth health, @Nullable StateDirectory directory, ScheduledExecutorService thread, Clocks clocks) {
         ClusterConfig cluster = config.cluster();
         inCluster = cluster != null;
         clusterHasTls = cluster != null && cluster.certificate() != null;
-        stateDir = config.node().stateDir();
+        started = config.node();
         decisions =
-                new Decisions(config.node().name(), cluster == null ? null : cluster.name(), stateDir, thread, clocks);
+                new Decisions(config.node().name(), cluster == null ? null : cluster.name(), directory, thread, clocks);
         peers = new NodeConditions(decisions);
         decisions.defaultScope(defaultScope(config));
         overrides = new PoolOverrides(decisions, health);
@@ -56,7 +55,7 @@ public final class NodeDecisions {
         if (next.cluster() != null) {
             decisions.defaultScope(defaultScope(next));
         }
-        if (!Objects.equals(stateDir, next.node().stateDir())) {
+        if (!started.hasSameStateDir(next.node())) {
             LOG.warn("node: a change of state-dir takes effect with the next start or millrace upgrade");
         }
     }
@@ -88,7 +87,7 @@ public final class NodeDecisions {
         return holds;
     }
 
-    /** Null without {@code node.state-dir}. */
+    /** Null if the node has no state directory. */
     public @Nullable StateDirectory directory() {
         return decisions.directory();
     }

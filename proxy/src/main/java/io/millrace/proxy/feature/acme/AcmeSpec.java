@@ -168,7 +168,7 @@ final class AcmeSpec {
                     acme.located(DIRECTORY).spot(),
                     "not an ACME directory (expected: an https:// URL without a user name)");
         }
-        if (!ConfigSpec.hasStateDir(root)) {
+        if (ConfigSpec.stateDirOff(root)) {
             reading.refuse(
                     spot,
                     "no state directory for the certificates (expected: node.state-dir, such as /var/lib/millrace)");

@@ -61,8 +61,8 @@ final class NodeAcme implements FeaturePart {
     private AcmeRuntime start(AcmeConfig config) throws ConfigChangeException {
         StateDirectory directory = node.store();
         if (directory == null) {
-            throw new ConfigChangeException(
-                    "acme: this node was started without node.state-dir (expected: a restart, or millrace upgrade)");
+            throw new ConfigChangeException("acme: this node has no state directory for the certificates"
+                    + " (expected: node.state-dir, and a new start or millrace upgrade)");
         }
         if (alarms == null) {
             alarms = new CertificateAlarms(node.health()::record);

@@ -54,6 +54,11 @@ public final class Inheritance {
         return taken == null ? List.of() : taken;
     }
 
+    /** Like {@link #take}, but leaves the messages. */
+    public synchronized List<TransferMessage> peek(TransferMessage.Kind kind) {
+        return List.copyOf(byKind.getOrDefault(kind, List.of()));
+    }
+
     /** Runs {@code start} now, or in a successor when it takes over. It must be quick, and must not fail. */
     public void onceServing(Runnable start) {
         synchronized (this) {

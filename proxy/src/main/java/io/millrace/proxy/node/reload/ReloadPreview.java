@@ -170,7 +170,7 @@ public final class ReloadPreview {
         same.put("node.workers", before.workers() == after.workers());
         same.put("node.transport", before.transport() == after.transport());
         same.put("node.prioritize-traffic", before.prioritizeTraffic() == after.prioritizeTraffic());
-        same.put("node.state-dir", Objects.equals(before.stateDir(), after.stateDir()));
+        same.put("node.state-dir", before.hasSameStateDir(after));
         same.put("node.name", cluster == null || before.name().equals(after.name()));
         same.put(
                 "cluster",

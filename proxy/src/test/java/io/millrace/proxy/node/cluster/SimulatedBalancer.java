@@ -85,7 +85,7 @@ final class SimulatedBalancer implements Network {
         pools = Pools.none(1, site.random.nextLong());
         SimulatedProbes probes = new SimulatedProbes(site, index, new Wire(healthLoop.eventLoop(), null, null));
         health = new NodeHealth(List.of(worker), probes, clocks, site.random.nextLong(), 1_000);
-        decisions = new NodeDecisions(config, health, decisionsLoop.eventLoop(), clocks);
+        decisions = new NodeDecisions(config, health, null, decisionsLoop.eventLoop(), clocks);
         gtm = new GtmDecisions(decisions, health);
         decisions.store().open();
         CutOffWatch cutOff = new CutOffWatch(List.of(worker), Detection.LAN);

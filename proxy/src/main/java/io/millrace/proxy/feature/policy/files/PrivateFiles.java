@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +43,16 @@ final class PrivateFiles implements FeaturePart {
     private record Indexed(long version, PrivateIndex index, long expiresNanos) {}
 
     private final LongSupplier clock;
+    private final List<Path> permanent;
     private final ReentrantLock indexing = new ReentrantLock();
     private volatile Names names = new Names(0, List.of(), List.of());
 
     /** Null until the first lookup, so a node that serves no files never looks at the disk. */
     private volatile @Nullable Indexed indexed;
 
-    PrivateFiles(LongSupplier clock) {
+    /** @param permanent paths that no configuration needs to name, such as a default state directory */
+    PrivateFiles(LongSupplier clock, List<Path> permanent) {
+        this.permanent = permanent;
         this.clock = clock;
     }
 
@@ -92,7 +96,7 @@ final class PrivateFiles implements FeaturePart {
             Names wanted = names;
             if (known == null || known.version() != wanted.version() || isExpired(known)) {
                 long startNanos = clock.getAsLong();
-                PrivateIndex index = new PrivateIndex(wanted.paths(), wanted.patterns());
+                PrivateIndex index = new PrivateIndex(Stream.concat(permanent.stream(), wanted.paths().stream()).toList(), wanted.patterns());
                 long ageNanos = Math.max(MIN_INDEX_AGE_NANOS, (clock.getAsLong() - startNanos) * INDEX_AGE_FACTOR);
                 known = new Indexed(wanted.version(), index, startNanos + ageNanos);
                 indexed = known;

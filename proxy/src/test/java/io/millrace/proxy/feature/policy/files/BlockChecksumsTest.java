@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,7 +40,7 @@ final class BlockChecksumsTest {
 
     private void verify(FileChannel file) throws IOException {
         DocumentRoot.Entry entry =
-                DocumentRoot.resolve(root, false, new PrivateFiles(() -> 0)).find(Path.of("log"), "log");
+                DocumentRoot.resolve(root, false, new PrivateFiles(() -> 0, List.of())).find(Path.of("log"), "log");
         BlockChecksums.of(entry, file).verify(file, 0, file.size(), null);
     }
 }

@@ -23,7 +23,7 @@ final class PrivateFilesTest {
     Path root;
 
     private long nowNanos;
-    private final PrivateFiles files = new PrivateFiles(() -> nowNanos);
+    private final PrivateFiles files = new PrivateFiles(() -> nowNanos, List.of());
 
     @Test
     void aSwitchedLinkHidesItsNameAtOnceAndItsTargetWithinASecond() throws IOException {
