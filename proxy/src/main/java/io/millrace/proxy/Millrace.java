@@ -19,6 +19,7 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.admin.RunningNode;
 import io.millrace.proxy.node.metrics.MetricMirror;
+import io.millrace.proxy.node.reload.UndoneReload;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -311,8 +312,9 @@ public final class Millrace implements AutoCloseable {
             if (yaml == null && file == null) {
                 throw new IllegalStateException("no configuration (expected: a call of yaml or file)");
             }
-            ConfigReader.Result result =
-                    yaml == null ? ConfigReader.readFile(file) : ConfigReader.read(TEXT_NAME, yaml);
+            ConfigReader.Result result = yaml == null
+                    ? UndoneReload.choose(Objects.requireNonNull(file), ConfigReader.readFile(file), null)
+                    : ConfigReader.read(TEXT_NAME, yaml);
             if (result instanceof ConfigReader.Valid valid) {
                 return valid;
             }

@@ -43,7 +43,7 @@ final class DefaultStateDirectory {
      */
     @Nullable
     StateDirectory open(NodeConfig node, @Nullable Path inherited) {
-        if (node.stateDir() != null || node.stateDirOff() || environment.containsKey(NodeConfig.STATE_DIR_VARIABLE)) {
+        if (node.stateDir() != null || node.stateDirOff() || overridden()) {
             return null;
         }
         try {
@@ -60,6 +60,20 @@ final class DefaultStateDirectory {
                             unusable.getMessage());
             return null;
         }
+    }
+
+    /** Where the directory is or would be; null if there can be none. */
+    @Nullable
+    Path pathOrNull() {
+        try {
+            return overridden() ? null : path();
+        } catch (IOException reportedByOpen) {
+            return null;
+        }
+    }
+
+    private boolean overridden() {
+        return environment.containsKey(NodeConfig.STATE_DIR_VARIABLE);
     }
 
     private static Path create(Path path) throws IOException {

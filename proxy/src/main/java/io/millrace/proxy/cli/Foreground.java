@@ -10,6 +10,7 @@ import io.millrace.proxy.control.client.ConfigFile;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.FatalError;
 import io.millrace.proxy.control.decision.DecisionUpgrade;
+import io.millrace.proxy.control.report.ReloadStatus;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.socket.SystemdNotifier;
@@ -19,6 +20,7 @@ import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.node.admin.RunningNode;
 import io.millrace.proxy.node.reload.Reloads;
+import io.millrace.proxy.node.reload.UndoneReload;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -75,8 +77,16 @@ final class Foreground {
             StringWriter failure = new StringWriter();
             PrintWriter failures = new PrintWriter(failure);
             DefaultStateDirectory state = new DefaultStateDirectory(file, environment);
-            ConfigReader.Valid read = ConfigFile.readToRunOrNull(file, failures);
+            ConfigReader.Result onDisk = ConfigFile.applyLog(ConfigReader.readFile(file));
+            ConfigReader.Result chosen = UndoneReload.choose(file, onDisk, state.pathOrNull());
+            ConfigReader.Valid read = ConfigFile.validOrNull(ConfigFile.applyLog(chosen), failures);
             int exitCode = read == null ? ExitCode.MISUSED : run(file, read, failures, started, upgrades, state);
+            if (exitCode != ExitCode.FINE && !chosen.equals(onDisk)) {
+                FatalError.print(
+                        "this concerns the stored configuration, which replaces " + file + " because that was undone;"
+                                + " remove the cause, or edit the file to start with it",
+                        failures);
+            }
             // A needless flush would repeat a log line that once met a full disk.
             if (!failure.toString().isEmpty()) {
                 err.print(failure);
@@ -108,7 +118,12 @@ final class Foreground {
      * @param state null for a node without a default state directory
      */
     private static int run(
-            Path file, ConfigReader.Valid read, PrintWriter err, Consumer<Orders> started, Upgrades upgrades, DefaultStateDirectory state)
+            Path file,
+            ConfigReader.Valid read,
+            PrintWriter err,
+            Consumer<Orders> started,
+            Upgrades upgrades,
+            DefaultStateDirectory state)
             throws InterruptedException {
         try {
             LOG.info("{}; {}", String.join(", ", Versions.lines()), read.text().file());
@@ -149,8 +164,10 @@ final class Foreground {
             DefaultStateDirectory state,
             WarmUp warmUp)
             throws NodeStartException, IOException, InterruptedException {
-        Inheritance inheritance = upgrades == null ? Inheritance.none() : upgrades.inherit();
-        StateDirectory directory = state == null ? null : state.open(read.config().node(), DecisionUpgrade.inheritedDirectory(inheritance));
+        Inheritance inheritance = upgrades == null ? Inheritance.none() : upgrades.inherit(read.text());
+        StateDirectory directory = state == null
+                ? null
+                : state.open(read.config().node(), DecisionUpgrade.inheritedDirectory(inheritance));
         List<?> supplied = directory == null ? List.of(warmUp) : List.of(warmUp, directory);
         try (RunningNode running = RunningNode.start(file, read, inheritance, supplied)) {
             started.accept(orders);
@@ -171,7 +188,8 @@ final class Foreground {
     /** While a successor started, reloads and log rotations went to its predecessor. */
     private static void catchUp(Orders orders, Reloads reloads) {
         orders.askReopenLogs();
-        if (reloads.status().fileDiffers()) {
+        ReloadStatus status = reloads.status();
+        if (status.fileDiffers() && status.undone() == null) {
             orders.askReload();
         }
     }

@@ -130,7 +130,8 @@ public final class Training {
     }
 
     private static String member(int port, int peer, Path certificate) {
-        return CONFIGURATION.formatted(", warm-up: off, name: \"" + port + "\"", 0) + MEMBER.formatted(port, peer, certificate, certificate, certificate);
+        return CONFIGURATION.formatted(", warm-up: off, name: \"" + port + "\"", 0)
+                + MEMBER.formatted(port, peer, certificate, certificate, certificate);
     }
 
     private static void writeCertificate(Path pem) throws IOException {

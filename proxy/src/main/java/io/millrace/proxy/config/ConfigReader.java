@@ -54,10 +54,13 @@ public final class ConfigReader {
      * @param problems at least one, in the order of the file; a last one counts those that were left out
      * @param files that it names nevertheless, which nobody has looked at yet
      * @param log the log settings as far as they could be read, so that the problems are reported in that format
+     * @param sha256 as {@link ConfigText#sha256}; null if the text could not be parsed
+     * @param stateDir as {@link NodeConfig#stateDir}, as far as it could be read
      */
-    public record Invalid(List<ConfigProblem> problems, NamedFiles files, LogConfig log) implements Result {
+    public record Invalid(List<ConfigProblem> problems, NamedFiles files, LogConfig log, String sha256, Path stateDir)
+            implements Result {
         public Invalid(List<ConfigProblem> problems) {
-            this(problems, NamedFiles.NONE, LogConfig.DEFAULT);
+            this(problems, NamedFiles.NONE, LogConfig.DEFAULT, null, null);
         }
 
         public Invalid {
@@ -160,6 +163,11 @@ public final class ConfigReader {
         }
         return values == null
                 ? new Invalid(reading.problems())
-                : new Invalid(reading.problems(), TlsSpec.namedFiles(values), LogSpec.build(values.of(ConfigSpec.LOG)));
+                : new Invalid(
+                        reading.problems(),
+                        TlsSpec.namedFiles(values),
+                        LogSpec.build(values.of(ConfigSpec.LOG)),
+                        text.apply(document).sha256(),
+                        ConfigSpec.stateDirOrNull(values));
     }
 }

@@ -43,7 +43,9 @@ class DefaultStateDirectoryTest {
     private @Nullable Path open(Path name, @Nullable Path inherited) {
         String text = "node: " + node + "\nlisteners: [ { name: a, bind: ':80', protocol: http, pool: p } ]\n"
                 + "pools: [ { name: p, endpoints: [ 10.0.0.1:80 ] } ]";
-        NodeConfig config = ((ConfigReader.Valid) ConfigReader.read("lb.yaml", text)).config().node();
+        NodeConfig config = ((ConfigReader.Valid) ConfigReader.read("lb.yaml", text))
+                .config()
+                .node();
         StateDirectory state = new DefaultStateDirectory(name, environment).open(config, inherited);
         if (state == null) {
             return null;
@@ -77,12 +79,15 @@ class DefaultStateDirectoryTest {
 
     @Test
     void aWorkingDirectoryKeepsItsLinksUnlessTheVariableIsStale() throws IOException {
-        Path link = Files.createSymbolicLink(directory.resolve("current"), Path.of("").toAbsolutePath());
+        Path link = Files.createSymbolicLink(
+                directory.resolve("current"), Path.of("").toAbsolutePath());
         environment.put("PWD", link.toString());
         assertThat(open(Path.of("pom.xml"), null)).asString().endsWith(link + "/pom.xml");
 
         environment.put("PWD", directory.toString());
-        assertThat(open(Path.of("pom.xml"), null)).asString().endsWith(Path.of("pom.xml").toAbsolutePath().toString());
+        assertThat(open(Path.of("pom.xml"), null))
+                .asString()
+                .endsWith(Path.of("pom.xml").toAbsolutePath().toString());
     }
 
     @Test

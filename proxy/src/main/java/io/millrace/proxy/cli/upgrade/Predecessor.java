@@ -8,6 +8,7 @@ import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.reload.Reloads;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -76,10 +77,13 @@ final class Predecessor {
     void handOver(Reloads reloads) throws UpgradeFailure, InterruptedException {
         try (SuccessorThrottle throttle = successor.throttle()) {
             progress.accept("started process " + successor.pid());
-            String release = successor.await(UpgradeProtocol.WARM).body().readUTF();
+            DataInputStream warm = successor.await(UpgradeProtocol.WARM).body();
+            String release = warm.readUTF();
+            String sha256 = warm.available() > 0 ? warm.readUTF() : "";
             progress.accept("Millrace " + release + " has read the file and warmed up");
             synchronized (reloads) {
                 Upgrades.requireSettled(reloads);
+                Upgrades.requireNotUndone(reloads, sha256);
                 transfer(throttle);
             }
         } catch (IOException e) {

@@ -88,9 +88,12 @@ final class Successor {
                 && warmUp.beforeTakeover(config, predecessor.get(), predecessorLoad.isBusy(NanoClock.now()), limit);
     }
 
-    /** Reports that this process has warmed up, and takes the offer. */
-    Inheritance inherit() throws IOException {
-        channel.send(TransferMessage.of(UpgradeProtocol.WARM, out -> out.writeUTF(Versions.ofMillrace())));
+    /** Reports that this process has warmed up with the configuration of this hash, and takes the offer. */
+    Inheritance inherit(String sha256) throws IOException {
+        channel.send(TransferMessage.of(UpgradeProtocol.WARM, out -> {
+            out.writeUTF(Versions.ofMillrace());
+            out.writeUTF(sha256);
+        }));
         List<TransferMessage> offered = new ArrayList<>();
         for (TransferMessage message = channel.receive();
                 !message.kind().equals(UpgradeProtocol.OFFERED);

@@ -5,6 +5,7 @@ import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Request;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
 import io.millrace.proxy.cli.warmup.WarmUp;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigText;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.report.ReloadStatus;
 import io.millrace.proxy.net.loop.Worker;
@@ -108,9 +109,9 @@ public final class Upgrades implements AutoCloseable {
                 && asSuccessor.warmUp(warmUp, config, Duration.ofMillis(Long.parseLong(millis)));
     }
 
-    /** What the node starts with. A successor calls it when it has warmed up. */
-    public Inheritance inherit() throws IOException {
-        return asSuccessor == null ? Inheritance.none() : asSuccessor.inherit();
+    /** What the node starts with. A successor calls it when it has warmed up with {@code chosen}. */
+    public Inheritance inherit(ConfigText chosen) throws IOException {
+        return asSuccessor == null ? Inheritance.none() : asSuccessor.inherit(chosen.sha256());
     }
 
     /** Tells a predecessor why this process cannot start. */
@@ -287,13 +288,17 @@ public final class Upgrades implements AutoCloseable {
         }
     }
 
-    /** The successor runs the file on disk, and could not revert it. */
+    /** The successor could not revert the change. */
     static void requireSettled(Reloads reloads) throws UpgradeFailure {
         if (reloads.guarding()) {
             throw new UpgradeFailure("a guarded reload is under way; try again when it has ended");
         }
+    }
+
+    /** After an undone reload, a successor must start with the active configuration, as it does if that was stored. */
+    static void requireNotUndone(Reloads reloads, String successorSha256) throws UpgradeFailure {
         ReloadStatus status = reloads.status();
-        if (status.undone() != null && status.fileDiffers()) {
+        if (status.undone() != null && status.fileDiffers() && !status.sha256().equals(successorSha256)) {
             throw new UpgradeFailure("the last reload was undone, and the successor would run the file again;"
                     + " restore the file, or correct and reload it first");
         }

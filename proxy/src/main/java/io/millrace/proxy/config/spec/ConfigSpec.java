@@ -18,6 +18,7 @@ import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.value.NamedNetworks;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +158,11 @@ public final class ConfigSpec {
     /** Whether the file rules out a state directory. Otherwise only the start shows whether the node has one. */
     public static boolean stateDirOff(Values root) {
         return root.of(NODE) != null && NodeSpec.stateDirOff(root.of(NODE));
+    }
+
+    /** The state directory that the file or the environment names, even if other values have problems. */
+    public static Path stateDirOrNull(Values root) {
+        return root.of(NODE) == null ? null : NodeSpec.stateDirOrNull(root.of(NODE));
     }
 
     /** Whether there is a cluster without TLS. */

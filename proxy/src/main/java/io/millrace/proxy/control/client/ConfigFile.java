@@ -19,15 +19,20 @@ public final class ConfigFile {
 
     /** Like {@link #readOrNull}, and applies the file's log settings first, even those of an invalid file. */
     public static ConfigReader.Valid readToRunOrNull(Path file, PrintWriter err) {
-        ConfigReader.Result result = ConfigReader.readFile(file);
+        return validOrNull(applyLog(ConfigReader.readFile(file)), err);
+    }
+
+    /** Applies the log settings of {@code result}, and returns it. */
+    public static ConfigReader.Result applyLog(ConfigReader.Result result) {
         ProcessLog.configure(
                 result instanceof ConfigReader.Valid valid
                         ? valid.config().log()
                         : ((ConfigReader.Invalid) result).log());
-        return validOrNull(result, err);
+        return result;
     }
 
-    private static ConfigReader.Valid validOrNull(ConfigReader.Result result, PrintWriter err) {
+    /** Null for an invalid one, whose problems are then on {@code err}. */
+    public static ConfigReader.Valid validOrNull(ConfigReader.Result result, PrintWriter err) {
         if (result instanceof ConfigReader.Valid valid) {
             return valid;
         }

@@ -33,7 +33,12 @@ public final class NodeDecisions {
         this(config, health, directory, OnDemandThread.named("millrace-decisions"), Clocks.SYSTEM);
     }
 
-    public NodeDecisions(Config config, NodeHealth health, @Nullable StateDirectory directory, ScheduledExecutorService thread, Clocks clocks) {
+    public NodeDecisions(
+            Config config,
+            NodeHealth health,
+            @Nullable StateDirectory directory,
+            ScheduledExecutorService thread,
+            Clocks clocks) {
         ClusterConfig cluster = config.cluster();
         inCluster = cluster != null;
         clusterHasTls = cluster != null && cluster.certificate() != null;

@@ -271,10 +271,11 @@ public final class StoredFiles {
         return directory.path().toFile().getUsableSpace();
     }
 
-    /** Deletes a file now, so that no crash brings it back. Returns false if it is still there. */
+    /** Deletes a file now, so that no crash or pending write brings it back. Returns false if it is still there. */
     public boolean remove(String name) {
         Path file = resolve(name);
         synchronized (disk) {
+            unwritten.remove(file);
             try {
                 if (owned() && directory.tryLock()) {
                     Files.deleteIfExists(temporary(file));

@@ -1,6 +1,7 @@
 package io.millrace.proxy.node.admin;
 
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.NodeStartException;
@@ -32,7 +33,12 @@ public record RunningNode(Node node, Admin admin, Reloads reloads) implements Au
         Node node = null;
         try {
             node = Node.start(read.config(), waiting -> admin.begin(waiting, file, read), inheritance, file, supplied);
-            return new RunningNode(node, admin, admin.begin(node, file, read));
+            Reloads reloads = admin.begin(node, file, read);
+            StateDirectory directory = node.decisions().directory();
+            if (file != null && directory != null) {
+                reloads.storeIn(directory, inheritance);
+            }
+            return new RunningNode(node, admin, reloads);
         } catch (NodeStartException | RuntimeException | Error failure) {
             try (admin) {
                 // A successor's sockets still belong to its predecessor.

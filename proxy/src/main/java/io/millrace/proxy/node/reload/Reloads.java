@@ -8,6 +8,7 @@ import io.millrace.healthcheck.thread.ThreadScope;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.ConfigText;
 import io.millrace.proxy.config.GuardConfig;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.LibraryVersions;
@@ -19,8 +20,10 @@ import io.millrace.proxy.control.report.ReloadResult;
 import io.millrace.proxy.control.report.ReloadResult.Outcome;
 import io.millrace.proxy.control.report.ReloadStatus;
 import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.Node;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,6 +85,9 @@ public final class Reloads {
     /** How and why the last change was undone; null if it was not, or the file was reloaded since. */
     private volatile String undone;
 
+    /** Null without a file or a state directory; guarded by this object's monitor. */
+    private UndoneReload undoneRecord;
+
     /** Of the last invalid configuration; guarded by this object's monitor. */
     private List<ConfigProblem> lastProblems = List.of();
 
@@ -137,6 +143,27 @@ public final class Reloads {
     public ConfigReader.Valid previousOrNull() {
         Previous kept = previous;
         return kept == null ? null : kept.read();
+    }
+
+    /**
+     * Called once the node has started: an undone reload now outlasts the process, and that of an earlier process
+     * continues or ends.
+     */
+    public synchronized void storeIn(StateDirectory directory, Inheritance inheritance) {
+        undoneRecord = new UndoneReload(directory, inheritance);
+        String reason = undoneRecord.reasonFor(running.text());
+        if (reason != null && fileDiffers()) {
+            undone = reason;
+        } else {
+            forgetUndone();
+        }
+    }
+
+    private void forgetUndone() {
+        undone = null;
+        if (undoneRecord != null) {
+            undoneRecord.forget();
+        }
     }
 
     /** Called before the first reload. */
@@ -259,7 +286,7 @@ public final class Reloads {
             // Nothing to guard or undo. A certificate hook's SIGHUP must not replace the previous configuration.
             ReloadResult result = attempt(next, swap);
             if (result.outcome() == Outcome.OK) {
-                undone = null;
+                forgetUndone();
             }
             return result;
         }
@@ -282,7 +309,7 @@ public final class Reloads {
             replacePrevious(target);
         }
         interrupt("another reload replaced the change");
-        undone = null;
+        forgetUndone();
         if (settings == null) {
             guard = null;
         } else {
@@ -382,13 +409,18 @@ public final class Reloads {
 
     private ReloadResult undo(Kind kind, String cause) {
         Previous target = previous;
-        String from = running.text().sha256().substring(0, SHORT_HASH);
+        ConfigText rejected = running.text();
+        String from = rejected.sha256().substring(0, SHORT_HASH);
         String to = target.read().text().sha256().substring(0, SHORT_HASH);
         ReloadResult result =
                 attempt(target.read(), config -> target.checkpoint().restore(config, swap));
         if (result.outcome() == Outcome.OK) {
             replacePrevious(null);
-            undone = (kind == Kind.RELOAD_REVERTED ? "the reload was reverted, " : "rolled back ") + cause;
+            String reason = (kind == Kind.RELOAD_REVERTED ? "the reload was reverted, " : "rolled back ") + cause;
+            if (undoneRecord != null) {
+                undoneRecord.store(rejected, running.text(), reason);
+            }
+            undone = reason;
             rollbacks.increment();
             host.record(kind, from, to, cause);
         } else if (kind == Kind.RELOAD_REVERTED) {

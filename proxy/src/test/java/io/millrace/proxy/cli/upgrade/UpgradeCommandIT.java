@@ -318,7 +318,8 @@ final class UpgradeCommandIT {
 
     @Test
     @Tag("upgrade")
-    void refusesWhileAReloadMayBeRevertedAndAfterItWas() throws Exception {
+    void refusesWhileAReloadMayBeRevertedAndAfterItWasWithoutAStateDirectory() throws Exception {
+        config = config.replace("state-dir: state", "state-dir: off");
         String admin = "127.0.0.1:" + ReservedPort.next();
         config += "admin: { bind: \"" + admin + "\" }\n";
         Files.writeString(file, config);
@@ -333,6 +334,34 @@ final class UpgradeCommandIT {
                 .isZero();
 
         assertFailed(upgrade(), 1, "the last reload was undone");
+    }
+
+    @Test
+    @Tag("upgrade")
+    void aRollbackSurvivesKillAndAnUpgrade() throws Exception {
+        String admin = "127.0.0.1:" + ReservedPort.next();
+        config += "admin: { bind: \"" + admin + "\" }\n";
+        Files.writeString(file, config);
+        Process node = start(Map.of());
+        Files.writeString(file, config.replace(backend.address(), "127.0.0.1:" + ReservedPort.next()));
+        StringWriter status = new StringWriter();
+        PrintWriter out = new PrintWriter(status, true);
+        for (String command : List.of("reload", "rollback")) {
+            assertThat(Commands.execute(out, out, "ctl", command, "--address", admin))
+                    .isZero();
+        }
+        node.destroyForcibly().waitFor();
+        start(Map.of());
+
+        assertThat(upgrade().exitCode()).as(this::log).isZero();
+        // The second upgrade waits for the first successor's main thread, and so for any reload at its start.
+        assertThat(upgrade().exitCode()).as(this::log).isZero();
+
+        try (RawClient client = RawClient.connect(web)) {
+            assertThat(client.exchange(GET).text()).isEqualTo("hello");
+        }
+        Commands.execute(out, out, "ctl", "status", "--address", admin);
+        assertThat(status.toString()).contains("differs from the file: rolled back");
     }
 
     @Test

@@ -83,11 +83,12 @@ record Operator(Site site, History history) {
         }
     }
 
-    /** A node rightly refuses an upgrade while a guard watches, or while the file is one that the guard reverted. */
+    /** A node rightly refuses an upgrade while a guard watches, or while it cannot store that the guard reverted. */
     private static boolean refusesUpgrade(SiteNode node) throws Exception {
         JsonNode reload = node.get("/reload/status");
         return reload.at("/guard/state").asString().equalsIgnoreCase("watching")
-                || reload.required("fileDiffers").asBoolean();
+                || (reload.required("fileDiffers").asBoolean()
+                        && node.get("/status").at("/state/problems").toString().contains("undone.json"));
     }
 
     private static void upgrade(SiteNode node, boolean refused) throws Exception {

@@ -96,7 +96,10 @@ final class PrivateFiles implements FeaturePart {
             Names wanted = names;
             if (known == null || known.version() != wanted.version() || isExpired(known)) {
                 long startNanos = clock.getAsLong();
-                PrivateIndex index = new PrivateIndex(Stream.concat(permanent.stream(), wanted.paths().stream()).toList(), wanted.patterns());
+                PrivateIndex index = new PrivateIndex(
+                        Stream.concat(permanent.stream(), wanted.paths().stream())
+                                .toList(),
+                        wanted.patterns());
                 long ageNanos = Math.max(MIN_INDEX_AGE_NANOS, (clock.getAsLong() - startNanos) * INDEX_AGE_FACTOR);
                 known = new Indexed(wanted.version(), index, startNanos + ageNanos);
                 indexed = known;

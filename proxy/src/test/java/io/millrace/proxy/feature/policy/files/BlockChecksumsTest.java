@@ -39,8 +39,8 @@ final class BlockChecksumsTest {
     }
 
     private void verify(FileChannel file) throws IOException {
-        DocumentRoot.Entry entry =
-                DocumentRoot.resolve(root, false, new PrivateFiles(() -> 0, List.of())).find(Path.of("log"), "log");
+        DocumentRoot.Entry entry = DocumentRoot.resolve(root, false, new PrivateFiles(() -> 0, List.of()))
+                .find(Path.of("log"), "log");
         BlockChecksums.of(entry, file).verify(file, 0, file.size(), null);
     }
 }

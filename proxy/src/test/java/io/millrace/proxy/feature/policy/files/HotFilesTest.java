@@ -67,7 +67,8 @@ final class HotFilesTest {
             throw new UncheckedIOException(failed);
         }
         StaticConfig config = new StaticConfig(List.of(root), List.of(), null, null, false, false);
-        LookupResult result = new FileLookup(config, List.of(), new FileThreads(4), new PrivateFiles(() -> 0, List.of()))
+        LookupResult result = new FileLookup(
+                        config, List.of(), new FileThreads(4), new PrivateFiles(() -> 0, List.of()))
                 .find(FilePath.parse(path), true, largeBytes, worker);
         hot.put(key(1, path), result, nowNanos);
         return result;
@@ -118,8 +119,8 @@ final class HotFilesTest {
     void aHotFileWithoutASnapshotIsStaleAfterAWrite() throws IOException {
         int size = FileBody.MIN_SENDFILE_BYTES;
         Path path = Files.write(root.resolve("a"), new byte[size]);
-        DocumentRoot.Entry entry =
-                DocumentRoot.resolve(root, false, new PrivateFiles(() -> 0, List.of())).find(path.getFileName(), "a");
+        DocumentRoot.Entry entry = DocumentRoot.resolve(root, false, new PrivateFiles(() -> 0, List.of()))
+                .find(path.getFileName(), "a");
         OpenFile file = OpenFile.forDownloads(entry, new FileThreads(4));
         FileVariant variant =
                 new FileVariant(entry, null, false, file.read(0, size, true, worker.allocator()), null, file);
