@@ -431,7 +431,7 @@
               <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
             </systemPropertyVariables>
             <environmentVariables>
-              <!-- Empty: a node that a test starts has no default state directory, and so nothing from an earlier run. -->
+              <!-- Empty: the nodes of tests have no default state directory, and so nothing from an earlier run. -->
               <MILLRACE_STATE_DIR/>
               <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
             </environmentVariables>

@@ -59,12 +59,14 @@ final class StateRules {
                         "DrillCommand");
     }
 
+    /** {@code PrivateFilesFeature} takes the path only to hide it. {@code UndoneReload} reads before a node exists. */
     @ArchTest
     static void featuresReachTheStateDirectoryOnlyThroughTheStore(JavaClasses classes) {
         JavaClasses features = classes.that(JavaClass.Predicates.resideInAPackage("..proxy.feature.."));
         assertThat(users(features, "NodeConfig.stateDir|StateDirectory.(?!files|scratchDirectory).*"))
-                .isEmpty();
-        assertThat(users(classes, "StateDirectory.<init>")).containsOnly("Decisions");
+                .containsOnly("PrivateFilesFeature");
+        assertThat(users(classes, "StateDirectory.<init>"))
+                .containsOnly("Node", "DefaultStateDirectory", "UndoneReload");
     }
 
     private static boolean createsWithoutConstant(JavaClass user) {

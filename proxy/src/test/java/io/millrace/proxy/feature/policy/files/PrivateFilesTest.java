@@ -26,6 +26,16 @@ final class PrivateFilesTest {
     private final PrivateFiles files = new PrivateFiles(() -> nowNanos, List.of());
 
     @Test
+    void aStateDirectoryThatNoConfigurationNamesIsHidden() throws IOException {
+        create("state/state.json");
+        PrivateFiles withState = new PrivateFiles(() -> 0, List.of(root.resolve("state")));
+
+        assertThat(isServed("state/state.json")).isTrue();
+        assertThat(DocumentRoot.resolve(root, false, withState).find(Path.of("state/state.json"), ""))
+                .isNull();
+    }
+
+    @Test
     void aSwitchedLinkHidesItsNameAtOnceAndItsTargetWithinASecond() throws IOException {
         Path key = Files.createSymbolicLink(root.resolve("key"), create("archive/one"));
         hide(key);
