@@ -25,6 +25,8 @@ final class Member {
     private long healthSinceNanos;
     private boolean awaitsResult;
     private boolean wrongIdentity;
+    private boolean rechecking;
+    private long reopenedNanos;
     private Ejection judged = Ejection.NONE;
     private String judgedBecause = "";
     private boolean judgedForOnePath;
@@ -154,6 +156,25 @@ final class Member {
         watch = new PassOverWatch();
     }
 
+    /** Notes its return to service. What failed while it was out of service may have been its replacement. */
+    void reopen(long nowNanos) {
+        plan.passOver().succeeded();
+        rechecking = true;
+        reopenedNanos = nowNanos;
+    }
+
+    /** Whether it has returned to service, and has neither become healthy nor failed a check since. */
+    boolean rechecking() {
+        return rechecking && plan.open() && plan.check() != null;
+    }
+
+    /** Notes a check that did not pass. Returns whether that ends {@link #rechecking}. */
+    boolean failRecheck(long startedNanos) {
+        boolean ends = rechecking() && startedNanos - reopenedNanos >= 0;
+        rechecking &= !ends;
+        return ends;
+    }
+
     /** Whether it gets no new traffic because its check has no result yet. */
     boolean pending() {
         return awaitsResult && health == Health.UNKNOWN && !drilled();
@@ -237,6 +258,10 @@ final class Member {
     }
 
     Availability tierAvailabilityWithoutDrill() {
+        if (health == Health.DOWN && rechecking()) {
+            // An outdated verdict must not cause a failover.
+            return Availability.CLOSED;
+        }
         Ejection counted = judgedForOnePath && !slow() && !watch.pending() ? Ejection.NONE : ejection();
         return Availability.of(health, counted, plan.admin(), plan.weight());
     }
@@ -276,6 +301,7 @@ final class Member {
      * @param otherTierServes if false, that slow start does not weaken its tier: gaining a member must not move traffic away
      */
     void combine(boolean otherTierServes, long nowNanos) {
+        rechecking &= health == Health.DOWN || health == Health.UNKNOWN;
         Availability before = availability;
         availability = underDrill(Availability.of(health, ejection(), plan.admin(), plan.weight()));
         if (availability != Availability.AVAILABLE) {

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.pool;
 
+import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Journal;
@@ -245,6 +246,19 @@ public final class Monitor {
         return stopped ? Optional.empty() : onLoop(() -> watch.preview(next));
     }
 
+    /** The pools that would lose their last usable member if {@code all} replaced the overrides. Changes nothing. */
+    public List<String> emptiedBy(List<AdminOverride> all) {
+        return stopped ? List.of() : onLoop(() -> watch.emptiedBy(all));
+    }
+
+    /**
+     * The health of those of these members that are in service. It is UNKNOWN while further checks are about to confirm
+     * or change it, as after a return to service. It waits for the loop.
+     */
+    public Map<Traffic, Health> settledHealth(List<Traffic> members) {
+        return stopped ? Map.of() : onLoop(() -> watch.settledHealth(members));
+    }
+
     /**
      * Starts a drill, or ends it with null. It also applies to pools and members that are added later. When it ends,
      * traffic returns by the failback ramp, without a hold-down and also with manual failback, except as far as a real
@@ -407,6 +421,9 @@ public final class Monitor {
                 }
                 if (result.outcome() == Outcome.PASS || result.outcome() == Outcome.DEGRADED) {
                     ref.pool().confirmation().onPassed(ref.member(), startedNanos);
+                } else {
+                    ref.pool().notPassed(ref.member(), startedNanos);
+                    watch.recheck(ref.member());
                 }
                 if (ref.pool().drillAwaitsProbe(ref.member(), result, startedNanos, nowNanos)) {
                     checker.repeatAtFastInterval(check);

@@ -187,6 +187,7 @@ public final class PoolHealth {
             outliers.apply(next.ejection(), members, nowNanos);
         }
         reopened.forEach(outliers::reopened);
+        reopened.forEach(member -> member.reopen(nowNanos));
         news = true;
     }
 
@@ -380,6 +381,11 @@ public final class PoolHealth {
     void stopAwaiting(Member member) {
         news |= member.pending();
         member.awaitResult(false);
+    }
+
+    /** A probe of a member failed or was inconclusive. */
+    void notPassed(Member member, long startedNanos) {
+        news |= member.failRecheck(startedNanos);
     }
 
     /** A probe of a member ended, whatever it says of the verdict. */

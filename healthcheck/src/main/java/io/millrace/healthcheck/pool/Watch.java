@@ -193,6 +193,36 @@ final class Watch {
         return overrides.preview(next, plans());
     }
 
+    List<String> emptiedBy(List<AdminOverride> next) {
+        Overrides proposed = new Overrides();
+        proposed.replace(next);
+        return inOrder.stream()
+                .filter(entry -> EmptyPool.results(entry.pool.members(), proposed.planned(entry.watched.plan())))
+                .map(entry -> entry.watched.plan().name())
+                .toList();
+    }
+
+    Map<Traffic, Health> settledHealth(List<Traffic> members) {
+        Map<Traffic, Health> settled = new HashMap<>();
+        for (Traffic traffic : members) {
+            Ref ref = byTraffic.get(traffic);
+            if (ref != null && ref.member().plan().open()) {
+                Check check = ref.member().plan().check();
+                boolean unsettled = ref.member().rechecking() || check != null && inQuestion(check);
+                settled.put(traffic, unsettled ? Health.UNKNOWN : ref.member().health());
+            }
+        }
+        return settled;
+    }
+
+    /** Has a member that has returned to service checked at once, unless it is healthy. */
+    void recheck(Member member) {
+        if (member.rechecking()) {
+            checker.startAtOnce(member.plan().check(), member.plan().tier());
+            checker.hurry(member.plan().check());
+        }
+    }
+
     void setOverrides(List<AdminOverride> all, String why, long nowNanos) {
         overrides.replace(all);
         planAnew(why, nowNanos);
@@ -332,6 +362,7 @@ final class Watch {
                 : inOrder.stream().flatMap(entry -> entry.refs.stream()).toList();
         awake.addAll(changed);
         probe(touched, whole, nowNanos);
+        changed.forEach(entry -> entry.pool.members().forEach(this::recheck));
         touched.forEach(check -> shareIdentity(check, foreign.contains(check)));
         changed.forEach(entry -> entry.pool.drill(drill, nowNanos));
         changed.forEach(entry -> entry.refs.forEach(ref -> ref.pool().lookAtPassOver(ref.member(), nowNanos)));

@@ -1,5 +1,6 @@
 package io.millrace.proxy.backend.health;
 
+import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.alarm.Alarm;
 import io.millrace.healthcheck.alarm.AlarmCounts;
 import io.millrace.healthcheck.alarm.Alarms;
@@ -7,6 +8,7 @@ import io.millrace.healthcheck.alarm.TestOutcome;
 import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.event.Transition;
+import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.outlier.UrgentNews;
 import io.millrace.healthcheck.pool.AdminOverride;
 import io.millrace.healthcheck.pool.InjectedFailure;
@@ -329,6 +331,12 @@ public final class NodeHealth implements AutoCloseable {
     /** As {@link Monitor#preview}. */
     public synchronized Optional<List<AdminOverride>> preview(List<AdminOverride> next) {
         return monitor.preview(next);
+    }
+
+    /** As {@link Monitor#settledHealth}; what is shown from here on is no older. */
+    public synchronized Map<Traffic, Health> settledHealth(List<Traffic> members) {
+        shown = Standing.of(List.of(), NanoClock.now() - SHOWN_NANOS);
+        return monitor.settledHealth(members);
     }
 
     /** As {@link Monitor#pause}. */
