@@ -192,12 +192,17 @@ final class CtlCommand extends Ctl {
         }
     }
 
-    @Command(description = "Stop sending new traffic to a target. Active requests and connections continue.")
+    @Command(
+            description = "Stop sending new clients to a target. Active requests and connections continue,"
+                    + " and sticky clients and UDP flows keep coming. Use maintain before you stop a server.")
     void drain(@Mixin Order order) throws CommandFailure {
         steer(order, "state", "draining");
     }
 
-    @Command(description = "Take a target out of service: no new traffic and no health checks.")
+    @Command(
+            description =
+                    "Take a target out of service: no new traffic, even from sticky clients, and no health checks."
+                            + " Prints what is still in flight.")
     void maintain(@Mixin Order order) throws CommandFailure {
         steer(order, "state", "maintenance");
     }
@@ -269,7 +274,9 @@ final class CtlCommand extends Ctl {
         }
     }
 
-    @Command(description = "Clear a target's override, so that the configuration applies again.")
+    @Command(
+            description = "Clear a target's override, including an endpoint's weight."
+                    + " Waits up to 4 s for the health checks of its endpoints, and warns if one is not UP.")
     void restore(
             @Parameters(index = "0", paramLabel = "TARGET", description = "POOL/ENDPOINT, POOL/ZONE, ZONE or LINK.")
                     String words,

@@ -298,7 +298,9 @@ public final class AdminServer implements AutoCloseable {
             Supplier<Answer> order = () -> answer(route, call);
             work.order(() -> route.waits() ? orders.runLockedOut(order) : orders.run(order), answer -> {
                 if (answer instanceof Answer.Deferred deferred) {
-                    deferred.response().thenAcceptAsync(then, crew.loop());
+                    deferred.response()
+                            .exceptionally(AdminServer::internalError)
+                            .thenAcceptAsync(then, crew.loop());
                 } else {
                     then.accept(answer);
                 }

@@ -5,6 +5,7 @@ import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.pool.AdminOverride;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
+import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.config.schema.Durations;
 import io.millrace.proxy.control.decision.Delivery;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,10 +28,18 @@ public final class Steering {
 
     private static final int MAX_REASON = 200;
 
-    private final NodeDecisions decisions;
+    private static final int MAX_NAMED = 5;
 
-    public Steering(NodeDecisions decisions) {
+    /** The description of {@code force} in a request. */
+    public static final String FORCE =
+            "false refuses, with 422, a change that leaves a pool or DNS policy with nothing healthy; true if missing";
+
+    private final NodeDecisions decisions;
+    private final NodeHealth health;
+
+    public Steering(NodeDecisions decisions, NodeHealth health) {
         this.decisions = decisions;
+        this.health = health;
     }
 
     /** What an operator wants of an endpoint or a zone. */
@@ -46,6 +56,8 @@ public final class Steering {
             @JsonPropertyDescription("Clear the override after this time, such as 30m; never if missing")
             String expires,
 
+            @JsonPropertyDescription(FORCE) Boolean force,
+
             @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
             implements Scoped {}
 
@@ -53,6 +65,8 @@ public final class Steering {
     public record Reason(
             @JsonPropertyDescription("Reason for the log and events; may be missing")
             String reason,
+
+            @JsonPropertyDescription(FORCE) Boolean force,
 
             @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
             implements Scoped {}
@@ -78,10 +92,28 @@ public final class Steering {
         if (change.weight() != null) {
             said.add(new AdminOverride(scope, null, change.weight(), origin, lasting));
         }
+        refuseToEmpty(
+                change.force(), () -> health.preview(said).map(this::emptiedBy).orElse(List.of()));
         CompletableFuture<Delivery> delivery =
                 Scoped.make(() -> decisions.overrides().set(said, change.scope()));
         said.forEach(Steering::log);
         return delivery;
+    }
+
+    private List<String> emptiedBy(List<AdminOverride> all) {
+        return health.monitor().emptiedBy(all).stream()
+                .map(pool -> "pool " + pool + " would have no healthy endpoint in service")
+                .toList();
+    }
+
+    /** Errors: 422 with one line for each of the first {@code harms}, if there are any and {@code force} is false. */
+    public static void refuseToEmpty(Boolean force, Supplier<List<String>> harms) throws Problem {
+        List<String> all = Boolean.FALSE.equals(force) ? harms.get() : List.of();
+        if (!all.isEmpty()) {
+            String named = String.join("\n", all.subList(0, Math.min(all.size(), MAX_NAMED)));
+            String more = all.size() > MAX_NAMED ? "\nand " + (all.size() - MAX_NAMED) + " more" : "";
+            throw new Problem(HttpResponseStatus.UNPROCESSABLE_ENTITY, named + more);
+        }
     }
 
     public static Duration lastingOrNull(String expires) throws Problem {
@@ -102,6 +134,11 @@ public final class Steering {
     public CompletableFuture<Delivery> restore(Scope scope, Call call) throws Problem {
         Reason body = call.body(Reason.class);
         Origin origin = origin(call, body.reason());
+        refuseToEmpty(
+                body.force(),
+                () -> emptiedBy(health.overrides().stream()
+                        .filter(override -> !override.scope().target().equals(scope.target()))
+                        .toList()));
         CompletableFuture<Delivery> delivery =
                 Scoped.make(() -> decisions.overrides().clear(scope, origin, body.scope()));
         LOG.info("admin: {} is as configured, by {}", words(scope), origin);

@@ -3,6 +3,7 @@ package io.millrace.proxy.control.client;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.report.ChangeReport;
 import io.millrace.proxy.control.report.DeliveryReport;
+import io.millrace.proxy.control.report.TargetReport;
 import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ public final class DeliveryLines {
 
     private DeliveryLines() {}
 
-    /** The lines for a response; none if it was no change, or if the change was for one node and went well. */
+    /** The lines for a response; none if it was no change, or if it went well on a node without a cluster. */
     static List<Line> of(ChangeReport change) {
         List<Line> lines = new ArrayList<>();
         if (change.delivery() != null) {
@@ -30,6 +31,12 @@ public final class DeliveryLines {
         List<Line> lines = new ArrayList<>();
         if (delivery.scope() == OverrideScope.CLUSTER) {
             lines.add(Line.plain("confirmed by " + Words.list(delivery.confirmed())));
+        }
+        if (Boolean.TRUE.equals(delivery.thisNodeOnly())) {
+            lines.add(new Line(
+                    Tone.WARN,
+                    "only this node, " + Words.list(delivery.confirmed())
+                            + ", has the change; use --scope cluster for all nodes"));
         }
         for (DeliveryReport.UnconfirmedNode node : delivery.unconfirmed()) {
             String why = switch (Objects.requireNonNullElse(node.reason(), DeliveryReport.Unconfirmed.TIMEOUT)) {
@@ -46,7 +53,24 @@ public final class DeliveryLines {
                     .forEach(peer ->
                             lines.add(new Line(Tone.BAD, "not stored by " + peer.node() + ": " + peer.problem())));
         }
+        if (delivery.nodes() != null && delivery.nodes().size() > 1) {
+            lines.add(inFlight(delivery.nodes()));
+        }
         return lines;
+    }
+
+    private static Line inFlight(List<TargetReport> nodes) {
+        long total = 0;
+        boolean complete = true;
+        List<String> each = new ArrayList<>();
+        for (TargetReport node : nodes) {
+            total += Objects.requireNonNullElse(node.inFlight(), 0L);
+            complete &= node.inFlight() != null;
+            each.add(node.node() + ": " + Objects.toString(node.inFlight(), "unknown"));
+        }
+        return new Line(
+                complete ? Tone.PLAIN : Tone.WARN,
+                "in flight in the cluster: " + (complete ? total : "unknown") + " (" + String.join(", ", each) + ")");
     }
 
     public static List<Line> warnings(List<String> warnings) {

@@ -330,7 +330,8 @@ public final class Decisions {
         SortedMap<String, String> peerProblems = shared.storeProblems();
         // A peer reports anew only when it confirms a record.
         peerProblems.keySet().removeIf(peer -> keys.isEmpty() || nodes.get(peer) != Confirmation.CONFIRMED);
-        result.complete(new Delivery(scope, directory != null && problem == null, problem, nodes, peerProblems));
+        result.complete(
+                new Delivery(scope, inCluster(), directory != null && problem == null, problem, nodes, peerProblems));
     }
 
     private synchronized void refresh() {

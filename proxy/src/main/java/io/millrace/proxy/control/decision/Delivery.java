@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How far a change has got. It is in effect on this node in any case.
  *
+ * @param inCluster whether this node belongs to a cluster
  * @param stored whether it is in the state directory
  * @param storeProblem why not, if there is a state directory
  * @param nodes all nodes that it is meant for, including this one
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record Delivery(
         OverrideScope scope,
+        boolean inCluster,
         boolean stored,
         @Nullable String storeProblem,
         SortedMap<String, Confirmation> nodes,

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 public record DeliveryReport(
         OverrideScope scope,
 
+        @JsonPropertyDescription("True if it does not apply to the other nodes of this node's cluster, else missing")
+        @Nullable
+        Boolean thisNodeOnly,
+
         @JsonPropertyDescription("Whether it is in this node's state directory")
         boolean stored,
 
@@ -28,7 +32,11 @@ public record DeliveryReport(
 
         @JsonPropertyDescription("Other nodes that apply it but could not store it; missing if there are none")
         @Nullable
-        List<UnstoredNode> notStored) {
+        List<UnstoredNode> notStored,
+
+        @JsonPropertyDescription("The endpoints concerned, on each node; missing unless endpoints were overridden")
+        @Nullable
+        List<TargetReport> nodes) {
 
     /** A node that could not write a change to its state directory. */
     public record UnstoredNode(String node, String problem) {}
@@ -43,6 +51,10 @@ public record DeliveryReport(
     }
 
     public static DeliveryReport of(Delivery delivery) {
+        return of(delivery, null);
+    }
+
+    public static DeliveryReport of(Delivery delivery, @Nullable List<TargetReport> nodes) {
         List<String> confirmed = new ArrayList<>();
         List<UnconfirmedNode> unconfirmed = new ArrayList<>();
         delivery.nodes().forEach((node, confirmation) -> {
@@ -57,10 +69,12 @@ public record DeliveryReport(
                 .toList();
         return new DeliveryReport(
                 delivery.scope(),
+                delivery.inCluster() && delivery.scope() == OverrideScope.NODE ? Boolean.TRUE : null,
                 delivery.stored(),
                 delivery.storeProblem(),
                 confirmed,
                 unconfirmed,
-                notStored.isEmpty() ? null : notStored);
+                notStored.isEmpty() ? null : notStored,
+                nodes);
     }
 }

@@ -73,7 +73,7 @@ final class Purges {
         OverrideScope scope = decisions.scope(requested);
         if (scope == OverrideScope.NODE) {
             SortedMap<String, Confirmation> nodes = new TreeMap<>(Map.of(decisions.node(), Confirmation.CONFIRMED));
-            Delivery delivery = new Delivery(scope, false, null, nodes, new TreeMap<>());
+            Delivery delivery = new Delivery(scope, decisions.inCluster(), false, null, nodes, new TreeMap<>());
             return new Purged(cache.applyAsLong(prefix), CompletableFuture.completedFuture(delivery));
         }
         AtomicLong removed = new AtomicLong();

@@ -60,6 +60,9 @@ public final class DrillRoutes {
 
     /** The body of a stop. */
     record StopRequest(
+            @JsonPropertyDescription("The drill's id; 409 if another one runs. Any drill if missing") @Nullable
+            String id,
+
             @JsonPropertyDescription(REASON) @Nullable String reason) {}
 
     /** What a plan would do. */
@@ -270,10 +273,11 @@ public final class DrillRoutes {
     }
 
     private Answer stop(Call call) throws Problem {
-        Origin origin = Steering.origin(call, call.body(StopRequest.class).reason());
+        StopRequest request = call.body(StopRequest.class);
+        Origin origin = Steering.origin(call, request.reason());
         Drills.Order order;
         try {
-            order = drills().stop(origin);
+            order = drills().stop(request.id(), origin);
         } catch (DecisionRefusedException refused) {
             throw new Problem(HttpResponseStatus.CONFLICT, refused.getMessage());
         }

@@ -249,9 +249,13 @@ public final class Drills {
         return new Order(drill, records.start(id, DrillLeases.text(drill), origin, drill.endsAt(), this::conflict));
     }
 
-    /** Stops the running drill on all nodes. Returns null if none runs. */
-    public @Nullable Order stop(Origin origin) throws DecisionRefusedException {
+    /** Stops the drill {@code id} on all nodes; with null, whichever runs. Returns null if none runs. */
+    public @Nullable Order stop(@Nullable String id, Origin origin) throws DecisionRefusedException {
         Running now = running;
+        if (now != null && id != null && !now.drill().id().equals(id)) {
+            throw new DecisionRefusedException(
+                    "that drill is not running; drill " + now.drill().plan().name() + " is, and was not stopped");
+        }
         return now == null ? null : new Order(now.drill(), records.stop(now.lease(), DrillLeases.stopping(origin)));
     }
 

@@ -43,6 +43,9 @@ final class GtmOverrideRoutes {
             @JsonPropertyDescription(REASON) @Nullable String reason,
             @JsonPropertyDescription(EXPIRES) @Nullable String expires,
 
+            @JsonPropertyDescription(Steering.FORCE) @Nullable
+            Boolean force,
+
             @JsonPropertyDescription(Scoped.DESCRIPTION) @Nullable
             OverrideScope scope)
             implements Scoped {}
@@ -55,6 +58,9 @@ final class GtmOverrideRoutes {
             @JsonPropertyDescription(POLICY) @Nullable String policy,
             @JsonPropertyDescription(REASON) @Nullable String reason,
             @JsonPropertyDescription(EXPIRES) @Nullable String expires,
+
+            @JsonPropertyDescription(Steering.FORCE) @Nullable
+            Boolean force,
 
             @JsonPropertyDescription(Scoped.DESCRIPTION) @Nullable
             OverrideScope scope)
@@ -120,12 +126,12 @@ final class GtmOverrideRoutes {
         CompletableFuture<Delivery> delivery;
         if (setting != null) {
             pools(target);
-            delivery = steering(change).set(target, setting, origin, change.expires());
+            delivery = steering(change).set(target, setting, origin, change.expires(), change.force());
         } else {
             if (!isOverridden(target)) {
                 pools(target);
             }
-            delivery = steering(change).clear(target, origin);
+            delivery = steering(change).clear(target, origin, change.force());
         }
         try {
             List<AddressPoolStatus> pools = pools(target);
@@ -156,10 +162,18 @@ final class GtmOverrideRoutes {
         if (setting == null) {
             var literal = new OverrideTarget.Policies(name, change.policy());
             delivery = steering(change)
-                    .clear(isOverridden(literal) ? literal : policies(name, change.policy(), false), origin);
+                    .clear(
+                            isOverridden(literal) ? literal : policies(name, change.policy(), false),
+                            origin,
+                            change.force());
         } else {
             delivery = steering(change)
-                    .set(policies(name, change.policy(), setting == Setting.BACKUP), setting, origin, change.expires());
+                    .set(
+                            policies(name, change.policy(), setting == Setting.BACKUP),
+                            setting,
+                            origin,
+                            change.expires(),
+                            change.force());
         }
         return GtmRoutes.lookup(node).status().service(name) == null
                 ? Scoped.respond(delivery, new GtmServiceReport(name, 0, 0, List.of()))

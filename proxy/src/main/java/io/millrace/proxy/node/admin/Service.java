@@ -1,13 +1,13 @@
 package io.millrace.proxy.node.admin;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.NodeContext;
-import io.millrace.proxy.control.OverrideReview;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
 import io.millrace.proxy.control.admin.LogLevelRoutes;
@@ -42,7 +42,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** All that may be asked of a node, and what is done then. Threading: one that may wait, but for routes that are for all. */
@@ -58,6 +57,7 @@ public final class Service {
     private final ReloadRoutes reloading;
     private final Reporter reporter;
     private final Steering steering;
+    private final OverrideResponses responses;
     private final AlarmTests alarmTests;
 
     Service(Node node, ReloadRoutes reloading) {
@@ -71,7 +71,8 @@ public final class Service {
         });
         this.reloading = reloading;
         this.reporter = new Reporter(node, reloading);
-        this.steering = new Steering(node == null ? null : node.decisions());
+        this.steering = node == null ? null : new Steering(node.decisions(), node.health());
+        this.responses = node == null ? null : new OverrideResponses(node.context());
         this.alarmTests = new AlarmTests(node);
     }
 
@@ -325,40 +326,44 @@ public final class Service {
     }
 
     private Answer changeEndpoint(Call call) throws Problem {
-        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
-        return Scoped.respond(steering.change(scopeOfEndpoint(call), call), warnings.apply(endpoint(call)));
+        Scope scope = scopeOfEndpoint(call);
+        return responses.respond(target(call, opens(call)), () -> steering.change(scope, call), () -> endpoint(call));
     }
 
     private Answer restoreEndpoint(Call call) throws Problem {
-        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
-        return Scoped.respond(steering.restore(scopeOfEndpoint(call), call), warnings.apply(endpoint(call)));
+        Scope scope = scopeOfEndpoint(call);
+        return responses.respond(target(call, true), () -> steering.restore(scope, call), () -> endpoint(call));
     }
 
     private Answer changeZone(Call call) throws Problem {
-        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
-        return Scoped.respond(
-                steering.change(Scope.ofZone(call.named("pool"), zone(call).name()), call), warnings.apply(zone(call)));
+        Scope scope = Scope.ofZone(call.named("pool"), zone(call).name());
+        return responses.respond(target(call, opens(call)), () -> steering.change(scope, call), () -> zone(call));
     }
 
     private Answer changeZones(Call call) throws Problem {
         zones(call);
-        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
-        return Scoped.respond(
-                steering.change(Scope.ofZoneInAllPools(call.named("zone")), call), warnings.apply(zones(call)));
+        Scope scope = Scope.ofZoneInAllPools(call.named("zone"));
+        return responses.respond(target(call, opens(call)), () -> steering.change(scope, call), () -> zones(call));
+    }
+
+    private static TargetSurvey.Query target(Call call, boolean opens) {
+        return new TargetSurvey.Query(call.named("pool"), call.named("zone"), call.named("endpoint"), opens);
+    }
+
+    private static boolean opens(Call call) throws Problem {
+        Change change = call.body(Change.class);
+        return change.state() == AdminState.READY || (change.weight() != null && change.weight() > 0);
     }
 
     private Answer restoreZone(Call call) throws Problem {
-        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
-        return Scoped.respond(
-                steering.restore(Scope.ofZone(call.named("pool"), zone(call).name()), call),
-                warnings.apply(zone(call)));
+        Scope scope = Scope.ofZone(call.named("pool"), zone(call).name());
+        return responses.respond(target(call, true), () -> steering.restore(scope, call), () -> zone(call));
     }
 
     private Answer restoreZones(Call call) throws Problem {
         zones(call);
-        Function<Object, Object> warnings = OverrideReview.before(node.context(), OverrideReview.Subject.POOLS);
-        return Scoped.respond(
-                steering.restore(Scope.ofZoneInAllPools(call.named("zone")), call), warnings.apply(zones(call)));
+        Scope scope = Scope.ofZoneInAllPools(call.named("zone"));
+        return responses.respond(target(call, true), () -> steering.restore(scope, call), () -> zones(call));
     }
 
     private Answer failBack(Call call) throws Problem {

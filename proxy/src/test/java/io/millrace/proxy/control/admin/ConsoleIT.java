@@ -286,6 +286,26 @@ public class ConsoleIT {
 
     @Test
     @Tag("admin")
+    void aDrainThatHasComeToEmptyThePoolAsksFirst() throws IOException {
+        go("Drain zone-a in all pools");
+        browser.press(Browser.ENTER);
+        browser.await("document.activeElement.id === 'reason'");
+        backup.refuse();
+        TwoZones.awaitValue(node, "/pools/shop", "/zones/1/endpoints/0/health", "down");
+        browser.press("new switch" + Browser.ENTER);
+        browser.await("document.querySelector('dialog[open]')?.textContent.includes('pool shop would have no healthy')"
+                + " && document.activeElement.textContent === 'Cancel'");
+        assertThat(node.json("/overrides").at("/overrides")).isEmpty();
+        browser.photograph(PICTURES.resolve("empty-pool.png"));
+        assertThat(barriers(browser)).isEmpty();
+
+        traffic.close();
+        browser.press(Browser.TAB + Browser.ENTER);
+        TwoZones.awaitValue(node, "/overrides", "/overrides/0/reason", "new switch");
+    }
+
+    @Test
+    @Tag("admin")
     void aZoneIsDrainedInAllPools() {
         go("Drain zone-a in all pools");
         browser.press(Browser.ENTER);

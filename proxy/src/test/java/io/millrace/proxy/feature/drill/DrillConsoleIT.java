@@ -189,6 +189,23 @@ class DrillConsoleIT {
     }
 
     @Test
+    void aStopDialogDoesNotStopALaterDrill() throws Exception {
+        String start = "{\"plan\": \"{ name: %s, fail: [ { zone: zone-b } ], duration: 1m }\"}";
+        open(config("", "", ""));
+        awaitText(".channel", "zone-a 100");
+        node.change("/drills/start", start.formatted("first"));
+        click("button", "Stop drill");
+        browser.await("document.activeElement.id === 'stop-reason'");
+        node.change("/drills/stop", "{}");
+        node.change("/drills/start", start.formatted("second"));
+        awaitText("#drill", "Drill second");
+
+        browser.press(Browser.ENTER);
+        awaitText("dialog[open] .error", "drill second is, and was not stopped");
+        assertThat(node.json("/drills").at("/running/name").asString()).isEqualTo("second");
+    }
+
+    @Test
     void showsLinksWithTheirLoadAndDrainsOne() throws Exception {
         open(config("", ", via: { primary: [ line-1, line-2 ] }", "") + """
                 links:

@@ -95,6 +95,25 @@ class GtmConsoleIT {
     }
 
     @Test
+    @ExpectedLog("PANIC_ENTERED")
+    void asksBeforeTheLastRegionIsForcedOffline() throws Exception {
+        try (AdminNode node = AdminNode.start(directory, ADMIN + GtmSetup.twoRegions())) {
+            open(node);
+            steer("Force offline address pool east", "new rack");
+            steer("Force offline address pool west", "new rack");
+            awaitText("dialog[open]", "policy anyone of " + WWW + " would have no available address pool");
+            assertThat(node.json("/gtm/overrides").at("/overrides")).hasSize(1);
+            browser.look(360, 800, "dark");
+            browser.photograph(PICTURES.resolve("gtm-last-region.png"));
+
+            browser.press(Browser.TAB + Browser.ENTER);
+            awaitText("dialog[open]", "The change is in effect");
+            assertThat(node.json("/gtm/overrides").at("/overrides")).hasSize(2);
+            browser.open("about:blank");
+        }
+    }
+
+    @Test
     void pagesAndFiltersManyServices() throws Exception {
         try (AdminNode node = AdminNode.start(directory, ADMIN + GtmSetup.twoRegions() + GtmSetup.services(9_999))) {
             open(node);

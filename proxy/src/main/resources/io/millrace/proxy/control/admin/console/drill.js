@@ -72,13 +72,14 @@ export class StopDialog extends FormDialog {
   }
 
   ask(drill) {
+    this.id = drill.id;
     this.open(`Stop ${drill.name}`, `Traffic returns to ${list(drill.targets)} by the normal failback.`, 'Stop');
     this.reason.value = '';
     this.reason.focus();
   }
 
   submit() {
-    return this.api.post('drills/stop', {reason: this.reason.value.trim()});
+    return this.api.post('drills/stop', {id: this.id, reason: this.reason.value.trim()});
   }
 }
 

@@ -7,7 +7,7 @@ import {bitRate, count, lasting, percent} from './words.js';
 const SIGNS = {up: 'good', down: 'down', partial: 'warn', 'hold-down': 'rising'};
 
 export function linkSteering({name, drained, override}) {
-  const common = {title: `link ${name}`, path: `links/${encodeURIComponent(name)}`};
+  const common = {title: `link ${name}`, path: `links/${encodeURIComponent(name)}`, neverEmpties: true};
   return drained
     ? {...common, word: 'Restore', reason: 'done', body: {state: 'ready', scope: override?.scope}, about: 'Health checks will decide again.'}
     : {...common, word: 'Drain', reason: '', body: {state: 'draining'}, expires: true, about: 'New connections use other links. Open ones continue.'};

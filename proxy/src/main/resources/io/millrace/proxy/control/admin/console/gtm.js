@@ -47,7 +47,7 @@ function policyRow(service, policy) {
   const pin = (state, word) => ({word, title, path: pathOf({service: service.name}), body: {state, policy: policy.name}, expires: true, reason: '',
     harm, about: `Its sources will be sent to ${poolList(policy, state)}, ${harm ? 'although no default pool is available' : 'whatever the health checks report'}.`});
   const failback = {word: 'Fail back', title, path: `${pathOf({service: service.name})}/failback`, body: {policy: policy.name},
-    reason: 'it has recovered', about: `Its sources return to ${poolList(policy, 'default')} now.`};
+    neverEmpties: true, reason: 'it has recovered', about: `Its sources return to ${poolList(policy, 'default')} now.`};
   const left = policy.failbackInMillis === undefined ? '' : ` (${lasting(policy.failbackInMillis / 1000)} left)`;
   const normal = policy.backupPools.length > 0 ? `backup: ${poolList(policy, 'backup')}` : 'no backup';
   return {

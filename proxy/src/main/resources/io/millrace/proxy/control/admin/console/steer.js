@@ -2,9 +2,12 @@
 
 import {FormDialog} from './dialog.js';
 import {el, mark} from './dom.js';
+import {Refusal} from './link.js';
 
 const TERMS = [['15 min', '15m'], ['1 h', '1h'], ['4 h', '4h'], ['24 h', '24h']];
 const USUAL = '1h';
+/** The status with which the node refuses to leave a pool or a DNS policy with nothing healthy. */
+const WOULD_EMPTY = 422;
 
 export class SteerDialog extends FormDialog {
   /** @param send takes a path of the node and what is to be said there */
@@ -16,6 +19,7 @@ export class SteerDialog extends FormDialog {
     this.reason = reason;
     this.terms = terms;
     this.send = send;
+    this.confirmation = new ForceDialog(parent);
   }
 
   /** @param steering what is done by a word to what it is titled: where, how, and whether it ends by itself */
@@ -30,9 +34,34 @@ export class SteerDialog extends FormDialog {
     this.reason.select();
   }
 
-  submit() {
-    const {path, body, expires} = this.steering;
+  async submit() {
+    const {steering} = this;
+    const {path, body, expires, neverEmpties} = steering;
     const term = expires ? {expires: this.form.elements.term.value} : {};
-    return this.send(path, {...body, ...term, reason: this.reason.value.trim()});
+    const order = {...body, ...term, reason: this.reason.value.trim()};
+    try {
+      await this.send(path, neverEmpties ? order : {...order, force: false});
+    } catch (error) {
+      if (!(error instanceof Refusal && error.status === WOULD_EMPTY)) {
+        throw error;
+      }
+      this.element.close();
+      this.confirmation.ask(steering, error.message, () => this.send(path, {...order, force: true}));
+    }
+  }
+}
+
+/** Asks before a change that the node has refused. "Cancel" has the focus, so a second Enter changes nothing. */
+class ForceDialog extends FormDialog {
+  ask({word, title}, harm, force) {
+    this.force = force;
+    const about = `Nothing has changed yet. If you go on, clients may get no service:\n${harm}`;
+    this.open(`${word} ${title}?`, about, `${word} anyway`);
+    this.about.className = 'error harm';
+    this.form.querySelector('button').focus();
+  }
+
+  submit() {
+    return this.force();
   }
 }

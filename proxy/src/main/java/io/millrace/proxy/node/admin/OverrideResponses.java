@@ -1,0 +1,90 @@
+package io.millrace.proxy.node.admin;
+
+import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.OverrideReview;
+import io.millrace.proxy.control.admin.Answer;
+import io.millrace.proxy.control.admin.Json;
+import io.millrace.proxy.control.admin.Problem;
+import io.millrace.proxy.control.decision.Delivery;
+import io.millrace.proxy.control.report.DeliveryReport;
+import io.millrace.proxy.control.report.TargetReport;
+import io.millrace.proxy.control.report.Words;
+import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.node.admin.TargetSurvey.Query;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The responses to overrides of endpoints and zones. They give what each node has in flight, and wait for the health
+ * checks of endpoints that return to service.
+ *
+ * <p>Threading: an admin work thread. The waiting is done on a virtual thread.
+ */
+@NullMarked
+final class OverrideResponses {
+
+    /** Less than the 5 s after which the console gives up. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /** A part of a call that may refuse it. */
+    interface Step<T> {
+        T run() throws Problem;
+    }
+
+    private final NodeContext node;
+    private final TargetSurvey survey;
+
+    OverrideResponses(NodeContext node) {
+        this.node = node;
+        this.survey = new TargetSurvey(node);
+    }
+
+    /** Makes a change of {@code target}, and responds with its {@code report}. */
+    Answer respond(Query target, Step<CompletableFuture<Delivery>> change, Step<Object> report) throws Problem {
+        long deadlineNanos = NanoClock.now() + MAX_WAIT_NANOS;
+        Function<Object, Object> review = OverrideReview.before(node, OverrideReview.Subject.POOLS);
+        CompletableFuture<Delivery> delivery = change.run();
+        Object first = report.run();
+        return new Answer.Deferred(delivery.thenApplyAsync(
+                done -> {
+                    List<TargetReport> nodes = ask(target, done, deadlineNanos);
+                    ObjectNode body = Json.tree(review.apply(target.health() ? latest(report, first) : first));
+                    warn(body, nodes, TargetReport::down, "still DOWN");
+                    warn(body, nodes, TargetReport::checking, "still being checked");
+                    return Answer.json(body.putPOJO("delivery", DeliveryReport.of(done, nodes)));
+                },
+                Thread::startVirtualThread));
+    }
+
+    private List<TargetReport> ask(Query target, Delivery delivery, long deadlineNanos) {
+        try {
+            return survey.ask(target, each -> each.checking().isEmpty(), deadlineNanos);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            return delivery.nodes().keySet().stream().map(TargetReport::unknown).toList();
+        }
+    }
+
+    private static Object latest(Step<Object> report, Object first) {
+        try {
+            return report.run();
+        } catch (Problem removedByReload) {
+            return first;
+        }
+    }
+
+    private static void warn(
+            ObjectNode body, List<TargetReport> nodes, Function<TargetReport, List<String>> endpoints, String state) {
+        for (TargetReport each : nodes) {
+            List<String> names = endpoints.apply(each);
+            if (!names.isEmpty()) {
+                String where = nodes.size() > 1 ? " on " + each.node() : "";
+                body.withArrayProperty("warnings").add(state + where + ": " + Words.list(names));
+            }
+        }
+    }
+}
