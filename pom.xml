@@ -575,7 +575,7 @@
                 <test>*.healthcheck.AvailabilityTest</test>
                 <test>*.healthcheck.PassOverTest</test>
                 <test>*.healthcheck.pool.FailoverCasesTest</test>
-                <test>*.healthcheck.pool.ImposedHoldsTest</test>
+                <test>*.healthcheck.pool.HoldTableTest</test>
                 <test>*.healthcheck.pool.PoolDrillTest</test>
                 <test>*.traffic.route.*Test</test>
                 <test>*.traffic.guard.*Test</test>

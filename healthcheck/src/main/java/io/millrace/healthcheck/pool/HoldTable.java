@@ -95,7 +95,9 @@ final class HoldTable {
         Map<TierHolds, Set<FailbackHold>> next = new HashMap<>();
         holders.forEach(pool -> next.put(pool, new HashSet<>()));
         for (FailbackHold hold : holds.values()) {
-            owners(hold).forEach(pool -> next.computeIfAbsent(pool, _ -> new HashSet<>()).add(hold));
+            owners(hold)
+                    .forEach(pool ->
+                            next.computeIfAbsent(pool, _ -> new HashSet<>()).add(hold));
         }
         List<String> changed = new ArrayList<>();
         holders.clear();
@@ -135,7 +137,8 @@ final class HoldTable {
         pools.values().stream()
                 .filter(TierHolds::manual)
                 .forEach(pool -> pool.servers(0, Integer.MAX_VALUE)
-                        .forEach(server -> index.computeIfAbsent(server, _ -> new ArrayList<>()).add(pool)));
+                        .forEach(server -> index.computeIfAbsent(server, _ -> new ArrayList<>())
+                                .add(pool)));
         return index;
     }
 }

@@ -46,7 +46,8 @@ import java.util.stream.IntStream;
 public final class PoolHealth {
 
     /** What the pool needs of its surroundings. */
-    record Surroundings(Journal journal, Supplier<long[]> picksByTier, Consumer<Check> suspect, HoldTable holds, long seed) {}
+    record Surroundings(
+            Journal journal, Supplier<long[]> picksByTier, Consumer<Check> suspect, HoldTable holds, long seed) {}
 
     /**
      * Between two decisions: 20 ms, and 5 µs for each member. A zone of a thousand endpoints that dies is some dozen decisions
@@ -453,9 +454,11 @@ public final class PoolHealth {
             List<FailbackProgress> failbacks = memory.failbacksOf(plan);
             if (returning && plan.tiers().manualFailback()) {
                 // A rollback undoes no failback, and no failover that a client has used.
-                surroundings.holds().removeIf(hold -> hold.pool().equals(name)
-                        && !hold.confirmed()
-                        && FailbackProgress.of(hold.tier(), failbacks) == null);
+                surroundings
+                        .holds()
+                        .removeIf(hold -> hold.pool().equals(name)
+                                && !hold.confirmed()
+                                && FailbackProgress.of(hold.tier(), failbacks) == null);
             } else {
                 gate = new CheckGate(failbacks, memory.atNanos());
             }
@@ -820,6 +823,7 @@ public final class PoolHealth {
                     check == null ? null : checks.apply(check),
                     member.drilled()));
         }
-        return new PoolStatus(name, selection, heldBack, tierSelection.mayFailBack(), statuses, tierSelection.states(), nowNanos);
+        return new PoolStatus(
+                name, selection, heldBack, tierSelection.mayFailBack(), statuses, tierSelection.states(), nowNanos);
     }
 }

@@ -14,7 +14,13 @@ import java.util.List;
  * @param tiers the state of each tier at {@code atNanos}
  */
 public record PoolStatus(
-        String name, Selection selection, boolean heldBack, boolean mayFailBack, List<MemberStatus> members, List<TierState> tiers, long atNanos) {
+        String name,
+        Selection selection,
+        boolean heldBack,
+        boolean mayFailBack,
+        List<MemberStatus> members,
+        List<TierState> tiers,
+        long atNanos) {
     public PoolStatus {
         members = List.copyOf(members);
     }

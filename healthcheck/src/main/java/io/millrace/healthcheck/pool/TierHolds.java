@@ -136,8 +136,10 @@ final class TierHolds {
 
     /** Earlier servers stay in the hold, in case the present addresses are mistyped. */
     private FailbackHold hold(int tier, Recorded state) {
-        List<String> own = new ArrayList<>(servers(tier, tier + 1).sorted().limit(MAX_HASHES / 2).toList());
-        List<String> later = new ArrayList<>(servers(tier + 1, tiers.size()).sorted().limit(MAX_HASHES / 2).toList());
+        List<String> own = new ArrayList<>(
+                servers(tier, tier + 1).sorted().limit(MAX_HASHES / 2).toList());
+        List<String> later = new ArrayList<>(
+                servers(tier + 1, tiers.size()).sorted().limit(MAX_HASHES / 2).toList());
         for (FailbackHold earlier : placed.getOrDefault(tier, List.of())) {
             own.addAll(earlier.servers());
             later.addAll(earlier.successors());
@@ -145,7 +147,13 @@ final class TierHolds {
         Stream<String> neighbors =
                 table.poolsWith(own, later).filter(pool -> !equals(pool)).map(pool -> HoldTable.hash(pool.name));
         return new FailbackHold(
-                name, tier, state.share(), state.confirmed(), some(own.stream()), some(later.stream()), some(neighbors));
+                name,
+                tier,
+                state.share(),
+                state.confirmed(),
+                some(own.stream()),
+                some(later.stream()),
+                some(neighbors));
     }
 
     private static List<String> some(Stream<String> hashes) {

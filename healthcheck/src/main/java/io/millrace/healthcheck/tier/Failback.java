@@ -62,7 +62,12 @@ record Failback(TierPolicy policy, long nowNanos) {
         return switch (state) {
             case Ramp ramp -> left(policy.rampInterval().toNanos(), ramp.sinceNanos());
             case HoldDown holdDown -> left(holdDownNanos, holdDown.sinceNanos());
-            case Held(_, _, _, Long since) when since != null && !policy.manualFailback() -> left(holdDownNanos, since);
+            case Held held -> {
+                Long sinceNanos = held.healthySinceNanos();
+                yield sinceNanos == null || policy.manualFailback()
+                        ? TierSelection.NEVER
+                        : left(holdDownNanos, sinceNanos);
+            }
             default -> TierSelection.NEVER;
         };
     }
@@ -139,6 +144,7 @@ record Failback(TierPolicy policy, long nowNanos) {
 
     private TierState onSelected(TierState state, TierEvent.Selected selected) {
         int share = Math.max(state.share(), selected.share());
+        boolean holds = policy.manualFailback() && selected.laterTiersServe();
         return switch (state) {
             case Held held -> {
                 // A backup that never worked here, such as a mistyped one, has not failed.
@@ -146,10 +152,9 @@ record Failback(TierPolicy policy, long nowNanos) {
                 int offered = mayKeep && share > held.share() ? share : 0;
                 yield new Held(held.share(), held.confirmed(), offered, held.healthySinceNanos());
             }
-            case Failed _, HoldDown _
-            when policy.manualFailback() && selected.laterTiersServe() -> new Held(share, WHOLE, 0, null);
-            case Failed _ -> new Failed(share);
-            case HoldDown holdDown -> new HoldDown(share, holdDown.sinceNanos());
+            case Failed _ -> holds ? new Held(share, WHOLE, 0, null) : new Failed(share);
+            case HoldDown holdDown ->
+                holds ? new Held(share, WHOLE, 0, null) : new HoldDown(share, holdDown.sinceNanos());
             case Ramp ramp -> new Ramp(share, ramp.sinceNanos());
             case Released _ -> new Released(share);
             case TierState.Serving _ -> state;
@@ -161,9 +166,8 @@ record Failback(TierPolicy policy, long nowNanos) {
             boolean passedOver = served.later() && (state instanceof Failed || state instanceof HoldDown);
             return passedOver && policy.manualFailback() ? new Held(state.share(), state.share(), 0, null) : state;
         }
-        Held next = served.later()
-                ? new Held(held.share(), held.share(), held.offered(), held.healthySinceNanos())
-                : held;
+        Held next =
+                served.later() ? new Held(held.share(), held.share(), held.offered(), held.healthySinceNanos()) : held;
         return served.here() && next.offered() > 0 && !isFenced(next)
                 ? new Held(next.offered(), Math.max(next.confirmed(), next.offered()), 0, null)
                 : next;

@@ -89,7 +89,8 @@ public final class TierSelection {
         for (int tier = parts.length - 1; tier >= 0; tier--) {
             boolean laterTiersServe = Arrays.stream(parts).skip(tier + 1L).sum() > 0;
             on(tier, new TierEvent.Selected(parts[tier], laterTiersServe, laterTierFailed), nowNanos);
-            laterTierFailed |= tier < lastSupplies.size() && withoutDrill.get(tier).hasLostSince(lastSupplies.get(tier));
+            laterTierFailed |=
+                    tier < lastSupplies.size() && withoutDrill.get(tier).hasLostSince(lastSupplies.get(tier));
         }
         observe(withoutDrill, nowNanos);
         lastSupplies = withoutDrill;
@@ -115,7 +116,8 @@ public final class TierSelection {
             TierState state = drillStates.get(tier);
             state = failback.next(
                     state instanceof TierState.Failed ? new TierState.Released(state.share()) : state, strength);
-            boolean drilled = strength.lasting() < real.strength(lastSupplies.get(tier)).lasting();
+            boolean drilled =
+                    strength.lasting() < real.strength(lastSupplies.get(tier)).lasting();
             boolean limits = (drilled || !drillStates.get(tier).equals(SERVING))
                     && state.share() < states.get(tier).share();
             drillStates.set(tier, limits ? state : SERVING);

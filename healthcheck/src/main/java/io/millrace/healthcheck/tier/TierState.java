@@ -41,7 +41,8 @@ public sealed interface TierState {
      * @param offered a larger share that it has for lack of later tiers, and keeps if it serves a client; else 0
      * @param healthySinceNanos since when it could take more; null while it cannot
      */
-    record Held(int share, int confirmed, int offered, @Nullable Long healthySinceNanos) implements TierState {
+    record Held(
+            int share, int confirmed, int offered, @Nullable Long healthySinceNanos) implements TierState {
         public boolean isConfirmed() {
             return confirmed < WHOLE;
         }

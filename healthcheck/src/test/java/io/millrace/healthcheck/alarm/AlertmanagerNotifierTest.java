@@ -51,7 +51,8 @@ class AlertmanagerNotifierTest {
             failures -> SECONDS.toNanos(1));
 
     private void shares(Mode mode, int primary, int backup) {
-        status = List.of(new PoolStatus("api", new Selection(mode, List.of(primary, backup)), false, false, List.of(), List.of(), 0));
+        status = List.of(new PoolStatus(
+                "api", new Selection(mode, List.of(primary, backup)), false, false, List.of(), List.of(), 0));
     }
 
     private void happen(Kind kind, String subject) {

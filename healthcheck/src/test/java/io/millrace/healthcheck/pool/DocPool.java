@@ -71,7 +71,8 @@ final class DocPool {
         if (health == null) {
             health = new PoolHealth(
                     plan,
-                    new PoolHealth.Surroundings(new Journal(() -> Instant.EPOCH), () -> new long[2], check -> {}, new HoldTable(), 1),
+                    new PoolHealth.Surroundings(
+                            new Journal(() -> Instant.EPOCH), () -> new long[2], check -> {}, new HoldTable(), 1),
                     now());
         } else {
             health.apply(plan, List.of(), now());

@@ -51,7 +51,10 @@ final class HoldTableTest {
     }
 
     private List<String> heldTiers() {
-        return rig.monitor.appliedHolds().stream().map(hold -> hold.pool() + "/" + hold.tier()).distinct().toList();
+        return rig.monitor.appliedHolds().stream()
+                .map(hold -> hold.pool() + "/" + hold.tier())
+                .distinct()
+                .toList();
     }
 
     @ParameterizedTest
@@ -132,7 +135,8 @@ final class HoldTableTest {
     void aPoolThatAlwaysHadTheSameServersInheritsNothing() {
         apply(rig, "reports a b", "db a b");
         failOver(true);
-        List<FailbackHold> ofReports = rig.monitor.holds().stream().filter(hold -> !hold.confirmed()).toList();
+        List<FailbackHold> ofReports =
+                rig.monitor.holds().stream().filter(hold -> !hold.confirmed()).toList();
         rig.monitor.changeHolds(List.of(), ofReports, "a failback");
 
         apply(rig, "reports a b");

@@ -258,7 +258,8 @@ final class MonitorRig {
     }
 
     private boolean connect(MemberPlan member) {
-        if (!dead.contains(member.check() == null ? target(member.name()) : member.check().target())) {
+        if (!dead.contains(
+                member.check() == null ? target(member.name()) : member.check().target())) {
             member.passOver().succeeded();
             Passage passage = new Passage();
             passage.begin(member.traffic(), 0, nanos);

@@ -39,7 +39,9 @@ class PoolHealthOperatorTest {
     private final Traffic traffic = new Traffic(1);
     private final List<MemberPlan> members = List.of(member("mended", traffic), member("other", new Traffic(1)));
     private final PoolHealth pool = new PoolHealth(
-            plan(members), new PoolHealth.Surroundings(new Journal(() -> Instant.EPOCH), null, check -> {}, new HoldTable(), 1), START);
+            plan(members),
+            new PoolHealth.Surroundings(new Journal(() -> Instant.EPOCH), null, check -> {}, new HoldTable(), 1),
+            START);
 
     private static MemberPlan member(String name, Traffic traffic) {
         return new MemberPlan(name, "a", 0, 1, AdminState.READY, null, new PassOver(), traffic);

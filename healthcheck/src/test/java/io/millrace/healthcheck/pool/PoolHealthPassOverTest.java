@@ -37,7 +37,8 @@ class PoolHealthPassOverTest {
     }
 
     private PoolHealth pool(int members) {
-        PoolHealth.Surroundings surroundings = new PoolHealth.Surroundings(journal, null, check -> {}, new HoldTable(), 1);
+        PoolHealth.Surroundings surroundings =
+                new PoolHealth.Surroundings(journal, null, check -> {}, new HoldTable(), 1);
         PoolHealth pool = new PoolHealth(plan(members), surroundings, nanos);
         pool.decide(nanos);
         return pool;

@@ -99,7 +99,8 @@ class PoolHealthSimulationTest {
             PoolPlan plan = plan(1 + random.nextInt(8));
             pool = new PoolHealth(
                     plan,
-                    new PoolHealth.Surroundings(journal, () -> new long[] {nanos / 7, nanos / 3}, check -> {}, new HoldTable(), seed),
+                    new PoolHealth.Surroundings(
+                            journal, () -> new long[] {nanos / 7, nanos / 3}, check -> {}, new HoldTable(), seed),
                     nanos);
             decide();
         }

@@ -31,7 +31,9 @@ final class FailbackTest {
                 Failback failback = new Failback(STANDBY, random.nextLong());
                 TierEvent event = randomEvent(random);
                 state = failback.next(state, event);
-                assertThat(failback.isFenced(state)).as("seed %d: %s", seed, event).isTrue();
+                assertThat(failback.isFenced(state))
+                        .as("seed %d: %s", seed, event)
+                        .isTrue();
                 assertThat(state.share()).isZero();
             }
         }

@@ -123,8 +123,7 @@ public final class Endpoint {
     private final LongAdder connects = new LongAdder();
     private final LongAdder connectFailures = new LongAdder();
     private final LongAdder exchanges = new LongAdder();
-    private final Forwarded forwarded =
-            new Forwarded(new LongAdder(), new LongAdder(), new AtomicBoolean());
+    private final Forwarded forwarded = new Forwarded(new LongAdder(), new LongAdder(), new AtomicBoolean());
 
     public Endpoint(Identity identity, int workers) {
         this.identity = identity;

@@ -212,6 +212,11 @@ public final class Decisions {
         return !clusterName.isEmpty();
     }
 
+    /** Whether the hold of a DNS policy could reach another node or a later process. Otherwise it needs no record. */
+    public boolean keepsHolds() {
+        return directory != null || inCluster();
+    }
+
     /** The author of decisions that this node takes by itself. */
     public Origin automatic(String reason) {
         return new Origin("failover", node, reason, clocks.wall().instant());

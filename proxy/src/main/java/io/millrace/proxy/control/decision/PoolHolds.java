@@ -61,10 +61,13 @@ public final class PoolHolds {
         for (Applied applied : health.monitor().appliedHolds()) {
             Decision decision = view.active(HoldRecord.key(applied.hold()));
             if (decision != null) {
-                byTier.merge(Map.entry(applied.pool(), applied.tier()), new Active(applied, decision), PoolHolds::older);
+                byTier.merge(
+                        Map.entry(applied.pool(), applied.tier()), new Active(applied, decision), PoolHolds::older);
             }
         }
-        return byTier.values().stream().sorted(Comparator.comparing(PoolHolds::version)).toList();
+        return byTier.values().stream()
+                .sorted(Comparator.comparing(PoolHolds::version))
+                .toList();
     }
 
     private static Active older(Active one, Active other) {
@@ -100,7 +103,8 @@ public final class PoolHolds {
     }
 
     private Stream<Applied> appliedTo(String pool) {
-        return health.monitor().appliedHolds().stream().filter(applied -> applied.pool().equals(pool));
+        return health.monitor().appliedHolds().stream()
+                .filter(applied -> applied.pool().equals(pool));
     }
 
     /** Those of this node's failbacks that a peer may continue. What applies to this node alone is left out. */
@@ -163,16 +167,21 @@ public final class PoolHolds {
         List<Decision> failbacks = view.active(FAILBACK);
         failbacks.stream()
                 .filter(failback -> !failbacksDone.contains(failback))
-                .filter(failback -> appliedTo(failback.key().subject()).findAny().isEmpty())
+                .filter(failback ->
+                        appliedTo(failback.key().subject()).findAny().isEmpty())
                 .forEach(failback -> health.failBack(failback.key().subject(), failback.origin()));
         failbacksDone = Set.copyOf(failbacks);
     }
 
     private static List<FailbackHold> changed(Map<RecordKey, FailbackHold> now, Map<RecordKey, FailbackHold> before) {
-        return now.values().stream().filter(hold -> !hold.equals(before.get(HoldRecord.key(hold)))).toList();
+        return now.values().stream()
+                .filter(hold -> !hold.equals(before.get(HoldRecord.key(hold))))
+                .toList();
     }
 
     private static List<FailbackHold> missing(Map<RecordKey, FailbackHold> now, Map<RecordKey, FailbackHold> before) {
-        return before.values().stream().filter(hold -> !now.containsKey(HoldRecord.key(hold))).toList();
+        return before.values().stream()
+                .filter(hold -> !now.containsKey(HoldRecord.key(hold)))
+                .toList();
     }
 }

@@ -127,7 +127,11 @@ public final class PoolOverrides {
             Stream<RecordKey> named = Stream.of(OverrideKey.STATE, OverrideKey.WEIGHT)
                     .filter(kind -> target.member() != null || kind.equals(OverrideKey.STATE))
                     .map(kind -> new OverrideKey(kind, target).recordKey());
-            return Edit.clearAll(Stream.concat(known, named).distinct().toList(), scope, view);
+            List<RecordKey> keys = Stream.concat(known, named).distinct().toList();
+            // The restore of a zone is idempotent. Its tombstone also ends a drain that this node has not seen yet.
+            return target.member() == null && keys.stream().allMatch(key -> view.active(key) == null)
+                    ? keys.stream().map(Edit::clear).toList()
+                    : Edit.clearAll(keys, scope, view);
         });
     }
 

@@ -189,7 +189,9 @@ final class PoolRestarts {
                 .map(FailbackHold.Applied::pool)
                 .collect(Collectors.toSet());
         if (decisions.store().defaultScope() == OverrideScope.CLUSTER) {
-            restart(pools.stream().filter(pool -> contradicted.contains(pool.name())).toList());
+            restart(pools.stream()
+                    .filter(pool -> contradicted.contains(pool.name()))
+                    .toList());
         }
     }
 

@@ -117,7 +117,7 @@ final class DrillUpgradeIT {
             assertThat(node.node().health().journal().count(Transition.Kind.DRILL_STARTED))
                     .isZero();
 
-            drills(node).stop(operator());
+            drills(node).stop(null, operator());
             node.upgrade();
             assertThat(drills(node).latest().end().reason()).isEqualTo(DrillEnd.Reason.STOPPED);
             DrillReport report =
@@ -222,7 +222,7 @@ final class DrillUpgradeIT {
             send(node, 5, "backup");
             node.finish(upgrade);
             send(node, 5, "backup");
-            drills(node).stop(operator());
+            drills(node).stop(null, operator());
 
             assertThat(awaitReport(node, DrillReport::complete).requests().total())
                     .isEqualTo(10);
@@ -284,7 +284,7 @@ final class DrillUpgradeIT {
             send(other, 20, "primary");
             awaitReport(failed, report -> report.requests().total() == 40);
             assertThat(failed.node().context().ready()).isFalse();
-            drills(failed).stop(operator());
+            drills(failed).stop(null, operator());
 
             for (UpgradedNode node : List.of(failed, other)) {
                 DrillReport report = awaitReport(node, each -> each.complete() && !each.returning());

@@ -187,7 +187,14 @@ class AccessPropertyIT {
                     BitSet pending = new BitSet();
                     pending.set(0, backends.size());
                     wanted.pool()
-                            .route(new Routing(NORMAL, List.of(), new BitSet(), pending, new BitSet(), new BitSet(), new BitSet()));
+                            .route(new Routing(
+                                    NORMAL,
+                                    List.of(),
+                                    new BitSet(),
+                                    pending,
+                                    new BitSet(),
+                                    new BitSet(),
+                                    new BitSet()));
                 }
                 case 1 -> decide(new int[0]);
                 default -> decide(IntStream.range(0, backends.size()).toArray());

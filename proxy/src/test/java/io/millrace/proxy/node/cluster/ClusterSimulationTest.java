@@ -346,7 +346,8 @@ final class ClusterSimulationTest {
         assertThat(site.node(1).tier("db-0")).isZero();
 
         site.node(0).pool("db-0").endpoints().get(1).traffic().flows().increment();
-        site.await("lb-1 is held after the next check", 3_000, () -> site.node(1).tier("db-0") == 1);
+        site.await(
+                "lb-1 is held after the next check", 3_000, () -> site.node(1).tier("db-0") == 1);
     }
 
     @Test
