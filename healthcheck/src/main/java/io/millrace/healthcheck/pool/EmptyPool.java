@@ -1,7 +1,6 @@
 package io.millrace.healthcheck.pool;
 
 import io.millrace.healthcheck.Availability;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Predicts whether other states and weights leave a pool with nothing to serve its clients. */
@@ -15,10 +14,13 @@ final class EmptyPool {
      *
      * @param next the same members in the same order
      */
-    static boolean results(List<Member> members, PoolPlan next) {
+    static boolean results(PoolHealth pool, PoolPlan next) {
         Availability before = Availability.CLOSED;
         Availability after = Availability.CLOSED;
-        for (Member member : members) {
+        for (Member member : pool.members()) {
+            if (pool.routing().held().get(member.index())) {
+                continue;
+            }
             before = better(before, availability(member, member.plan()));
             after = better(after, availability(member, next.members().get(member.index())));
         }

@@ -37,6 +37,7 @@ public record FailbackHold(
      * A hold, and the pool and the tier that have its servers on this node.
      *
      * @param healthy whether a member of that tier passes its check
+     * @param closed whether that tier has members that an operator has closed, and none that has failed
      */
-    public record Applied(FailbackHold hold, String pool, int tier, boolean healthy) {}
+    public record Applied(FailbackHold hold, String pool, int tier, boolean healthy, boolean closed) {}
 }

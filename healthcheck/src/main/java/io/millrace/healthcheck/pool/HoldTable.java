@@ -52,9 +52,8 @@ final class HoldTable {
         return holders.stream().flatMap(TierHolds::applied).toList();
     }
 
-    /** Whether this hold, or another in its place, is in the table. */
-    boolean hasKeyOf(FailbackHold hold) {
-        return holds.containsKey(key(hold));
+    boolean has(String pool, int tier) {
+        return holds.containsKey(Map.entry(pool, tier));
     }
 
     /** Takes changes from outside. Follow it with {@link #distribute}. */
@@ -79,15 +78,19 @@ final class HoldTable {
         }
     }
 
-    /** A pool is new, has a new plan, or is gone. Follow it with {@link #distribute}. */
-    void onPool(TierHolds pool, boolean exists, boolean manual) {
-        TierHolds before = exists ? pools.put(pool.name(), pool) : pools.remove(pool.name());
-        if (before != null && !(exists && before.equals(pool))) {
+    /** A pool is new or has a new plan. Follow it with {@link #distribute}. */
+    void put(TierHolds pool) {
+        TierHolds before = pools.put(pool.name(), pool);
+        if (!pool.equals(before)) {
             holders.remove(before);
         }
-        if (manual || (before != null && before.manual())) {
-            byServer = null;
-        }
+        byServer = null;
+    }
+
+    void remove(TierHolds pool) {
+        pools.remove(pool.name());
+        holders.remove(pool);
+        byServer = null;
     }
 
     /** Gives each pool its holds, and returns the names of those whose holds have changed. */

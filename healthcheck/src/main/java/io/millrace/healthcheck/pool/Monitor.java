@@ -409,7 +409,7 @@ public final class Monitor {
             long nowNanos = nanoClock.getAsLong();
             for (Ref ref : watch.refs(check)) {
                 blocked.onResult(ref.pool().plan().name(), check, result, nowNanos);
-                ref.pool().stopAwaiting(ref.member());
+                ref.pool().stopAwaiting(ref.member(), result.outcome() == Outcome.FAIL);
                 ref.pool()
                         .identify(
                                 ref.member(), result.wrongIdentity(ref.member().wrongIdentity()));

@@ -248,24 +248,15 @@ public final class PoolHealth {
         if (before.size() < 2) {
             return;
         }
-        Set<Object> known = servers(before.stream().flatMap(List::stream).toList());
+        Set<String> known =
+                TierHolds.servers(before.stream().flatMap(List::stream).toList());
         for (int tier = 0; tier < Math.min(tiers.size(), before.size()); tier++) {
-            Set<Object> now = servers(tiers.get(tier));
-            if (!Collections.disjoint(now, known) && Collections.disjoint(now, servers(before.get(tier)))) {
+            Set<String> now = TierHolds.servers(tiers.get(tier));
+            if (!Collections.disjoint(now, known) && Collections.disjoint(now, TierHolds.servers(before.get(tier)))) {
                 tierSelection.on(tier, Signal.REPLACED, nowNanos);
                 gate.forgetShares();
             }
         }
-    }
-
-    /** What identifies the servers behind members: the target of a check stays when a server moves to another zone. */
-    private static Set<Object> servers(List<Member> members) {
-        Set<Object> servers = new HashSet<>();
-        for (Member member : members) {
-            Check check = member.plan().check();
-            servers.add(check == null ? member.plan().name() : check.target());
-        }
-        return servers;
     }
 
     private void arrangeTiers() {
@@ -378,8 +369,11 @@ public final class PoolHealth {
         member.wrongIdentity(wrongIdentity);
     }
 
-    /** A probe of a member ended, even if inconclusive: traffic does not wait for a second one. */
-    void stopAwaiting(Member member) {
+    /** A probe of a member ended. Traffic waits for a second one only where a failover would be for good. */
+    void stopAwaiting(Member member, boolean failed) {
+        if (failed && plan.tiers().hasStandby()) {
+            return;
+        }
         news |= member.pending();
         member.awaitResult(false);
     }
@@ -421,7 +415,7 @@ public final class PoolHealth {
         tierSelection = new TierSelection(plan.tiers());
         lastResort = new LastResortSelection();
         gate = new CheckGate(progress, nowNanos);
-        surroundings.holds().removeIf(hold -> hold.pool().equals(name) && !hold.confirmed());
+        holds.dropUnconfirmed(List.of());
         news = true;
     }
 
@@ -454,12 +448,9 @@ public final class PoolHealth {
             List<FailbackProgress> failbacks = memory.failbacksOf(plan);
             if (returning && plan.tiers().manualFailback()) {
                 // A rollback undoes no failback, and no failover that a client has used.
-                surroundings
-                        .holds()
-                        .removeIf(hold -> hold.pool().equals(name)
-                                && !hold.confirmed()
-                                && FailbackProgress.of(hold.tier(), failbacks) == null);
+                holds.dropUnconfirmed(failbacks);
             } else {
+                holds.confirmUnrecorded(failbacks, tierSelection, nowNanos);
                 gate = new CheckGate(failbacks, memory.atNanos());
             }
         }
@@ -746,7 +737,7 @@ public final class PoolHealth {
             Supply.Tally tally = newTally(tier);
             tier.forEach(member -> tally.add(
                     member.tierAvailabilityWithoutDrill(),
-                    member.health(),
+                    countedHealth(member),
                     member.plan().weight(),
                     SlowStart.FULL_PERCENT));
             supplies.add(tally.supply());
@@ -772,11 +763,18 @@ public final class PoolHealth {
         long slowStartNanos = plan.slowStart().toNanos();
         member.combine(!recovered && otherTierServes(member.plan().tier()), nowNanos);
         int tierPercent = member.tierPercent(nowNanos, slowStartNanos);
-        tally.add(member.tierAvailability(), member.health(), member.plan().weight(), tierPercent);
+        tally.add(
+                member.tierAvailability(), countedHealth(member), member.plan().weight(), tierPercent);
         long changeInNanos = member.nextChangeInNanos(nowNanos, slowStartNanos);
         return changeInNanos == SlowStart.NEVER
                 ? Warmth.WARM
                 : new Warmth(changeInNanos, tierPercent == SlowStart.FULL_PERCENT);
+    }
+
+    /** A primary that is passed over without a verdict has failed over too. */
+    private Health countedHealth(Member member) {
+        boolean passedOver = plan.tiers().hasStandby() && plan.firstCheck() != FirstCheck.SPREAD && !member.pending();
+        return passedOver && member.health() == Health.UNKNOWN ? Health.DEGRADED : member.health();
     }
 
     private boolean otherTierServes(int tier) {
@@ -797,7 +795,7 @@ public final class PoolHealth {
     void end(boolean replaced, long nowNanos) {
         if (!replaced) {
             countClients(nowNanos);
-            surroundings.holds().onPool(holds, false, false);
+            surroundings.holds().remove(holds);
         }
         measuring.close(nowNanos);
     }

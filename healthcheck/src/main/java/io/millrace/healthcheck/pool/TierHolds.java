@@ -2,7 +2,11 @@ package io.millrace.healthcheck.pool;
 
 import static io.millrace.healthcheck.pool.HoldTable.MAX_HASHES;
 
+import io.millrace.healthcheck.Ejection;
+import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.schedule.Check;
+import io.millrace.healthcheck.tier.FailbackProgress;
+import io.millrace.healthcheck.tier.FailbackProgress.Phase;
 import io.millrace.healthcheck.tier.TierEvent.Recorded;
 import io.millrace.healthcheck.tier.TierEvent.Signal;
 import io.millrace.healthcheck.tier.TierSelection;
@@ -58,7 +62,7 @@ final class TierHolds {
     }
 
     void onPlan(List<List<Member>> next, boolean manualFailback) {
-        table.onPool(this, true, manualFailback);
+        table.put(this);
         tiers = next;
         servers = List.of();
         manual = manualFailback;
@@ -73,9 +77,33 @@ final class TierHolds {
 
     Stream<FailbackHold.Applied> applied() {
         return placed.entrySet().stream().flatMap(each -> {
-            boolean healthy = tiers.get(each.getKey()).stream().anyMatch(LastResortSelection::passes);
-            return each.getValue().stream().map(hold -> new FailbackHold.Applied(hold, name, each.getKey(), healthy));
+            List<Member> members = tiers.get(each.getKey());
+            boolean healthy = members.stream().anyMatch(LastResortSelection::passes);
+            boolean closed = members.stream().anyMatch(member -> !member.plan().open())
+                    && members.stream()
+                            .noneMatch(member -> member.health() == Health.DOWN || member.ejection() != Ejection.NONE);
+            return each.getValue().stream()
+                    .map(hold -> new FailbackHold.Applied(hold, name, each.getKey(), healthy, closed));
         });
+    }
+
+    /** Ends the holds that no client has confirmed, except those of the {@code kept} tiers. */
+    void dropUnconfirmed(List<FailbackProgress> kept) {
+        table.removeIf(hold -> (hold.pool().equals(name) || holds.contains(hold))
+                && !hold.confirmed()
+                && FailbackProgress.of(hold.tier(), kept) == null);
+    }
+
+    /** A predecessor without a state directory or a cluster may pass on a hold without a record. Clients may have used it. */
+    void confirmUnrecorded(List<FailbackProgress> failbacks, TierSelection states, long nowNanos) {
+        for (FailbackProgress each : failbacks) {
+            boolean waits = each.phase() == Phase.OPERATOR || each.phase() == Phase.FAILED;
+            boolean replaced =
+                    tiers.stream().skip(each.tier() + 1L).flatMap(List::stream).anyMatch(LastResortSelection::passes);
+            if (manual && waits && replaced && !table.has(name, each.tier())) {
+                states.on(each.tier(), new Recorded(each.parts(), true), nowNanos);
+            }
+        }
     }
 
     /** @param replanned whether a configuration is the cause. A hold that no longer fits it is then written anew */
@@ -83,7 +111,8 @@ final class TierHolds {
         Map<Integer, List<FailbackHold>> before = placed;
         place();
         before.forEach((tier, earlier) -> {
-            if (!placed.containsKey(tier) && (replanned || earlier.stream().noneMatch(table::hasKeyOf))) {
+            if (!placed.containsKey(tier)
+                    && (replanned || earlier.stream().noneMatch(hold -> table.has(hold.pool(), hold.tier())))) {
                 copied.remove(tier);
                 states.on(tier, replanned ? Signal.REPLACED : Signal.RELEASED, nowNanos);
             }
@@ -95,8 +124,13 @@ final class TierHolds {
             if (!recorded.equals(recordOf(states.state(tier)))) {
                 states.on(tier, recorded, nowNanos);
             }
+            // Under another name, an unconfirmed hold would outlast the failback.
+            List<FailbackHold> unconfirmed =
+                    ofTier.stream().filter(each -> !each.confirmed()).toList();
             if (replanned && ofTier.stream().noneMatch(each -> fits(each, tier))) {
-                write(tier, recorded, List.of());
+                write(tier, recorded, unconfirmed);
+            } else if (hold.confirmed() && !unconfirmed.isEmpty()) {
+                write(tier, null, unconfirmed);
             }
         });
     }
@@ -187,11 +221,13 @@ final class TierHolds {
 
     Stream<String> servers(int fromTier, int toTier) {
         if (servers.isEmpty()) {
-            servers = tiers.stream()
-                    .map(tier -> tier.stream().flatMap(TierHolds::hashes).collect(Collectors.toSet()))
-                    .toList();
+            servers = tiers.stream().map(TierHolds::servers).toList();
         }
         return servers.stream().limit(toTier).skip(fromTier).flatMap(Set::stream);
+    }
+
+    static Set<String> servers(List<Member> members) {
+        return members.stream().flatMap(TierHolds::hashes).collect(Collectors.toSet());
     }
 
     /** A server is known by its address, and by the target of its check or else its zone. All nodes agree on both. */

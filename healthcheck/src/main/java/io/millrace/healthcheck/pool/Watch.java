@@ -197,7 +197,7 @@ final class Watch {
         Overrides proposed = new Overrides();
         proposed.replace(next);
         return inOrder.stream()
-                .filter(entry -> EmptyPool.results(entry.pool.members(), proposed.planned(entry.watched.plan())))
+                .filter(entry -> EmptyPool.results(entry.pool, proposed.planned(entry.watched.plan())))
                 .map(entry -> entry.watched.plan().name())
                 .toList();
     }

@@ -35,7 +35,7 @@ record Failback(TierPolicy policy, long nowNanos) {
             case TierEvent.Selected selected -> onSelected(state, selected);
             case TierEvent.Served served -> onServed(state, served);
             case TierEvent.Recorded recorded -> onRecorded(state, recorded);
-            case TierEvent.Resumed resumed -> state instanceof Held ? state : resume(resumed);
+            case FailbackProgress progress -> state instanceof Held ? state : resume(progress);
             case Signal.FAILBACK -> mayFailBack(state) ? new Released(state.share()) : state;
             case Signal.RELEASED -> state instanceof Held ? new Released(state.share()) : state;
             case Signal.SKIP_HOLD_DOWN -> state instanceof Held ? state : SERVING;
@@ -85,10 +85,9 @@ record Failback(TierPolicy policy, long nowNanos) {
                         tier, state.share(), state instanceof Ramp ? Phase.RAMP : Phase.HOLD_DOWN, dueInNanos);
     }
 
-    private TierState resume(TierEvent.Resumed resumed) {
-        FailbackProgress progress = resumed.progress();
+    private TierState resume(FailbackProgress progress) {
         long waitNanos = (progress.phase() == Phase.RAMP ? policy.rampInterval() : policy.holdDown()).toNanos();
-        long sinceNanos = resumed.atNanos() - Math.max(0, waitNanos - progress.remainingNanos());
+        long sinceNanos = nowNanos - Math.max(0, waitNanos - progress.remainingNanos());
         return switch (progress.phase()) {
             case FAILED -> new Failed(progress.parts());
             case OPERATOR -> new Held(progress.parts(), WHOLE, 0, sinceNanos);

@@ -5,13 +5,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a tier that lost traffic has got towards having it back.
+ * How far a tier that lost traffic has got towards having it back. As an event, it continues that failback.
  *
  * @param parts the share of {@link Selection#WHOLE} that it may take now
  * @param remainingNanos the time until its next step; 0 unless a hold-down or a ramp is running
  */
 @NullMarked
-public record FailbackProgress(int tier, int parts, Phase phase, long remainingNanos) {
+public record FailbackProgress(int tier, int parts, Phase phase, long remainingNanos) implements TierEvent {
 
     /** What the tier waits for. */
     public enum Phase {

@@ -4,7 +4,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** What can change a {@link TierState}. Shares are parts of {@link Selection#WHOLE}. */
 @NullMarked
-public sealed interface TierEvent {
+public sealed interface TierEvent
+        permits TierEvent.Strength,
+                TierEvent.Selected,
+                TierEvent.Served,
+                TierEvent.Recorded,
+                TierEvent.Signal,
+                FailbackProgress {
 
     /**
      * What the tier's members can carry now.
@@ -26,9 +32,6 @@ public sealed interface TierEvent {
 
     /** A hold has come from the state directory, a peer or an earlier version of the pool. */
     record Recorded(int share, boolean confirmed) implements TierEvent {}
-
-    /** A failback that stood so at {@code atNanos} continues here. */
-    record Resumed(FailbackProgress progress, long atNanos) implements TierEvent {}
 
     /** The events without data. */
     enum Signal implements TierEvent {

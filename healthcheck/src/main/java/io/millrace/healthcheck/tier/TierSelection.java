@@ -61,7 +61,7 @@ public final class TierSelection {
 
     /** Continues failbacks that stood so at {@code atNanos} in another selection. */
     public void resume(List<FailbackProgress> failbacks, long atNanos) {
-        failbacks.forEach(progress -> on(progress.tier(), new TierEvent.Resumed(progress, atNanos), atNanos));
+        failbacks.forEach(progress -> on(progress.tier(), progress, atNanos));
     }
 
     /**
@@ -103,7 +103,8 @@ public final class TierSelection {
         TierShares shares = new TierShares(policy, unfenced(tiers));
         for (int tier = 0; tier < tiers.size(); tier++) {
             Supply supply = tiers.get(tier);
-            on(tier, supply.members() == 0 ? Signal.REPLACED : shares.strength(supply), nowNanos);
+            boolean gone = supply.members() == 0 && !(states.get(tier) instanceof TierState.Held);
+            on(tier, gone ? Signal.REPLACED : shares.strength(supply), nowNanos);
         }
     }
 

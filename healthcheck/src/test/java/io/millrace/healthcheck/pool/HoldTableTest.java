@@ -4,8 +4,10 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.tier.TierPolicy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,76 @@ final class HoldTableTest {
         rig.revive("b");
         rig.run(SETTLING);
         assertThat(rig.monitor.holds()).singleElement().matches(FailbackHold::confirmed);
+    }
+
+    @Test
+    void aSlowFirstCheckOfThePrimaryIsNoFailover() {
+        rig.delay("a", ofSeconds(5));
+        apply(rig, "db a b");
+        rig.run(ofMillis(200));
+        assertThat(rig.routing.lanes()).isEmpty();
+
+        rig.delay("a", ofMillis(10));
+        rig.run(SETTLING);
+
+        assertThat(rig.share(0)).isEqualTo(1);
+        assertThat(rig.monitor.holds()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHoldThatAPredecessorPassesOnWithoutARecordIsConfirmed(boolean recorded) {
+        apply(rig, "db a b");
+        failOver(false);
+        MonitorRig successor = new MonitorRig(10);
+        successor.monitor.changeHolds(recorded ? rig.monitor.holds() : List.of(), List.of(), "inherited");
+        successor.monitor.inherit(rig.monitor.memories());
+
+        apply(successor, "db a b");
+
+        assertThat(successor.monitor.holds())
+                .extracting(FailbackHold::confirmed)
+                .containsExactly(!recorded);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"db a b", "orders a b"})
+    void anUnconfirmedHoldUnderAnotherNameDoesNotOutlastTheFailbackOfAPeer(String pool) {
+        apply(rig, "db a b");
+        failOver(false);
+        apply(rig, pool);
+        FailbackHold own = rig.monitor.holds().getFirst();
+        List<FailbackHold> ofPeer =
+                List.of(new FailbackHold("orders", 0, 0, true, own.servers(), own.successors(), List.of()));
+
+        rig.monitor.changeHolds(ofPeer, List.of(), "a peer");
+        rig.monitor.changeHolds(List.of(), ofPeer, "a failback");
+
+        assertThat(rig.share(0)).isEqualTo(1);
+        assertThat(rig.monitor.holds()).isEmpty();
+    }
+
+    @Test
+    void theHoldOfATierOutlastsItsLastMember() {
+        apply(rig, "db a b");
+        failOver(true);
+        List<MemberPlan> standbyOnly = List.of(rig.status("db/b").plan());
+
+        rig.apply(new PoolPlan("db", null, STANDBY, Duration.ZERO, null, standbyOnly, FirstCheck.AWAIT));
+        apply(rig, "db a b");
+
+        assertThat(rig.share(1)).isEqualTo(1);
+    }
+
+    @Test
+    void aHeldPrimaryDoesNotKeepADrainOfTheStandbyFromEmptyingThePool() {
+        apply(rig, "db a b");
+        failOver(true);
+        AdminOverride.Origin origin = new AdminOverride.Origin("ann", "", "", Instant.EPOCH);
+        AdminOverride drain =
+                new AdminOverride(AdminOverride.Scope.ofZone("db", "zone-1"), AdminState.DRAINING, null, origin, null);
+
+        assertThat(rig.monitor.emptiedBy(List.of(drain))).containsExactly("db");
     }
 
     @Test

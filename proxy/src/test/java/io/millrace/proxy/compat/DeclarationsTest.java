@@ -51,7 +51,7 @@ class DeclarationsTest {
                 dns-policy = TrafficOverrides.POLICY
                 drill = DrillRecords.KIND
                 failback = PoolHolds.FAILBACK
-                hold = PoolHolds.HOLD
+                hold = HoldRecord.KIND
                 link-state = LinkDrains.KIND
                 pool-rename/1 = PoolRenames.KIND
                 reload = RolloutRecords.KIND

@@ -39,7 +39,7 @@ final class RoutingUpdates implements Consumer<Routing> {
         this.probeSoon = probeSoon;
     }
 
-    /* Marks are cleared before the routing changes and set after it, so that a mark never rules out what the routing offers. */
+    /* DOWN marks are cleared before the routing changes and set after it, so that a mark never rules out what the routing offers. */
     @Override
     public void accept(Routing routing) {
         List<Endpoint> endpoints = pool.endpoints();
@@ -47,6 +47,7 @@ final class RoutingUpdates implements Consumer<Routing> {
             if (!routing.down().get(member)) {
                 endpoints.get(member).outage().markNotDown();
             }
+            endpoints.get(member).outage().markHeld(routing.held().get(member));
         }
         pool.route(routing);
         long nowNanos = NanoClock.now();

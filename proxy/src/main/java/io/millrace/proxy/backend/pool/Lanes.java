@@ -20,7 +20,6 @@ final class Lanes {
     private final double[] ends;
     private final BitSet keepers;
     private final BitSet down;
-    private final BitSet held;
     private final int[] fallback;
     private final BitSet pending;
     private final boolean awaitsChecks;
@@ -32,7 +31,6 @@ final class Lanes {
         this.lanes = routing.lanes();
         this.keepers = routing.keepers();
         this.down = routing.down();
-        this.held = routing.held();
         this.panic = routing.mode() == Mode.PANIC;
         this.fallback = routing.fallback().stream().toArray();
         this.pending = routing.pending();
@@ -90,11 +88,6 @@ final class Lanes {
     /** Whether a member's first health check is under way. */
     boolean pending(int member) {
         return awaitsChecks && pending.get(member);
-    }
-
-    /** Whether a member gets no client until a manual failback, healthy or not. */
-    boolean holds(int member) {
-        return held.get(member);
     }
 
     boolean panic() {

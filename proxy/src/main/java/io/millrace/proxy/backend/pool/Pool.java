@@ -318,7 +318,8 @@ public final class Pool {
     /** Whether an endpoint is healthy or held, and loses its sticky clients because another tier gets all traffic. */
     private boolean onIdleTier(int place) {
         Lanes current = lanes;
-        return !current.keeps(place) && (current.contain(place) || current.holds(place));
+        return !current.keeps(place)
+                && (current.contain(place) || endpoints[place].outage().held());
     }
 
     private boolean restarting(Endpoint endpoint, long nowNanos) {
@@ -328,11 +329,11 @@ public final class Pool {
     }
 
     /**
-     * Whether {@code endpoint} has gone DOWN and must not be connected to. This also holds in a pool that a reload has replaced, whose
+     * Whether {@code endpoint} has gone DOWN or is held, and must not be connected to. This also holds in a pool that a reload has replaced, whose
      * routing is out of date.
      */
     public boolean rulesOut(Endpoint endpoint) {
-        return endpoint.outage().down() && !lanes.usesDown(placeOf(endpoint));
+        return endpoint.outage().held() || (endpoint.outage().down() && !lanes.usesDown(placeOf(endpoint)));
     }
 
     /** Whether a working endpoint takes new traffic; failing ones that are tried as a last resort do not count. Threading: any. */

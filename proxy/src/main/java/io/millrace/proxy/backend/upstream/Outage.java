@@ -22,6 +22,7 @@ public final class Outage {
 
     private volatile boolean active;
     private volatile boolean down;
+    private volatile boolean held;
     private volatile long beganNanos;
     private long lastRefusalNanos;
 
@@ -64,6 +65,15 @@ public final class Outage {
     /** Whether the health check has marked the endpoint DOWN. */
     public boolean down() {
         return down;
+    }
+
+    public void markHeld(boolean now) {
+        held = now;
+    }
+
+    /** Whether its pool has failed over to a standby, so that it must get no client until a failback. */
+    public boolean held() {
+        return held;
     }
 
     /** How much is left of the first {@code windowNanos} of the outage; 0 if they are over or there is no outage. */

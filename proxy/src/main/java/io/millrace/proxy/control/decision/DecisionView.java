@@ -85,10 +85,10 @@ public final class DecisionView {
         return decision == null ? 0 : decision.record().version();
     }
 
-    /** The node's records that a later record of the cluster has replaced. */
+    /** The node's records that a record of the cluster has replaced. */
     List<SharedRecord> replacedOnNode() {
         return ofNode.values().stream()
-                .filter(record -> record.activeAt(wallMillis) && version(record.key()) > record.version())
+                .filter(record -> record.activeAt(wallMillis) && version(record.key()) != record.version())
                 .toList();
     }
 

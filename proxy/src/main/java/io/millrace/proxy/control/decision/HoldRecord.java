@@ -23,7 +23,12 @@ final class HoldRecord {
         return KIND.key(hold.pool() + "/" + hold.tier());
     }
 
-    static String value(FailbackHold hold) {
+    /** Null ends the hold. */
+    static Edit edit(RecordKey key, @Nullable FailbackHold hold) {
+        return hold == null ? Edit.clear(key) : Edit.set(key, value(hold), null);
+    }
+
+    private static String value(FailbackHold hold) {
         return Stream.of(
                         Stream.of(String.valueOf(hold.parts())),
                         hold.servers().stream(),
@@ -55,7 +60,8 @@ final class HoldRecord {
     private static List<String> hashes(List<String> words, String prefix) {
         return words.stream()
                 .skip(1)
-                .filter(word -> word.matches(prefix + "[0-9a-f]+"))
+                .filter(word -> word.startsWith(prefix) && word.length() > prefix.length())
+                .filter(word -> Character.isLetterOrDigit(word.charAt(prefix.length())))
                 .map(word -> word.substring(prefix.length()))
                 .toList();
     }

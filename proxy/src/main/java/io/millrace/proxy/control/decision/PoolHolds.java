@@ -8,8 +8,9 @@ import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,26 +57,21 @@ public final class PoolHolds {
 
     /** One for each held tier, oldest first. Threading: any thread but the health loop. */
     public List<Active> active() {
-        DecisionView view = decisions.view();
-        Map<Map.Entry<String, Integer>, Active> byTier = new HashMap<>();
-        for (Applied applied : health.monitor().appliedHolds()) {
-            Decision decision = view.active(HoldRecord.key(applied.hold()));
-            if (decision != null) {
-                byTier.merge(
-                        Map.entry(applied.pool(), applied.tier()), new Active(applied, decision), PoolHolds::older);
+        Map<RecordKey, Applied> byKey = applied();
+        Set<Map.Entry<String, Integer>> listed = new HashSet<>();
+        List<Active> active = new ArrayList<>();
+        for (Decision decision : decisions.view().active(HoldRecord.KIND)) {
+            Applied applied = byKey.get(decision.key());
+            if (applied != null && listed.add(Map.entry(applied.pool(), applied.tier()))) {
+                active.add(new Active(applied, decision));
             }
         }
-        return byTier.values().stream()
-                .sorted(Comparator.comparing(PoolHolds::version))
-                .toList();
+        return active;
     }
 
-    private static Active older(Active one, Active other) {
-        return version(one) <= version(other) ? one : other;
-    }
-
-    private static long version(Active active) {
-        return active.decision().record().version();
+    private Map<RecordKey, Applied> applied() {
+        return health.monitor().appliedHolds().stream()
+                .collect(Collectors.toMap(each -> HoldRecord.key(each.hold()), each -> each, (first, _) -> first));
     }
 
     /** Returns traffic to the healthy tiers of a pool that wait for it. */
@@ -115,38 +111,52 @@ public final class PoolHolds {
                 .map(active -> active.applied().pool())
                 .collect(Collectors.toSet());
         Map<String, List<FailbackProgress>> common = new HashMap<>(failbacks);
-        common.keySet().removeIf(pool -> ownHolds.contains(pool) || overrides.closesLocally(pool));
+        common.keySet().removeIf(pool -> ownHolds.contains(pool) || overrides.closes(pool, OverrideScope.NODE));
         return common;
     }
 
-    /** Writes what the pools have changed. Call it under the lock of the decisions. */
-    void copyOut() {
+    /** The records that are written together. */
+    private record Batch(OverrideScope scope, boolean confirmed, String reason) {}
+
+    private void copyOut() {
         Map<RecordKey, FailbackHold> now =
                 health.monitor().holds().stream().collect(Collectors.toMap(HoldRecord::key, hold -> hold));
+        Map<RecordKey, Applied> applied = applied();
+        Map<Batch, List<RecordKey>> batches = new LinkedHashMap<>();
         Map<RecordKey, FailbackHold> before = Map.copyOf(copied);
-        changed(now, before).forEach(hold -> write(hold, before.get(HoldRecord.key(hold)), false));
-        missing(now, before).forEach(hold -> write(hold, hold, true));
+        Stream.concat(changed(now, before).stream(), missing(now, before).stream())
+                .map(HoldRecord::key)
+                .forEach(key -> batches.computeIfAbsent(
+                                batch(key, now.get(key), applied.get(key)), _ -> new ArrayList<>())
+                        .add(key));
+        batches.forEach((batch, keys) -> {
+            // An earlier batch may have brought in the change of a peer.
+            keys.removeIf(key -> !Objects.equals(before.get(key), copied.get(key)));
+            keys.forEach(key -> copied.compute(key, (_, _) -> now.get(key)));
+            decisions.write(
+                    batch.scope(),
+                    batch.confirmed() ? decisions.automatic(batch.reason()) : decisions.unused(batch.reason()),
+                    keys.stream().map(key -> HoldRecord.edit(key, now.get(key))).toList());
+        });
     }
 
-    private void write(FailbackHold hold, @Nullable FailbackHold before, boolean ended) {
-        RecordKey key = HoldRecord.key(hold);
-        if (!Objects.equals(before, copied.get(key))) {
-            // An earlier write of this round has brought in a change of a peer.
-            return;
-        }
+    private Batch batch(RecordKey key, @Nullable FailbackHold hold, @Nullable Applied applied) {
         Decision known = decisions.view().active(key);
-        boolean sameState = before != null && before.confirmed() && before.parts() == hold.parts();
-        OverrideScope scope = known != null && (ended || sameState) ? known.scope() : decisions.defaultScope();
-        // What follows from a drain of this node alone must not move the traffic of the others.
-        if ((!hold.confirmed() && !ended) || overrides.closesLocally(hold.pool())) {
-            scope = OverrideScope.NODE;
+        OverrideScope knownScope = known == null ? OverrideScope.NODE : known.scope();
+        if (hold == null) {
+            return new Batch(knownScope, true, "no later tier serves");
         }
-        copied.compute(key, (_, _) -> ended ? null : hold);
-        String reason = ended ? "no later tier serves" : "tier " + hold.tier() + " failed over, and failback is manual";
-        decisions.write(
-                scope,
-                hold.confirmed() || ended ? decisions.automatic(reason) : decisions.unused(reason),
-                List.of(ended ? Edit.clear(key) : Edit.set(key, HoldRecord.value(hold), null)));
+        // A failover that an override has caused has the scope of that override, and needs no client.
+        boolean closed = applied != null && applied.closed();
+        boolean local = closed && overrides.closes(hold.pool(), OverrideScope.NODE);
+        boolean confirmed =
+                hold.confirmed() || (closed && !local && overrides.closes(hold.pool(), OverrideScope.CLUSTER));
+        FailbackHold before = copied.get(key);
+        OverrideScope scope = local || !confirmed ? OverrideScope.NODE : decisions.defaultScope();
+        return new Batch(
+                before != null && before.confirmed() && before.parts() == hold.parts() ? knownScope : scope,
+                confirmed,
+                "tier " + hold.tier() + " failed over, and failback is manual");
     }
 
     private void copyIn(DecisionView view) {

@@ -135,11 +135,7 @@ public final class PoolOverrides {
         });
     }
 
-    /** Whether this node alone takes an endpoint or a zone of this pool out of service. */
-    boolean closesLocally(String pool) {
-        return closes(pool, OverrideScope.NODE);
-    }
-
+    /** Whether an override of this scope takes an endpoint or a zone of this pool out of service. */
     boolean closes(String pool, OverrideScope scope) {
         return applied.stream()
                 .filter(active -> active.decision().scope() == scope)

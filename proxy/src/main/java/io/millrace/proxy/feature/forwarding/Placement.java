@@ -32,9 +32,11 @@ record Placement(
         Map<InetSocketAddress, Double> shares = new HashMap<>();
         BitSet keepers = (BitSet) routing.keepers().clone();
         keepers.or(routing.pending());
+        keepers.andNot(routing.held());
         BitSet unusable = new BitSet();
         unusable.set(0, members.size());
         unusable.andNot(keepers);
+        unusable.andNot(routing.held());
         for (Routing.Lane lane : routing.lanes()) {
             IntStream.of(lane.members()).forEach(unusable::clear);
             // A spare lane serves if those before it have no endpoint of this address family.

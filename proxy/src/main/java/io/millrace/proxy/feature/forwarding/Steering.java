@@ -139,11 +139,16 @@ final class Steering {
         applied = new Decision(pool, routing);
     }
 
-    /** Packets cannot wait for first checks, so this is null, and the previous buckets stay, until those have a result. */
+    /**
+     * Packets cannot wait for first checks, so this is null, and the previous buckets stay, until those have a result.
+     * Buckets of a held endpoint never stay. */
     private @Nullable Placement place(Pool pool, Routing routing) {
         Placement next =
                 Placement.of(service, addresses(pool), routing, pool.config().balance() == Balance.FIRST_AVAILABLE);
-        return !next.shares().isEmpty() || routing.pending().isEmpty() ? next : null;
+        boolean reachesHeld = routing.held().stream()
+                .anyMatch(member ->
+                        reachable.contains(pool.endpoints().get(member).address()));
+        return !next.shares().isEmpty() || routing.pending().isEmpty() || reachesHeld ? next : null;
     }
 
     private static List<InetSocketAddress> addresses(Pool pool) {

@@ -179,6 +179,9 @@ final class PoolRestarts {
 
     /** Restarts the pools with an unconfirmed hold of a healthy tier that a peer has not lost. */
     void restartContradicted(Collection<Pool> pools) {
+        if (decisions.store().defaultScope() != OverrideScope.CLUSTER) {
+            return;
+        }
         Set<String> contradicted = health.monitor().appliedHolds().stream()
                 .filter(applied -> applied.healthy() && !applied.hold().confirmed())
                 .filter(applied -> decisions.peers().anyContradicts(peer -> {
@@ -188,11 +191,9 @@ final class PoolRestarts {
                 }))
                 .map(FailbackHold.Applied::pool)
                 .collect(Collectors.toSet());
-        if (decisions.store().defaultScope() == OverrideScope.CLUSTER) {
-            restart(pools.stream()
-                    .filter(pool -> contradicted.contains(pool.name()))
-                    .toList());
-        }
+        restart(pools.stream()
+                .filter(pool -> contradicted.contains(pool.name()))
+                .toList());
     }
 
     private void restart(List<Pool> pools) {

@@ -35,6 +35,18 @@ class BucketsTest {
     }
 
     @Test
+    void theSessionsOfAHeldEndpointMoveEvenWhileChecksAreAwaited() {
+        Routing waiting = new Routing(io.millrace.healthcheck.tier.Mode.RESERVE, List.of());
+        waiting.pending().set(0, 2);
+        waiting.held().set(0);
+
+        Placement placement = Placement.of(ForwardingLab.NAT4, MEMBERS, waiting, false);
+
+        assertThat(placement.keepers()).containsExactly(MEMBERS.get(1));
+        assertThat(placement.unusable()).containsExactly(MEMBERS.get(2));
+    }
+
+    @Test
     void endpointsOfAnotherFamilyOrPortAreSkipped() {
         assertThat(Placement.of(ForwardingLab.NAT6, MEMBERS, ROUTING, false).shares())
                 .containsOnlyKeys(MEMBERS.get(3));

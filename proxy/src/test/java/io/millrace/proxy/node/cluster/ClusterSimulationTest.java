@@ -2,6 +2,7 @@ package io.millrace.proxy.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.node.cluster.SimulatedSite.Failure;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -351,6 +352,20 @@ final class ClusterSimulationTest {
     }
 
     @Test
+    void aConnectThatWasUnderWayDoesNotReachAHeldLeader() {
+        start(1, 2, "");
+        startClients();
+        Pool pool = site.node(0).pool("db-0");
+        failLeader("db-0");
+        site.pass(12_000);
+
+        assertThat(pool.endpoints().getFirst().outage().down()).isFalse();
+        assertThat(pool.rulesOut(pool.endpoints().getFirst())).isTrue();
+        failBack("db-0");
+        assertThat(pool.rulesOut(pool.endpoints().getFirst())).isFalse();
+    }
+
+    @Test
     void anIsolatedNodeIsNotReadyUntilItHasTheHoldsOfTheOthers() {
         start(1, 3, "");
         startClients();
@@ -449,7 +464,7 @@ final class ClusterSimulationTest {
         site.cutPaths.addAll(Set.of(Map.entry(1, leader("db-0")), Map.entry(1, standby("db-1"))));
         site.pass(10_000);
         assertThat(site.node(1).tier("db-0")).isEqualTo(1);
-        assertThat(site.node(1).tier("db-1")).isZero();
+        assertThat(site.node(1).tier("db-1")).as("no tier serves").isEqualTo(-1);
 
         site.heal();
         awaitAgreement();
