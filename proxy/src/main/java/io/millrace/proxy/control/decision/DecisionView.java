@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class DecisionView {
 
     private final Map<RecordKey, Decision> latest = new HashMap<>();
     private final Map<RecordKey, SharedRecord> ofNode = new HashMap<>();
+    private final Map<OverrideScope, OverrideRecords> overrides = new ConcurrentHashMap<>();
     private final List<Decision> active;
     private final List<SharedRecord> node;
     private final List<SharedRecord> cluster;
@@ -56,7 +58,11 @@ public final class DecisionView {
 
     /** The state and weight records of one scope, for a node with these pools. */
     OverrideRecords overrides(OverrideScope scope, PoolIdentities pools) {
-        return new OverrideRecords(scope == OverrideScope.NODE ? node : cluster, pools, wallMillis);
+        return overrides.compute(
+                scope,
+                (_, built) -> built != null && built.isFor(pools)
+                        ? built
+                        : new OverrideRecords(scope == OverrideScope.NODE ? node : cluster, pools, wallMillis));
     }
 
     /** Oldest first. */

@@ -343,7 +343,6 @@ public final class Decisions {
         if (!open) {
             return;
         }
-        overwriteOutdated();
         SharedMap.Snapshot cluster = shared.records().snapshot();
         DecisionView before = view;
         if (inCluster()) {
@@ -353,11 +352,29 @@ public final class Decisions {
                     before.equals(DecisionView.EMPTY) ? cluster : applied,
                     clocks.wall().millis());
         }
-        view = new DecisionView(
-                own.snapshot().records(), cluster.records(), clocks.wall().millis());
+        DecisionView next = viewWith(cluster);
+        if (overwriteOutdated(next)) {
+            cluster = shared.records().snapshot();
+            next = viewWith(cluster);
+        }
+        view = next;
         clearReplaced();
         logNews(before);
         followers.forEach(follower -> guarded(() -> follower.accept(view)));
+        store(cluster);
+        if (inCluster()) {
+            confirmOnceSaved(cluster);
+        }
+        scheduleExpiry();
+    }
+
+    private DecisionView viewWith(SharedMap.Snapshot cluster) {
+        return new DecisionView(
+                own.snapshot().records(), cluster.records(), clocks.wall().millis());
+    }
+
+    /* The node's records may have changed since the view was made. */
+    private void store(SharedMap.Snapshot cluster) {
         List<SharedRecord> ofNode = own.snapshot().records();
         // A lone node without records has nothing that a rename could move, and needs no file.
         boolean needsPools = inCluster() || !ofNode.isEmpty();
@@ -366,21 +383,17 @@ public final class Decisions {
             lastSaved = state;
             saved = files.save(StateFile.NAME, () -> StateFile.encode(state)).toCompletableFuture();
         }
-        if (inCluster()) {
-            confirmOnceSaved(cluster);
-        }
-        scheduleExpiry();
     }
 
-    /* An override has several keys after a rename or a move, and a call writes only one of them. */
-    private void overwriteOutdated() {
-        long nowMillis = clocks.wall().millis();
-        OverrideRecords ofNode = new OverrideRecords(own.snapshot().records(), pools, nowMillis);
-        OverrideRecords ofCluster =
-                new OverrideRecords(shared.records().snapshot().records(), pools, nowMillis);
-        own.merge(ofNode.outdated());
-        own.merge(ofNode.replacedBy(ofCluster));
-        share(ofCluster.outdated());
+    /* An override has several keys after a rename or a move, and a call writes only one. Returns whether it wrote. */
+    private boolean overwriteOutdated(DecisionView current) {
+        OverrideRecords ofNode = current.overrides(OverrideScope.NODE, pools);
+        OverrideRecords ofCluster = current.overrides(OverrideScope.CLUSTER, pools);
+        boolean changed = own.merge(ofNode.outdated());
+        changed |= own.merge(ofNode.replacedBy(ofCluster));
+        List<SharedRecord> copies = ofCluster.outdated();
+        share(copies);
+        return changed || !copies.isEmpty();
     }
 
     /* Otherwise they would return when the cluster's tombstone is evicted. */

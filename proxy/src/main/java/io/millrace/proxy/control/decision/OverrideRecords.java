@@ -64,6 +64,14 @@ final class OverrideRecords {
         }
     }
 
+    boolean isFor(PoolIdentities other) {
+        return pools.equals(other);
+    }
+
+    String localName(String pool) {
+        return renames.localName(pool);
+    }
+
     /** The active records that are the latest of their target, oldest first. */
     List<Entry> current() {
         return active.stream()

@@ -57,6 +57,14 @@ public final class PoolOverrides {
         return applied;
     }
 
+    /** What this node calls the pool that has this name on a peer. They differ while the nodes rename it. */
+    public String localName(String pool) {
+        return decisions
+                .view()
+                .overrides(OverrideScope.CLUSTER, decisions.pools())
+                .localName(pool);
+    }
+
     /** Takes the pools of the next file. Both names of a renamed pool have its overrides until {@link #onSwitched}. */
     public void beforeSwitch(PoolIdentities next) {
         decisions.guarded(() -> {
@@ -128,9 +136,9 @@ public final class PoolOverrides {
                     .filter(kind -> target.member() != null || kind.equals(OverrideKey.STATE))
                     .map(kind -> new OverrideKey(kind, target).recordKey());
             List<RecordKey> keys = Stream.concat(known, named).distinct().toList();
-            // The restore of a zone is idempotent. Its tombstone also ends a drain that this node has not seen yet.
+            // The restore of a zone is idempotent.
             return target.member() == null && keys.stream().allMatch(key -> view.active(key) == null)
-                    ? keys.stream().map(Edit::clear).toList()
+                    ? List.of()
                     : Edit.clearAll(keys, scope, view);
         });
     }

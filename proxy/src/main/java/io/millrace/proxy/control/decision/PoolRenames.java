@@ -33,7 +33,8 @@ final class PoolRenames {
                 .toList();
         Map<String, List<String>> synonyms = new HashMap<>();
         for (SharedRecord record : records) {
-            String oldName = record.key().subject().replaceFirst("/.*", "");
+            String subject = record.key().subject();
+            String oldName = subject.substring(0, Math.max(0, subject.indexOf('/')));
             synonyms.computeIfAbsent(oldName, _ -> new ArrayList<>()).add(newName(record));
             synonyms.computeIfAbsent(newName(record), _ -> new ArrayList<>()).add(oldName);
         }

@@ -20,7 +20,7 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The format of {@code state.json}, which docs/operate/STATE.md describes. */
+/** The format of {@code state.json}, which docs/operate/STATE-FILE.md describes. */
 @NullMarked
 final class StateFile {
 

@@ -125,10 +125,14 @@ class OverrideModelTest {
                 boolean possible = List.of(state, weight).stream()
                         .anyMatch(
                                 target -> applied(target) != null && (where == OverrideScope.CLUSTER || isOwn(target)));
+                boolean needless = width < 2 && applied(state) == null;
+                StoredState before = node.decisions.state();
                 assertThat(accepts(() -> node.overrides.clear(scope, origin, where)))
-                        .isEqualTo(possible);
+                        .isEqualTo(possible || needless);
                 if (possible) {
                     calls.putAll(Map.of(state, restore, weight, restore));
+                } else {
+                    assertThat(node.decisions.state()).isEqualTo(before);
                 }
                 return "restores " + scope + " " + where;
             }
