@@ -19,7 +19,7 @@ public record TargetReport(
         @JsonPropertyDescription("After a return to service, the first 20 endpoints whose checks have not finished")
         List<String> checking) {
 
-    /** The report for a node that is unreachable, too slow or too old. */
+    /** The report for a node that is unreachable, too slow or too old, or that lacks the pool. */
     public static TargetReport unknown(String node) {
         return new TargetReport(node, null, List.of(), List.of());
     }

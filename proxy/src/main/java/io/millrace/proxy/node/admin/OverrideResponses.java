@@ -62,7 +62,7 @@ final class OverrideResponses {
 
     private List<TargetReport> ask(Query target, Delivery delivery, long deadlineNanos) {
         try {
-            return survey.ask(target, each -> each.checking().isEmpty(), deadlineNanos);
+            return survey.ask(target, deadlineNanos);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             return delivery.nodes().keySet().stream().map(TargetReport::unknown).toList();

@@ -326,44 +326,51 @@ public final class Service {
     }
 
     private Answer changeEndpoint(Call call) throws Problem {
-        Scope scope = scopeOfEndpoint(call);
-        return responses.respond(target(call, opens(call)), () -> steering.change(scope, call), () -> endpoint(call));
+        return change(call, scopeOfEndpoint(call), () -> endpoint(call));
     }
 
     private Answer restoreEndpoint(Call call) throws Problem {
-        Scope scope = scopeOfEndpoint(call);
-        return responses.respond(target(call, true), () -> steering.restore(scope, call), () -> endpoint(call));
+        return restore(call, scopeOfEndpoint(call), () -> endpoint(call));
     }
 
     private Answer changeZone(Call call) throws Problem {
-        Scope scope = Scope.ofZone(call.named("pool"), zone(call).name());
-        return responses.respond(target(call, opens(call)), () -> steering.change(scope, call), () -> zone(call));
+        return change(call, scopeOfZone(call), () -> zone(call));
+    }
+
+    private Answer restoreZone(Call call) throws Problem {
+        return restore(call, scopeOfZone(call), () -> zone(call));
     }
 
     private Answer changeZones(Call call) throws Problem {
+        return change(call, scopeOfZones(call), () -> zones(call));
+    }
+
+    private Answer restoreZones(Call call) throws Problem {
+        return restore(call, scopeOfZones(call), () -> zones(call));
+    }
+
+    private Scope scopeOfZone(Call call) throws Problem {
+        return Scope.ofZone(call.named("pool"), zone(call).name());
+    }
+
+    /** Refuses a zone that no pool has. */
+    private Scope scopeOfZones(Call call) throws Problem {
         zones(call);
-        Scope scope = Scope.ofZoneInAllPools(call.named("zone"));
-        return responses.respond(target(call, opens(call)), () -> steering.change(scope, call), () -> zones(call));
+        return Scope.ofZoneInAllPools(call.named("zone"));
+    }
+
+    private Answer change(Call call, Scope scope, OverrideResponses.Step<Object> report) throws Problem {
+        Change change = call.body(Change.class);
+        boolean opens = change.state() == AdminState.READY || (change.weight() != null && change.weight() > 0);
+        return responses.respond(target(call, opens), () -> steering.change(scope, call), report);
+    }
+
+    private Answer restore(Call call, Scope scope, OverrideResponses.Step<Object> report) throws Problem {
+        return responses.respond(target(call, true), () -> steering.restore(scope, call), report);
     }
 
     private static TargetSurvey.Query target(Call call, boolean opens) {
         return new TargetSurvey.Query(call.named("pool"), call.named("zone"), call.named("endpoint"), opens);
-    }
-
-    private static boolean opens(Call call) throws Problem {
-        Change change = call.body(Change.class);
-        return change.state() == AdminState.READY || (change.weight() != null && change.weight() > 0);
-    }
-
-    private Answer restoreZone(Call call) throws Problem {
-        Scope scope = Scope.ofZone(call.named("pool"), zone(call).name());
-        return responses.respond(target(call, true), () -> steering.restore(scope, call), () -> zone(call));
-    }
-
-    private Answer restoreZones(Call call) throws Problem {
-        zones(call);
-        Scope scope = Scope.ofZoneInAllPools(call.named("zone"));
-        return responses.respond(target(call, true), () -> steering.restore(scope, call), () -> zones(call));
     }
 
     private Answer failBack(Call call) throws Problem {

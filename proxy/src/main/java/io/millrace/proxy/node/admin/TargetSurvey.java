@@ -2,6 +2,7 @@ package io.millrace.proxy.node.admin;
 
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.outlier.Traffic;
+import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.Decisions;
@@ -22,7 +23,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,8 +74,8 @@ final class TargetSurvey {
         decisions.shared().messages().listen(TOPIC.number(), this::onMessage);
     }
 
-    /** One report for each node, by name. A node is asked again until its report is {@code done}, or time is up. */
-    List<TargetReport> ask(Query query, Predicate<TargetReport> done, long deadlineNanos) throws InterruptedException {
+    /** One report for each node, by name. A node is asked again until its checks have finished, or time is up. */
+    List<TargetReport> ask(Query query, long deadlineNanos) throws InterruptedException {
         Map<String, TargetReport> reports = new TreeMap<>();
         Set<String> awaited = new HashSet<>(Set.of(decisions.node()));
         decisions.shared().confirmations(List.of()).forEach((peer, confirmation) -> {
@@ -105,7 +105,7 @@ final class TargetSurvey {
                     }
                     if (awaited.contains(reply.node())) {
                         reports.put(reply.node(), reply);
-                        if (done.test(reply)) {
+                        if (reply.checking().isEmpty()) {
                             awaited.remove(reply.node());
                         }
                     }
@@ -121,8 +121,15 @@ final class TargetSurvey {
     }
 
     private TargetReport report(Query query) {
-        List<Endpoint> endpoints = node.active().pools().stream()
-                .filter(pool -> matches(query.pool(), pool.name()))
+        String name = query.pool() == null ? null : node.decisions().overrides().localName(query.pool());
+        List<Pool> pools = node.active().pools().stream()
+                .filter(pool -> matches(name, pool.name()))
+                .toList();
+        if (name != null && pools.isEmpty()) {
+            // It may serve the same endpoints under a name that no rename links to this one.
+            return TargetReport.unknown(decisions.node());
+        }
+        List<Endpoint> endpoints = pools.stream()
                 .flatMap(pool -> pool.endpoints().stream())
                 .filter(each -> matches(query.zone(), each.identity().zone())
                         && matches(query.endpoint(), each.identity().hostAndPort()))

@@ -52,6 +52,14 @@ class SharedOverridesIT {
         return zones.start("n" + node, text(node).replace("state-dir: state", "state-dir: off"));
     }
 
+    private static List<String> nodesWithCount(JsonNode response) {
+        return response.at("/delivery/nodes")
+                .valueStream()
+                .filter(node -> node.hasNonNull("inFlight"))
+                .map(node -> node.at("/node").asString())
+                .toList();
+    }
+
     private String backupState(AdminNode node) {
         return read(node, zones.backupPath(), "/state").asString();
     }
@@ -73,7 +81,8 @@ class SharedOverridesIT {
         assertThat(delivery.at("/unconfirmed")).isEmpty();
         assertThat(List.of(backupState(n0), backupState(n2))).containsOnly("ready");
 
-        n0.change("/pools/extra/endpoints/127.0.0.1:9", DRAIN);
+        assertThat(nodesWithCount(n0.change("/pools/extra/endpoints/127.0.0.1:9", DRAIN)))
+                .containsExactly("n0");
         n1.edit(text(1) + EXTRA_POOL);
         n1.change("/reload", "{}");
         assertThat(read(n1, "/pools/extra/endpoints/127.0.0.1:9", "/state").asString())
@@ -101,9 +110,10 @@ class SharedOverridesIT {
         n0.change("/reload", "{}");
         assertThat(read(n0, renamed, "/state").asString()).isEqualTo("draining");
 
-        n0.change(renamed, "{\"weight\": 4}");
+        assertThat(nodesWithCount(n0.change(renamed, "{\"weight\": 4}"))).containsExactly("n0", "n1");
         awaitValue(n1, zones.backupPath(), "/weight", "4");
-        n1.change(zones.backupPath() + "/restore", "{}");
+        assertThat(nodesWithCount(n1.change(zones.backupPath() + "/restore", "{}")))
+                .containsExactly("n0", "n1");
         awaitValue(n0, renamed, "/state", "ready");
 
         n1.edit(text(1).replace(": app", ": orders"));
