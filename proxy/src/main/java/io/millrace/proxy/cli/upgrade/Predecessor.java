@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli.upgrade;
 
 import io.millrace.proxy.control.Handover;
+import io.millrace.proxy.control.report.ReloadStatus;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.ReconnectPacer;
 import io.millrace.proxy.net.transfer.TransferMessage;
@@ -80,7 +81,14 @@ final class Predecessor {
             DataInputStream warm = successor.await(UpgradeProtocol.WARM).body();
             String release = warm.readUTF();
             String sha256 = warm.available() > 0 ? warm.readUTF() : "";
-            progress.accept("Millrace " + release + " has read the file and warmed up");
+            ReloadStatus status = reloads.status();
+            boolean stored = status.undone() != null
+                    && status.fileDiffers()
+                    && status.sha256().equals(sha256);
+            progress.accept("Millrace " + release
+                    + (stored
+                            ? " has warmed up with the stored configuration, because the file was undone"
+                            : " has read the file and warmed up"));
             synchronized (reloads) {
                 Upgrades.requireSettled(reloads);
                 Upgrades.requireNotUndone(reloads, sha256);

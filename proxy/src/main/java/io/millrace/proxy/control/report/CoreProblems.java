@@ -75,7 +75,9 @@ final class CoreProblems {
 
     private void ofReload(ReloadStatus reload) {
         if (reload.fileDiffers()) {
-            String why = Objects.requireNonNullElse(reload.undone(), "ctl reload --preview shows how");
+            String why = reload.undone() == null
+                    ? "ctl reload --preview shows how"
+                    : reload.undone() + "; to apply the file, reload it, or touch it before a restart";
             String text = "the active configuration differs from the file: " + why;
             found.add(ProblemReport.of("file", Severity.WARNING, text));
         }

@@ -418,7 +418,7 @@ public final class Reloads {
             replacePrevious(null);
             String reason = (kind == Kind.RELOAD_REVERTED ? "the reload was reverted, " : "rolled back ") + cause;
             if (undoneRecord != null) {
-                undoneRecord.store(rejected, running.text(), reason);
+                undoneRecord.store(file, rejected, running.text(), reason);
             }
             undone = reason;
             rollbacks.increment();

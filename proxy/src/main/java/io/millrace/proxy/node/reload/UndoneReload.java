@@ -10,6 +10,7 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,10 +32,18 @@ public final class UndoneReload {
     /**
      * The content of the file. Both hashes cover the included files.
      *
+     * @param undoneModifiedMillis of the main file and then of {@code undoneIncluded}, at the time of the undo
      * @param active the main file of the configuration that the node returned to, with its secrets
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Stored(String undoneSha256, String reason, String activeSha256, byte[] active, List<IncludedFile> included) {
+    record Stored(
+            String undoneSha256,
+            List<String> undoneIncluded,
+            List<Long> undoneModifiedMillis,
+            String reason,
+            String activeSha256,
+            byte[] active,
+            List<IncludedFile> included) {
         /** Here, so that a start without the file does not load Jackson. */
         static final VersionedJson<Stored> FORMAT = new VersionedJson<>(1, Stored.class);
     }
@@ -57,7 +66,8 @@ public final class UndoneReload {
     }
 
     /**
-     * What a start uses: {@code onDisk} itself, unless that was undone. It changes nothing on disk.
+     * What a start uses: {@code onDisk} itself, unless that was undone and no file was written since. Writing the
+     * same text again is a new deployment. It changes nothing on disk.
      *
      * <p>Errors: the result is invalid if the stored configuration has become so. The undone file is no fallback: it
      * is known to be wrong, and a node that is down lets its peers take over.
@@ -74,7 +84,9 @@ public final class UndoneReload {
             return onDisk;
         }
         Stored found = load(filesIn(new StateDirectory(directory)));
-        if (found == null || !found.undoneSha256().equals(sha256(onDisk))) {
+        if (found == null
+                || !found.undoneSha256().equals(sha256(onDisk))
+                || !found.undoneModifiedMillis().equals(modifiedMillis(file, found.undoneIncluded()))) {
             return onDisk;
         }
         LOG.warn(
@@ -83,6 +95,12 @@ public final class UndoneReload {
                 found.reason(),
                 directory.resolve(NAME));
         return ConfigReader.readKept(file.toString(), found.active(), found.included());
+    }
+
+    private static List<Long> modifiedMillis(Path file, List<String> included) {
+        return Stream.concat(Stream.of(file), included.stream().map(file::resolveSibling))
+                .map(each -> each.toFile().lastModified())
+                .toList();
     }
 
     private static @Nullable String sha256(ConfigReader.Result read) {
@@ -100,8 +118,17 @@ public final class UndoneReload {
     }
 
     /** Writes on this thread, so that no crash after the call loses it. A failure is listed and retried. */
-    synchronized void store(ConfigText undone, ConfigText active, String reason) {
-        Stored content = new Stored(undone.sha256(), reason, active.sha256(), active.bytes(), active.included());
+    synchronized void store(Path file, ConfigText undone, ConfigText active, String reason) {
+        List<String> included =
+                undone.included().stream().map(IncludedFile::name).toList();
+        Stored content = new Stored(
+                undone.sha256(),
+                included,
+                modifiedMillis(file, included),
+                reason,
+                active.sha256(),
+                active.bytes(),
+                active.included());
         stored = true;
         files.save(NAME, () -> Stored.FORMAT.write(content));
         files.flush();

@@ -361,7 +361,8 @@ final class UpgradeCommandIT {
             assertThat(client.exchange(GET).text()).isEqualTo("hello");
         }
         Commands.execute(out, out, "ctl", "status", "--address", admin);
-        assertThat(status.toString()).contains("differs from the file: rolled back");
+        assertThat(status.toString()).contains("differs from the file: rolled back", "to apply the file");
+        assertThat(log()).contains("has warmed up with the stored configuration");
     }
 
     @Test

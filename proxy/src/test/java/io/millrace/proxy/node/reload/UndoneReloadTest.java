@@ -9,6 +9,8 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Before each test, a guard reverts a change of an included file from the pool "good" to "bad". */
 @NullMarked
@@ -106,6 +110,18 @@ class UndoneReloadTest {
         assertThat(poolAfterRestart()).isEqualTo("bad");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lb.yaml", "site.yaml"})
+    void aFileThatIsWrittenAgainIsANewDeployment(String name) throws IOException {
+        Files.delete(directory.resolve("good.html"));
+        Path touched = directory.resolve(name);
+        Files.setLastModifiedTime(
+                touched,
+                FileTime.from(Files.getLastModifiedTime(touched).toInstant().plusSeconds(1)));
+        assertThat(poolAfterRestart()).isEqualTo("bad");
+        assertThat(stored).doesNotExist();
+    }
+
     @Test
     void aSuccessorWithTheRestoredFileEndsItOnceItOwnsTheDirectory() throws IOException {
         write("good");
@@ -122,10 +138,12 @@ class UndoneReloadTest {
 
     @Test
     void anotherInvalidFileIsRefusedAndEndsNothing() throws IOException {
+        Path site = directory.resolve("site.yaml");
+        Path aside = Files.move(site, directory.resolve("aside"));
         write("not a name");
         assertThat(choose()).isInstanceOf(ConfigReader.Invalid.class);
         reloads.reload();
-        write("bad");
+        Files.move(aside, site, StandardCopyOption.REPLACE_EXISTING);
         assertThat(poolAfterRestart()).isEqualTo("good");
     }
 
