@@ -497,7 +497,8 @@ public final class Node {
             new DecisionUpgrade(decisions.store())
                     .open(inheritance, () -> features.all().forEach(FeaturePart::open));
             if (decisions.directory() != null) {
-                hostNames.useStore(AddressFile.open(decisions.directory(), "host-names.json", Clocks.SYSTEM));
+                hostNames.useStore(AddressFile.open(
+                        decisions.directory(), "host-names.json", Clocks.SYSTEM, hostNames::isChecked));
             }
             active.signCookiesWith(
                     new GeneratedSecrets(decisions.directory(), SecretsUpgrade.cookieSecrets(inheritance)));

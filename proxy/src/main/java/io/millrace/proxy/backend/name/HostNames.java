@@ -70,6 +70,7 @@ public final class HostNames implements AutoCloseable {
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-names");
     private final AtomicBoolean changed = new AtomicBoolean();
     private volatile Map<String, Set<String>> poolsByName = Map.of();
+    private volatile Set<String> unchecked = Set.of();
     private volatile List<PoolConfig> followed = List.of();
     private Set<String> complaints = Set.of();
     private Expanded last = Expanded.NONE;
@@ -102,6 +103,10 @@ public final class HostNames implements AutoCloseable {
     private List<PoolConfig> apply(NamePolicy policy, List<PoolConfig> written, boolean waits) {
         Map<String, Set<String>> wanted = Expansion.poolsByName(written);
         poolsByName = wanted;
+        unchecked = Expansion.poolsByName(written.stream()
+                        .filter(pool -> pool.healthCheck() == null)
+                        .toList())
+                .keySet();
         followed = written;
         names.inherit(recentAddresses());
         CompletableFuture<?> asked = names.apply(policy, wanted.keySet());
@@ -148,6 +153,11 @@ public final class HostNames implements AutoCloseable {
     /** Keeps the addresses for a restart. Call it before the first {@link #apply}. */
     public void useStore(AddressStore store) {
         names.useStore(store);
+    }
+
+    /** Whether every pool with this name had a health check in the last {@link #apply}. Threading: any thread. */
+    public boolean isChecked(String name) {
+        return !unchecked.contains(name);
     }
 
     /** As {@link Names#inherit}. */

@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -31,81 +33,108 @@ public final class AddressFile implements AddressStore {
     /** After a longer stop, other servers may well have the addresses. */
     private static final long MAX_AGE_MILLIS = TimeUnit.DAYS.toMillis(7);
 
+    /** The same for a name whose addresses no health check confirms. */
+    private static final long MAX_UNCHECKED_AGE_MILLIS = TimeUnit.HOURS.toMillis(1);
+
     /** An unchanged file is written again after this time, to renew its date. */
-    private static final long RENEW_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final long RENEW_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     /** For names whose addresses change with every answer. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Discovery may bring a name some time after the start. */
+    /** Discovery may bring a name some time after the start, and the old file one that a reload has removed. */
     private static final long KEEP_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     private record Content(long savedAtMillis, Map<String, List<String>> names) {}
 
     private record Saved(long atMillis, Map<String, List<InetAddress>> addresses) {}
 
+    /** @param old whether they need a health check. Those are not written again, which would renew their date */
+    private record Unused(List<InetAddress> addresses, long sinceNanos, boolean old) {}
+
     private final StoredFiles files;
     private final String file;
     private final Clocks clocks;
-    private final long openedNanos;
+    private final Predicate<String> checked;
 
-    /** The addresses from before the restart, of the names that were not looked up since. */
-    private final Map<String, List<InetAddress>> unused = new HashMap<>();
+    /** The names that were not looked up since the restart, or that are no longer configured. */
+    private final Map<String, Unused> unused = new HashMap<>();
 
+    private Map<String, List<InetAddress>> used = Map.of();
+
+    /** The used names come first, so that the limit leaves out the others. */
     private Map<String, List<InetAddress>> latest;
+
     private Saved saved;
     private long dueNanos;
 
-    private AddressFile(StoredFiles files, String file, Clocks clocks, Saved saved) {
+    private AddressFile(StoredFiles files, String file, Clocks clocks, Predicate<String> checked, Saved saved) {
         this.files = files;
         this.file = file;
         this.clocks = clocks;
+        this.checked = checked;
         this.saved = saved;
-        openedNanos = clocks.nowNanos();
-        dueNanos = openedNanos;
+        dueNanos = clocks.nowNanos();
+        long ageMillis = clocks.wall().millis() - saved.atMillis();
         // A date in the future counts: after a power failure, the clock may wait for DNS as well.
-        if (saved.atMillis() >= clocks.wall().millis() - MAX_AGE_MILLIS) {
-            unused.putAll(saved.addresses());
+        if (ageMillis <= MAX_AGE_MILLIS) {
+            boolean old = Math.abs(ageMillis) > MAX_UNCHECKED_AGE_MILLIS;
+            saved.addresses()
+                    .forEach((name, addresses) -> unused.put(name, new Unused(addresses, clocks.nowNanos(), old)));
         }
-        latest = Map.copyOf(unused);
+        latest = withUnused();
     }
 
-    /** Reads the file, if there is one. */
-    public static AddressFile open(StateDirectory directory, String file, Clocks clocks) {
+    /**
+     * Reads the file, if there is one.
+     *
+     * @param checked whether all users of a name have a health check; it must not block
+     */
+    public static AddressFile open(StateDirectory directory, String file, Clocks clocks, Predicate<String> checked) {
         StoredFiles files = directory.files(file, MAX_BYTES);
         Saved saved = Objects.requireNonNullElse(files.load(file, AddressFile::decode), new Saved(0, Map.of()));
-        return new AddressFile(files, file, clocks, saved);
+        return new AddressFile(files, file, clocks, checked, saved);
     }
 
     @Override
     public synchronized List<InetAddress> stored(String name) {
-        return unused.getOrDefault(name, List.of());
+        Unused found = unused.get(name);
+        return found == null || (found.old() && !checked.test(name)) ? List.of() : found.addresses();
     }
 
     @Override
     public synchronized void update(Map<String, KnownName> known) {
         long nowNanos = clocks.nowNanos();
-        if (nowNanos - openedNanos > KEEP_UNUSED_NANOS) {
-            unused.clear();
-        }
-        Map<String, List<InetAddress>> next = new HashMap<>(unused);
+        unused.values().removeIf(each -> nowNanos - each.sinceNanos() > KEEP_UNUSED_NANOS);
+        used.forEach((name, addresses) -> {
+            if (!known.containsKey(name) && unused.size() < MAX_ADDRESSES) {
+                unused.put(name, new Unused(addresses, nowNanos, false));
+            }
+        });
+        used = new HashMap<>();
         boolean forgotten = false;
         for (Map.Entry<String, KnownName> each : known.entrySet()) {
             String name = each.getKey();
             KnownName state = each.getValue();
             if (!state.pending()) {
                 unused.remove(name);
-                next.put(name, state.addresses());
+                used.put(name, state.addresses());
                 forgotten |= state.lost()
                         && !state.addresses().equals(saved.addresses().getOrDefault(name, List.of()));
             }
         }
-        next.values().removeIf(List::isEmpty);
-        latest = next;
+        latest = withUnused();
         // A forgotten address must not return with a restart, so it does not wait for the pause.
         if (forgotten || nowNanos - dueNanos >= 0) {
             flush();
         }
+    }
+
+    private Map<String, List<InetAddress>> withUnused() {
+        Map<String, List<InetAddress>> all = new LinkedHashMap<>(used);
+        unused.forEach((name, each) -> all.put(name, each.old() ? List.of() : each.addresses()));
+        all.values().removeIf(List::isEmpty);
+        return all;
     }
 
     @Override
@@ -130,7 +159,7 @@ public final class AddressFile implements AddressStore {
     private static byte[] encode(Saved saved) {
         Map<String, List<String>> names = new TreeMap<>();
         int count = 0;
-        for (Map.Entry<String, List<InetAddress>> name : new TreeMap<>(saved.addresses()).entrySet()) {
+        for (Map.Entry<String, List<InetAddress>> name : saved.addresses().entrySet()) {
             count += name.getValue().size();
             if (count <= MAX_ADDRESSES) {
                 names.put(

@@ -191,7 +191,7 @@ public final class NodeGtm implements FeaturePart, UpgradePart {
                 health.wire(), prober, NanoClock::now, WallClock.source(), Seeds.next(), node.maxProbes());
         StateDirectory state = node.store();
         if (state != null) {
-            manager.useStore(AddressFile.open(state, "gtm-host-names.json", Clocks.SYSTEM));
+            manager.useStore(AddressFile.open(state, "gtm-host-names.json", Clocks.SYSTEM, _ -> true));
         }
         starting = !started && !hasListeners;
         manager.listen(events -> GtmEvents.record(events, health.journal(), NanoClock.now()));

@@ -12,6 +12,8 @@ import io.millrace.proxy.testing.udp.NameServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,17 @@ class StoredNamesIT {
         }
         assertServedAtOnce(keys, "one");
         assertServedAtOnce(keys, "one");
+    }
+
+    @Test
+    void afterALongStopTheyServeOnlyWithAHealthCheck() throws Exception {
+        names.fails();
+        String old = "{\"version\":1,\"savedAtMillis\":%d,\"names\":{\"%s\":[\"127.0.0.1\"]}}"
+                .formatted(Instant.now().minus(Duration.ofHours(2)).toEpochMilli(), NAME);
+        Files.writeString(state.resolve("host-names.json"), old);
+        assertStartsWithoutAddress();
+        Files.writeString(state.resolve("host-names.json"), old);
+        assertServedAtOnce(CHECK, "one");
     }
 
     @Test

@@ -33,6 +33,7 @@ final class AddressFileTest {
     private Duration elapsed = Duration.ZERO;
     private final Clocks clocks = new Clocks(() -> elapsed.toNanos(), () -> START.plus(elapsed));
     private StateDirectory directory;
+    private boolean checked = true;
     private Path path;
     private AddressFile store;
 
@@ -41,7 +42,7 @@ final class AddressFileTest {
         path = temporary.resolve(FILE);
         directory = new StateDirectory(temporary);
         directory.takeOver();
-        store = AddressFile.open(directory, FILE, clocks);
+        store = AddressFile.open(directory, FILE, clocks, _ -> checked);
     }
 
     @AfterEach
@@ -60,7 +61,7 @@ final class AddressFileTest {
     /** What a process finds that starts after a {@code kill -9}. */
     private AddressFile afterKill() {
         directory.files(FILE, 0).flush();
-        return AddressFile.open(new StateDirectory(directory.path()), FILE, clocks);
+        return AddressFile.open(new StateDirectory(directory.path()), FILE, clocks, _ -> checked);
     }
 
     @Test
@@ -88,11 +89,11 @@ final class AddressFileTest {
     }
 
     @Test
-    void theAgeCountsFromTheLastHourOfTheNode() throws IOException {
+    void theAgeCountsFromTheLastMinutesOfTheNode() throws IOException {
         store.update(db("", "10.0.0.1"));
         afterKill();
         String first = Files.readString(path);
-        elapsed = Duration.ofMinutes(59);
+        elapsed = Duration.ofMinutes(9);
         store.update(db("", "10.0.0.1"));
         afterKill();
         assertThat(path).hasContent(first);
@@ -111,7 +112,7 @@ final class AddressFileTest {
     void aNameStaysUntilItsFirstLookupOrForAQuarterOfAnHour() {
         KnownName resolved = new KnownName(addresses("10.0.0.1"), "", 0);
         store.update(Map.of("db", resolved, "late", resolved));
-        store = AddressFile.open(directory, FILE, clocks);
+        store = AddressFile.open(directory, FILE, clocks, _ -> checked);
 
         store.update(db(""));
         assertThat(afterKill().stored("db")).hasSize(1);
@@ -122,6 +123,31 @@ final class AddressFileTest {
         elapsed = Duration.ofMinutes(16);
         store.update(db("no such name"));
         assertThat(afterKill().stored("late")).isEmpty();
+    }
+
+    @Test
+    void aRemovedNameStaysForAQuarterOfAnHour() {
+        store.update(db("", "10.0.0.1"));
+        for (int minutes : List.of(30, 45, 46)) {
+            elapsed = Duration.ofMinutes(minutes);
+            store.update(Map.of());
+            assertThat(afterKill().stored("db")).hasSize(minutes <= 45 ? 1 : 0);
+        }
+    }
+
+    @Test
+    void withoutAHealthCheckAddressesLastAnHourAndARestartDoesNotRenewThem() {
+        checked = false;
+        store.update(db("", "10.0.0.1"));
+        elapsed = Duration.ofHours(1);
+        assertThat(afterKill().stored("db")).hasSize(1);
+        elapsed = Duration.ofDays(-1);
+        assertThat(afterKill().stored("db")).isEmpty();
+        elapsed = Duration.ofMinutes(61);
+        assertThat(afterKill().stored("db")).isEmpty();
+
+        AddressFile.open(directory, FILE, clocks, _ -> checked).update(db(""));
+        assertThat(afterKill().stored("db")).isEmpty();
     }
 
     @Test

@@ -95,7 +95,7 @@ final class SourceProbes {
 
     private static Observer resolved(Sample sample, String backend) {
         sample.await("the name is resolved", reaches(sample, backend));
-        sample.lab.names.forgets(host(sample));
+        sample.lab.names.fails(host(sample));
         return reaches(sample, backend);
     }
 

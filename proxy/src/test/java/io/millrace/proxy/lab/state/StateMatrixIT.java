@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Each row of {@code STATE.md} holds through each sequence of events. {@code millrace.test.steps} selects sequences by
- * a regular expression. The node's logs are in {@code target/state-logs}.
+ * a regular expression, and {@code millrace.test.rows} rows.
+ * The node's logs are in {@code target/state-logs}.
  */
 @Tag("upgrade")
 @ExtendWith(OwnNetwork.class)
@@ -63,6 +64,7 @@ class StateMatrixIT {
 
     private static List<StateRow> rowsOf(String sequence) throws IOException {
         return StateRow.read().stream()
+                .filter(row -> row.name().matches(System.getProperty("millrace.test.rows", ".*")))
                 .filter(row -> row.comesFromPeers() || !sequence.endsWith(WITH_PEER))
                 .toList();
     }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A name server on loopback that knows IPv4 addresses of some names, and calls every other name unknown. */
@@ -21,6 +22,7 @@ public final class NameServer implements AutoCloseable {
 
     private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     private final Map<String, List<String>> addresses = new ConcurrentHashMap<>();
+    private final Set<String> failingNames = ConcurrentHashMap.newKeySet();
 
     private final int ttlSeconds;
     private volatile boolean failing;
@@ -41,6 +43,7 @@ public final class NameServer implements AutoCloseable {
     /** From now on. */
     public void knows(String name, String... ipv4) {
         addresses.put(name, List.of(ipv4));
+        failingNames.remove(name);
     }
 
     /** From now on. */
@@ -51,6 +54,11 @@ public final class NameServer implements AutoCloseable {
     /** From now on, every query gets SERVFAIL. */
     public void fails() {
         failing = true;
+    }
+
+    /** Queries for this name get SERVFAIL, until {@link #knows} is called for it. */
+    public void fails(String name) {
+        failingNames.add(name);
     }
 
     /** From now on, no query gets a response. */
@@ -87,10 +95,11 @@ public final class NameServer implements AutoCloseable {
         query.getShort();
         byte[] question = Arrays.copyOfRange(query.array(), HEADER_BYTES, query.position());
         List<String> known = addresses.get(name);
-        List<String> answers = failing || known == null || type != TYPE_A ? List.of() : known;
+        boolean fails = failing || failingNames.contains(name);
+        List<String> answers = fails || known == null || type != TYPE_A ? List.of() : known;
         ByteBuffer reply = ByteBuffer.allocate(4096)
                 .putShort(id)
-                .putShort((short) (failing ? SERVER_FAILURE : known == null ? NO_SUCH_NAME : ANSWER))
+                .putShort((short) (fails ? SERVER_FAILURE : known == null ? NO_SUCH_NAME : ANSWER))
                 .putShort((short) 1)
                 .putShort((short) answers.size())
                 .putInt(0)
