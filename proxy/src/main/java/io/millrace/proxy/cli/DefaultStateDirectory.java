@@ -1,13 +1,17 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.NodeConfig;
+import io.millrace.proxy.control.store.MissingStateDirectory;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.socket.TrustedUsers;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class DefaultStateDirectory {
     private final Path file;
     private final Map<String, String> environment;
+    private @Nullable MissingStateDirectory missing;
 
     DefaultStateDirectory(Path file, Map<String, String> environment) {
         this.file = file;
@@ -54,12 +59,16 @@ final class DefaultStateDirectory {
             directory.claim();
             return directory;
         } catch (IOException unusable) {
-            LoggerFactory.getLogger(DefaultStateDirectory.class)
-                    .warn(
-                            "running without a state directory, so a restart loses overrides and holds: {}",
-                            unusable.getMessage());
+            missing = new MissingStateDirectory(String.valueOf(unusable.getMessage()));
+            LoggerFactory.getLogger(DefaultStateDirectory.class).warn("{}", missing.problem());
             return null;
         }
+    }
+
+    /** Null unless {@link #open} has failed. */
+    @Nullable
+    MissingStateDirectory missing() {
+        return missing;
     }
 
     /** Where the directory is or would be; null if there can be none. */
@@ -99,13 +108,27 @@ final class DefaultStateDirectory {
             throw new IOException(file + " is a stream (expected: a file, or node.state-dir)");
         }
         Path path = Path.of(root().toString(), name.toString());
-        // As after sudo with the caller's HOME. Whoever writes the state controls the node.
-        if (TrustedUsers.ENFORCED
-                && Files.exists(path)
-                && !TrustedUsers.ofThisProcess().include((Integer) Files.getAttribute(path, "unix:uid"))) {
-            throw new IOException(path + " belongs to another user (expected: the node's user, or node.state-dir)");
+        if (TrustedUsers.ENFORCED) {
+            requireTrustedOwners(path);
         }
         return path;
+    }
+
+    /** As after sudo with the caller's HOME. The owner of any ancestor can replace the state, and so control the node. */
+    private static void requireTrustedOwners(Path path) throws IOException {
+        TrustedUsers trusted = TrustedUsers.ofThisProcess();
+        List<Path> existing = withAncestors(path).filter(Files::exists).toList();
+        for (Path each : Stream.concat(
+                        existing.stream(), withAncestors(existing.getFirst().toRealPath()))
+                .toList()) {
+            if (!trusted.include((Integer) Files.getAttribute(each, "unix:uid", LinkOption.NOFOLLOW_LINKS))) {
+                throw new IOException(each + " belongs to another user (expected: the node's user, or node.state-dir)");
+            }
+        }
+    }
+
+    private static Stream<Path> withAncestors(Path path) {
+        return Stream.iterate(path, Objects::nonNull, Path::getParent);
     }
 
     /** The kernel resolves the links in the working directory, but the shell's {@code PWD} has them. */

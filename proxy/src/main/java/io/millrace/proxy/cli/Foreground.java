@@ -29,8 +29,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,7 +86,7 @@ final class Foreground {
             if (exitCode != ExitCode.FINE && !chosen.equals(onDisk)) {
                 FatalError.print(
                         "this concerns the stored configuration, which replaces " + file + " because that was undone;"
-                                + " remove the cause, or edit the file to start with it",
+                                + " remove the cause, or touch the file to start with it",
                         failures);
             }
             // A needless flush would repeat a log line that once met a full disk.
@@ -168,7 +170,9 @@ final class Foreground {
         StateDirectory directory = state == null
                 ? null
                 : state.open(read.config().node(), DecisionUpgrade.inheritedDirectory(inheritance));
-        List<?> supplied = directory == null ? List.of(warmUp) : List.of(warmUp, directory);
+        List<?> supplied = Stream.of(warmUp, directory, state == null ? null : state.missing())
+                .filter(Objects::nonNull)
+                .toList();
         try (RunningNode running = RunningNode.start(file, read, inheritance, supplied)) {
             started.accept(orders);
             warmUp.follow(running.node());

@@ -18,6 +18,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
@@ -106,6 +109,23 @@ class DefaultStateDirectoryTest {
             environment.put("HOME", home);
             assertThat(open(file, null)).isNull();
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void nothingIsCreatedOrTrustedBelowADirectoryOfAnotherUser() throws IOException {
+        Path home = Files.createDirectory(directory.resolve("home"));
+        Files.setAttribute(home, "unix:uid", 4711);
+        assertThat(open(file, null)).isNull();
+        assertThat(home).isEmptyDirectory();
+
+        Files.createDirectories(Path.of(home + "/.local/state/millrace/run" + file));
+        assertThat(open(file, null)).isNull();
+
+        Path link = Files.createSymbolicLink(directory.resolve("link"), home.resolve(".local/state"));
+        environment.put("XDG_STATE_HOME", link.toString());
+        assertThat(open(file, null)).isNull();
     }
 
     @Test

@@ -60,7 +60,9 @@ class KilledNodeStateIT {
         try (MillraceProcess node = startWithDefault()) {
             assertThat(ctl(node, "status")).contains("new disk");
             try (MillraceProcess second = startWithDefault()) {
-                assertThat(ctl(second, "status")).doesNotContain("new disk");
+                assertThat(ctl(second, "status")).doesNotContain("new disk", "without a state directory");
+                ctl(second, "drain", "app/127.0.0.1:10");
+                assertThat(ctl(second, "status")).containsPattern("without a state directory.*in use");
                 assertThat(second.lines()).anyMatch(line -> line.matches(".*without a state directory.*in use.*"));
             }
         }

@@ -155,9 +155,12 @@ public final class ConfigSpec {
                         .flatMap(route -> PolicySpec.routePools(route.value())));
     }
 
-    /** Whether the file rules out a state directory. Otherwise only the start shows whether the node has one. */
+    /** Whether the file or the environment rules out a state directory. Otherwise only the start shows it. */
     public static boolean stateDirOff(Values root) {
-        return root.of(NODE) != null && NodeSpec.stateDirOff(root.of(NODE));
+        Values node = root.of(NODE);
+        return node != null
+                && NodeSpec.stateDirOrNull(node) == null
+                && (NodeSpec.stateDirOff(node) || System.getenv(NodeConfig.STATE_DIR_VARIABLE) != null);
     }
 
     /** The state directory that the file or the environment names, even if other values have problems. */

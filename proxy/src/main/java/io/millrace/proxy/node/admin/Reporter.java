@@ -46,6 +46,7 @@ import io.millrace.proxy.control.report.ReloadReport;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.StateReport;
 import io.millrace.proxy.control.report.StatusReport;
+import io.millrace.proxy.control.store.MissingStateDirectory;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
@@ -100,6 +101,12 @@ public final class Reporter {
         Map<String, Object> members = new LinkedHashMap<>();
         List<ProblemReport> problems = new ArrayList<>();
         StatusMember.all().forEach(member -> add(member, members, problems));
+        if (!node.decisions().store().view().active().isEmpty()) {
+            node.context()
+                    .supplied(MissingStateDirectory.class)
+                    .forEach(missing -> problems.add(ProblemReport.of(ProblemReport.Severity.WARNING, missing.problem())
+                            .survivable()));
+        }
         return new Status(core().withProblems(problems, node.problems().problems()), members);
     }
 

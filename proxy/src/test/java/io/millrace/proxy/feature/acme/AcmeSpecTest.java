@@ -40,6 +40,8 @@ class AcmeSpecTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             state-dir: /var/lib/millrace | state-dir: off            | no state directory
+            # Tests run with an empty MILLRACE_STATE_DIR.
+            state-dir: /var/lib/millrace | workers: 1                | no state directory
             accept-terms: true           | accept-terms: false       | terms of service are not accepted
             , accept-terms: true         | ''                        | terms of service are not accepted
             [ example.com ]              | '"*.example.com"'         | the wildcard *.example.com needs DNS-01

@@ -58,7 +58,8 @@ final class BufferingPart implements FeaturePart {
 
     /** The JVM's own temporary directory comes last, because it is often in memory. */
     private Path defaultDirectory() {
-        StateDirectory state = node.store();
+        // A supplied state directory is the default one, in a home that may be small or remote.
+        StateDirectory state = node.supplied(StateDirectory.class).isEmpty() ? node.store() : null;
         Path scratch = state == null ? null : state.scratchDirectory();
         if (scratch != null) {
             return scratch;
