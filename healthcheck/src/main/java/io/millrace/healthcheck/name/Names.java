@@ -101,6 +101,10 @@ public final class Names {
      * @return what is known, as soon as each of the names had an answer or a failure, or has its stored addresses
      */
     public synchronized CompletableFuture<Map<String, KnownName>> apply(NamePolicy policy, Set<String> names) {
+        if (!known.isEmpty()) {
+            // The store keeps a removed name for a while, and must have its last addresses.
+            save();
+        }
         SystemNames system = names.isEmpty() ? null : files.read();
         Set<String> wanted = Set.copyOf(names);
         CompletableFuture<Map<String, KnownName>> done = new CompletableFuture<>();

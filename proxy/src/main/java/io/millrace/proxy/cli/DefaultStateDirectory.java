@@ -114,7 +114,7 @@ final class DefaultStateDirectory {
         return path;
     }
 
-    /** As after sudo with the caller's HOME. The owner of any ancestor can replace the state, and so control the node. */
+    /** As after sudo with the caller's HOME. The owner of any ancestor can replace the state. */
     private static void requireTrustedOwners(Path path) throws IOException {
         TrustedUsers trusted = TrustedUsers.ofThisProcess();
         List<Path> existing = withAncestors(path).filter(Files::exists).toList();
