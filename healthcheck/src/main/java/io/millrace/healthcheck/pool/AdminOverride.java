@@ -75,7 +75,7 @@ public record AdminOverride(Scope scope, AdminState state, Integer weight, Origi
     }
 
     /** Whether it takes somebody out. */
-    boolean closes() {
+    public boolean closes() {
         return state != null && state != AdminState.READY;
     }
 

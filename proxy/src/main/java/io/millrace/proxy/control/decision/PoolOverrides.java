@@ -148,7 +148,7 @@ public final class PoolOverrides {
         return applied.stream()
                 .filter(active -> active.decision().scope() == scope)
                 .map(Active::override)
-                .filter(override -> closes(override) || Integer.valueOf(0).equals(override.weight()))
+                .filter(override -> override.closes() || Integer.valueOf(0).equals(override.weight()))
                 .anyMatch(override -> override.scope().pool() == null
                         || override.scope().pool().equals(pool));
     }
@@ -227,9 +227,5 @@ public final class PoolOverrides {
         return override.state() == null
                 ? override.weight().toString()
                 : override.state().name().toLowerCase(Locale.ROOT);
-    }
-
-    private static boolean closes(AdminOverride override) {
-        return override.state() != null && override.state() != AdminState.READY;
     }
 }
