@@ -45,7 +45,7 @@ final class Judge {
                 .toList();
     }
 
-    private static String describe(String kind, List<String> cases) {
+    static String describe(String kind, List<String> cases) {
         return kind + " (" + cases.size() + ")\n    " + cases.get(0)
                 + (cases.size() == 1 ? "" : "\n    " + cases.get(cases.size() - 1));
     }

@@ -8,6 +8,8 @@ enum Kind {
     SLOW,
     /** The backends respond with 503, also to health checks. */
     FAILING,
+    /** The servers take requests and never respond, also to health checks. */
+    SILENT,
     /** The backend leaves the registry, but keeps serving. */
     DEREGISTERED,
     /** A drill fails the primary zone. */
@@ -25,10 +27,20 @@ enum Kind {
     WRONG_AUDIENCE,
     /** The wrong port, with a guard that may revert it. */
     GUARDED_WRONG_PORT,
+    /** A mistyped address or host name of the standby. */
+    WRONG_STANDBY,
+    /** New names for the pools, and a rollback. */
+    UNDONE_RENAME,
+    /** New names for the pools, on one node after the other. */
+    RENAME,
     UPGRADE,
     /** SIGTERM. In the history, it lasts until the process has ended. */
     RESTART,
     KILL,
+    /** A start without stored addresses of host names: the first one, or after a kill that has lost them. */
+    COLD_START,
+    /** Only in the history: {@code ctl failback} for a pool. */
+    FAILBACK,
     /** Only in the history: from the signal of a restart or kill until the node is ready. */
     DOWN,
     /** Only in the history: an upgrade that the node refuses, so that no process drains. */

@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 final class SiteRun {
     private static final Duration SETTLING = Duration.ofSeconds(100);
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final Pattern BUG = Pattern.compile("LEAK|^\\tat |Exception in thread");
+    static final Pattern BUG = Pattern.compile("LEAK|^\\tat |Exception in thread");
 
     private final Site site;
     private final History history = new History();

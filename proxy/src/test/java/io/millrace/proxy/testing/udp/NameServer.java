@@ -66,6 +66,11 @@ public final class NameServer implements AutoCloseable {
         silent = true;
     }
 
+    /** Ends {@link #fallsSilent}. */
+    public void respondsAgain() {
+        silent = false;
+    }
+
     /** Its address as a configuration file names it. */
     public String address() {
         return "127.0.0.1:" + socket.getLocalPort();
