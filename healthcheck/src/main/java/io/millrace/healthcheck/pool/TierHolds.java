@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class TierHolds {
 
     private static final Comparator<FailbackHold> STRICTEST =
-            Comparator.comparing((FailbackHold hold) -> !hold.confirmed()).thenComparing(FailbackHold::parts);
+            Comparator.comparing((FailbackHold hold) -> !hold.confirmed()).thenComparingInt(FailbackHold::parts);
 
     private final String name;
     private final HoldTable table;

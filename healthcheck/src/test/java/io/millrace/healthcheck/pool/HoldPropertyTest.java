@@ -56,7 +56,7 @@ final class HoldPropertyTest {
             this.random = new Random(seed * 0x9E3779B97F4A7C15L);
             this.restarts = restarts;
             standby = seed % 2 == 0;
-            LastResort lastResort = LastResort.values()[random.nextInt(LastResort.values().length)];
+            LastResort lastResort = List.of(LastResort.values()).get(random.nextInt(3));
             policy = new TierPolicy(
                     standby ? 0 : 1.4,
                     new TierPolicy.MinAvailable(1, false),

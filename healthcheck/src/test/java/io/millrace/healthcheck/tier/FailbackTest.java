@@ -46,7 +46,7 @@ final class FailbackTest {
             case 1 -> new TierEvent.Selected(share, random.nextBoolean(), random.nextBoolean());
             case 2 -> new Served(random.nextBoolean(), random.nextBoolean());
             case 3 -> new Recorded(0, random.nextBoolean());
-            case 4 -> new FailbackProgress(0, share, Phase.values()[random.nextInt(4)], 0);
+            case 4 -> new FailbackProgress(0, share, List.of(Phase.values()).get(random.nextInt(4)), 0);
             case 5 -> Signal.SKIP_HOLD_DOWN;
             default -> Signal.OUTAGE_ENDED;
         };
