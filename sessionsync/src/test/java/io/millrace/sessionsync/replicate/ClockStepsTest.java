@@ -142,7 +142,7 @@ final class ClockStepsTest {
             if (random.nextInt(10) == 0) {
                 setClock(node, random.nextLong(-48, 49) * HOUR_MILLIS);
             }
-            long endpoint = 90 + random.nextInt(4);
+            long endpoint = 90L + random.nextInt(4);
             assign(node, key, endpoint);
             expected.put(key, endpoint);
         }

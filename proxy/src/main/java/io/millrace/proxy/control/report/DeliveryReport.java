@@ -69,7 +69,7 @@ public record DeliveryReport(
                 .toList();
         return new DeliveryReport(
                 delivery.scope(),
-                delivery.inCluster() && delivery.scope() == OverrideScope.NODE ? Boolean.TRUE : null,
+                (delivery.inCluster() && delivery.scope() == OverrideScope.NODE) ? Boolean.TRUE : null,
                 delivery.stored(),
                 delivery.storeProblem(),
                 confirmed,
