@@ -203,6 +203,10 @@ final class Member {
         return drilled() && real != Availability.CLOSED ? Availability.UNAVAILABLE : real;
     }
 
+    boolean awaitsResult() {
+        return awaitsResult;
+    }
+
     void awaitResult(boolean awaits) {
         awaitsResult = awaits;
     }

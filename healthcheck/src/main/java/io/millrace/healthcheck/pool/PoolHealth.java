@@ -773,7 +773,8 @@ public final class PoolHealth {
 
     /** A primary that is passed over without a verdict has failed over too. */
     private Health countedHealth(Member member) {
-        boolean passedOver = plan.tiers().hasStandby() && plan.firstCheck() != FirstCheck.SPREAD && !member.pending();
+        boolean passedOver =
+                plan.tiers().hasStandby() && plan.firstCheck() != FirstCheck.SPREAD && !member.awaitsResult();
         return passedOver && member.health() == Health.UNKNOWN ? Health.DEGRADED : member.health();
     }
 

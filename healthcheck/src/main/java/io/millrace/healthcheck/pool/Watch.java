@@ -512,6 +512,7 @@ final class Watch {
         Entry entry = entries.get(pool);
         boolean any = entry != null && entry.pool.failBack(origin, nowNanos);
         if (any) {
+            entry.tell(entry.pool.decide(nowNanos));
             busy.add(entry);
         }
         return any;

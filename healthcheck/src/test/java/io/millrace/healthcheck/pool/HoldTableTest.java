@@ -92,6 +92,18 @@ final class HoldTableTest {
     }
 
     @Test
+    void aDrillThatIsRunningAtTheStartHoldsNothing() {
+        rig.monitor.setDrill(
+                new InjectedFailure("d", false, true, true, (pool, member) -> member.tier() == 0, real -> {}));
+        rig.delay("a", ofMillis(300));
+
+        apply(rig, "db a b");
+
+        assertThat(rig.share(1)).isEqualTo(1);
+        assertThat(rig.monitor.holds()).isEmpty();
+    }
+
+    @Test
     void aSlowFirstCheckOfThePrimaryIsNoFailover() {
         rig.delay("a", ofSeconds(5));
         apply(rig, "db a b");

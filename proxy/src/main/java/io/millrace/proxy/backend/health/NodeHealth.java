@@ -11,6 +11,7 @@ import io.millrace.healthcheck.event.Transition;
 import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.outlier.UrgentNews;
 import io.millrace.healthcheck.pool.AdminOverride;
+import io.millrace.healthcheck.pool.FailbackHold;
 import io.millrace.healthcheck.pool.InjectedFailure;
 import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.Monitor;
@@ -135,7 +136,7 @@ public final class NodeHealth implements AutoCloseable {
         watched = change.splice(watched, pool -> known.computeIfAbsent(pool.plan(), added -> watch(pool)));
         followed = change.after();
         applying.accept(followed, watched);
-        shown = Standing.of(List.of(), NanoClock.now() - SHOWN_NANOS);
+        forgetShown();
         alarms.refreshProblems();
     }
 
@@ -313,7 +314,9 @@ public final class NodeHealth implements AutoCloseable {
      * @return whether there was such a tier
      */
     public synchronized boolean failBack(String pool, AdminOverride.Origin origin) {
-        return !closed && monitor.failBack(pool, origin);
+        boolean any = !closed && monitor.failBack(pool, origin);
+        forgetShown();
+        return any;
     }
 
     /** As {@link Monitor#setOverrides}; what is shown from here on knows of it. */
@@ -335,8 +338,14 @@ public final class NodeHealth implements AutoCloseable {
 
     /** As {@link Monitor#settledHealth}; what is shown from here on is no older. */
     public synchronized Map<Traffic, Health> settledHealth(List<Traffic> members) {
-        shown = Standing.of(List.of(), NanoClock.now() - SHOWN_NANOS);
+        forgetShown();
         return monitor.settledHealth(members);
+    }
+
+    /** As {@link Monitor#changeHolds}; what is shown from here on knows of it. */
+    public synchronized void changeHolds(List<FailbackHold> set, List<FailbackHold> removed, String why) {
+        monitor.changeHolds(set, removed, why);
+        forgetShown();
     }
 
     /** As {@link Monitor#pause}. */
@@ -372,6 +381,10 @@ public final class NodeHealth implements AutoCloseable {
     /** How a pool stood within the last half second; null for one that is not watched. */
     public PoolStatus shownOrNull(String pool) {
         return recent().poolOrNull(pool);
+    }
+
+    private void forgetShown() {
+        shown = Standing.of(List.of(), NanoClock.now() - SHOWN_NANOS);
     }
 
     private Standing recent() {

@@ -89,7 +89,10 @@ public final class PoolHolds {
                 edits.add(Edit.clear(HoldRecord.key(applied.hold())));
             }
             if (edits.isEmpty() && !health.failBack(pool, origin)) {
-                throw new DecisionRefusedException("no tier of this pool is waiting for failback");
+                throw new DecisionRefusedException(
+                        appliedTo(pool).findAny().isPresent()
+                                ? "the held tier has no healthy endpoint; fail back once it has"
+                                : "no tier of this pool is waiting for failback");
             }
             if (scope == OverrideScope.CLUSTER) {
                 edits.add(Edit.signal(FAILBACK.key(pool), origin));
@@ -172,7 +175,7 @@ public final class PoolHolds {
             String why = set.isEmpty()
                     ? "let back by " + view.cause(HoldRecord.key(removed.getFirst()))
                     : "held by " + view.cause(HoldRecord.key(set.getFirst()));
-            health.monitor().changeHolds(set, removed, why);
+            health.changeHolds(set, removed, why);
         }
         List<Decision> failbacks = view.active(FAILBACK);
         failbacks.stream()

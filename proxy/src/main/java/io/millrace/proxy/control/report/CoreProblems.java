@@ -52,7 +52,11 @@ final class CoreProblems {
         status.pools().forEach(problems::ofPool);
         status.pools().forEach(problems::ofEndpoints);
         status.overrides().forEach(problems::ofOverride);
-        status.holds().forEach(problems::ofHold);
+        Set<String> serving = status.pools().stream()
+                .filter(pool -> pool.mode() == Mode.NORMAL || pool.mode() == Mode.RESERVE)
+                .map(PoolReport::name)
+                .collect(Collectors.toSet());
+        status.holds().forEach(hold -> problems.ofHold(hold, serving.contains(hold.pool())));
         return problems.found;
     }
 
@@ -232,11 +236,18 @@ final class CoreProblems {
                 .explaining(zones.closedBy(override)));
     }
 
-    private void ofHold(HoldReport hold) {
+    private void ofHold(HoldReport hold, boolean poolServes) {
         String text = "pool " + hold.pool() + ": tier " + hold.tier() + " is held until a failback, since "
                 + Words.instant(hold.at()) + Words.where(hold.scope(), hold.node())
                 + (hold.unused() ? " (no client has used the backup yet)" : "")
-                + "; to end it, run millrace ctl failback " + hold.pool();
+                + (poolServes || hold.unused()
+                        ? "; to end it, run"
+                        : "; no later tier can serve, so repair one, or give up its writes with")
+                + " millrace ctl failback " + hold.pool();
+        if (!poolServes && !hold.unused()) {
+            found.add(ProblemReport.of(Severity.CRITICAL, text));
+            return;
+        }
         found.add(ProblemReport.of(Severity.MANUAL, text)
                 .following(List.of(Kind.POOL_RECOVERED.of(hold.pool()), Kind.POOL_WEAKENED.of(hold.pool()))));
     }

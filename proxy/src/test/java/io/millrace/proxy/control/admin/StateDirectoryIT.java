@@ -85,11 +85,40 @@ class StateDirectoryIT {
     }
 
     @Test
-    void aHoldEndsWhenTheBackupFails() throws Exception {
+    @ExpectedLog("^(FAILOVER|ENDPOINT_DOWN|PANIC_ENTERED) ")
+    void onlyTheOperatorEndsAHoldOnceTheStandbyHasServed() throws Exception {
+        AdminNode node = start();
+        zones.failOverAndRecover(node);
+        assertThat(whoServes(node)).isEqualTo("backup");
+
+        zones.backupCheck.passes(false);
+        awaitValue(node, "/pools/app", "/mode", "panic");
+        assertThat(whoServes(node)).as("the pool fails open").isEqualTo("backup");
+        Await.until(
+                "the status names the command",
+                () -> read(node, "/status", "/problems")
+                        .toString()
+                        .contains("give up its writes with millrace ctl failback app"));
+
+        zones.primaryCheck.passes(false);
+        awaitValue(node, "/pools/app", "/mayFailBack", "false");
+        assertThat(node.post("/pools/app/failback", "{}").text()).contains("the held tier has no healthy endpoint");
+        zones.primaryCheck.passes(true);
+        awaitValue(node, "/pools/app", "/mayFailBack", "true");
+
+        assertThat(node.change("/pools/app/failback", "{}").at("/tiers/0/share").asDouble())
+                .isEqualTo(100);
+        assertThat(whoServes(node)).isEqualTo("primary");
+    }
+
+    @Test
+    void aHoldThatNoClientHasUsedEndsWhenThePrimaryServesForTheBackup() throws Exception {
         AdminNode node = start();
         zones.failOverAndRecover(node);
 
         zones.backupCheck.passes(false);
+        awaitValue(node, zones.backupPath(), "/health", "down");
+        assertThat(whoServes(node)).isEqualTo("primary");
         awaitValue(node, "/overrides", "/holds/0/pool", "");
         zones.backupCheck.passes(true);
         awaitValue(node, zones.backupPath(), "/health", "up");

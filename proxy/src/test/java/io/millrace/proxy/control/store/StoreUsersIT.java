@@ -274,7 +274,7 @@ class StoreUsersIT {
             await(
                     () -> first.node().decisions().store().shared().confirmations(List.of()),
                     text -> text.contains("n2=CONFIRMED"));
-            disk.run("head -c 1048576 /dev/zero > filler || true");
+            disk.run("head -c 1048576 /dev/zero > filler 2>/dev/null || true");
             DeliveryReport full = JsonMappers.SHARED.treeToValue(
                     ((ObjectNode) first.change(endpoint, "{\"weight\": 2}").get("delivery")).put("scope", "CLUSTER"),
                     DeliveryReport.class);
