@@ -1,5 +1,6 @@
 package io.millrace.proxy.node.admin;
 
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.OverrideReview;
 import io.millrace.proxy.control.admin.Answer;
@@ -13,6 +14,7 @@ import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.node.admin.TargetSurvey.Query;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -22,13 +24,16 @@ import tools.jackson.databind.node.ObjectNode;
  * The responses to overrides of endpoints and zones. They give what each node has in flight, and wait for the health
  * checks of endpoints that return to service.
  *
- * <p>Threading: an admin work thread. The waiting is done on a virtual thread.
+ * <p>Threading: an admin work thread. The waiting is done on threads that end with the node, which virtual
+ * threads' carriers would not.
  */
 @NullMarked
 final class OverrideResponses {
 
     /** Less than the 5 s after which the console gives up. */
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    private static final Executor WAITING = OnDemandThread.sharedPool("millrace-admin-wait", 16, 1_024);
 
     /** A part of a call that may refuse it. */
     interface Step<T> {
@@ -57,7 +62,7 @@ final class OverrideResponses {
                     warn(body, nodes, TargetReport::checking, "still being checked");
                     return Answer.json(body.putPOJO("delivery", DeliveryReport.of(done, nodes)));
                 },
-                Thread::startVirtualThread));
+                WAITING));
     }
 
     private List<TargetReport> ask(Query target, Delivery delivery, long deadlineNanos) {

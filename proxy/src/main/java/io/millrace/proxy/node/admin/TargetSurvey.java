@@ -2,6 +2,7 @@ package io.millrace.proxy.node.admin;
 
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.outlier.Traffic;
+import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.NodeContext;
@@ -19,8 +20,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Asks all nodes what some endpoints have in flight and how their health checks end, and replies to such queries.
  * Nodes exchange nothing until one asks, so a count is never older than its query.
  *
- * <p>Threading: any thread that may wait. Limits: {@value #MAX_MESSAGES} messages are handled at a time. Further ones
+ * <p>Threading: any thread that may wait. Limits: {@value #MAX_MESSAGES} messages wait to be handled. Further ones
  * are dropped, and the next round repeats their queries.
  */
 @NullMarked
@@ -42,6 +44,7 @@ final class TargetSurvey {
 
     private static final ReportTopic TOPIC = new ReportTopic(15);
     private static final int MAX_MESSAGES = 256;
+    private static final Executor HANDLER = OnDemandThread.sharedPool("millrace-admin-survey", 1, MAX_MESSAGES);
     private static final int MAX_NAMES = 20;
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -62,7 +65,6 @@ final class TargetSurvey {
 
     private final NodeContext node;
     private final Decisions decisions;
-    private final Semaphore handling = new Semaphore(MAX_MESSAGES);
     private final Map<Long, BlockingQueue<TargetReport>> inboxes = new ConcurrentHashMap<>();
 
     /** Starts at the clock, so that a reply to an earlier process matches no query. */
@@ -167,16 +169,11 @@ final class TargetSurvey {
 
     /** Called by the replication thread, which must not wait for the health loop. */
     private void onMessage(String peer, byte[] content) {
-        if (handling.tryAcquire()) {
-            Thread.startVirtualThread(() -> {
-                try {
-                    handle(peer, Message.FORMAT.read(content));
-                } catch (IOException unreadable) {
-                    LOG.debug("cannot read a message of node {}: {}", peer, unreadable.getMessage());
-                } finally {
-                    handling.release();
-                }
-            });
+        try {
+            Message message = Message.FORMAT.read(content);
+            HANDLER.execute(() -> handle(peer, message));
+        } catch (IOException | RejectedExecutionException dropped) {
+            LOG.debug("dropped a message of node {}: {}", peer, dropped.getMessage());
         }
     }
 
