@@ -37,6 +37,7 @@ class StoredNamesIT {
     private final RecordingBackend one = RecordingBackend.startForTwin(BackendScript.ok("one"));
 
     @AutoClose
+    @SuppressWarnings("UnusedVariable") // The tests reach it by its address.
     private final RecordingBackend two = one.twin("127.0.0.2", BackendScript.ok("two"));
 
     @TempDir
