@@ -154,6 +154,13 @@ public final class Monitor {
         change(nowNanos -> watch.returnTo(Map.copyOf(memories)));
     }
 
+    /** Has the pools that get these new names in the next {@link #apply} continue from what is known under the old. */
+    public void rename(Map<String, String> newNames) {
+        if (!newNames.isEmpty()) {
+            change(nowNanos -> watch.rename(newNames, nowNanos));
+        }
+    }
+
     /** Runs {@code work} on the loop and waits for it. After {@link #stop} it returns {@code otherwise}. */
     public <T> T withLinks(Function<LinkMonitor, T> work, T otherwise) {
         return stopped ? otherwise : onLoop(() -> work.apply(links));

@@ -172,6 +172,17 @@ final class Watch {
         returning = true;
     }
 
+    void rename(Map<String, String> newNames, long nowNanos) {
+        inherited = new HashMap<>(inherited);
+        newNames.forEach((name, newName) -> {
+            Entry entry = entries.get(name);
+            // A hold finds its servers by itself, and inheriting it would confirm it.
+            if (entry != null && !entry.pool.plan().tiers().manualFailback()) {
+                inherited.putIfAbsent(newName, entry.pool.memory(nowNanos));
+            }
+        });
+    }
+
     /** What the health of a pool's members depends on. Another {@link Traffic} means that it is spoken to in another way. */
     private static Set<List<Object>> basis(WatchedPool pool) {
         Set<List<Object>> basis = new HashSet<>();

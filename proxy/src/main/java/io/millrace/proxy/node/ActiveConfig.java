@@ -12,6 +12,7 @@ import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.ConfigExtension;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.node.cluster.Recovery;
 import io.millrace.proxy.node.metrics.NodeMeters;
@@ -52,6 +53,8 @@ final class ActiveConfig {
 
     /** Those of the snapshot, with addresses in place of host names. */
     private List<PoolConfig> resolvedPools = List.of();
+
+    private PoolIdentities identities = PoolIdentities.NONE;
 
     ActiveConfig(
             Node node,
@@ -142,14 +145,20 @@ final class ActiveConfig {
         } else {
             resolvedPools = node.hostNames().follow(next.names(), features.pools(next));
         }
+        PoolIdentities nextIdentities = reload ? PoolIdentities.of(change.file()) : identities;
+        Map<String, String> renames = reload ? identities.successorsIn(nextIdentities) : Map.of();
+        identities = nextIdentities;
         Pools pools = before.pools()
-                .next(resolvedPools, next.node().zone(), material.tls().pools(), cookies, sessions);
+                .next(resolvedPools, next.node().zone(), material.tls().pools(), cookies, sessions, renames);
         tallies.update(next);
         Told told = new Told(accessLogs, tallies, features.all(), before.told().files());
         if (reload) {
-            node.decisions().overrides().beforeSwitch(PoolIdentities.of(change.file()));
+            node.decisions().overrides().beforeSwitch(identities);
+            node.health().monitor().rename(renames);
         }
-        switchTo(next, pools, material.tls(), told, reload);
+        watch(next, pools, reload);
+        snapshot = new ListenerSetup(next, pools, material.tls(), told, compilers, reload).snapshot();
+        pools.activate(NanoClock.now());
         if (reload) {
             node.decisions().overrides().onSwitched();
         }
@@ -164,10 +173,10 @@ final class ActiveConfig {
         }
         admission.check();
         listeners.endRevokedPassthrough(before.config(), next);
-        finish(before);
+        finish();
     }
 
-    /** Applies the discovered endpoints, the addresses of host names and the cookie secrets of peers. */
+    /** Applies the discovered endpoints, the addresses of host names and the cookie secrets of peers. Routes stay. */
     void refreshEndpoints() {
         Snapshot before = snapshot;
         Config config = before.config();
@@ -176,15 +185,15 @@ final class ActiveConfig {
                 before.pools().cookies().withGenerated(cookieSecrets().keys());
         if (!next.equals(resolvedPools) || !cookies.equals(before.pools().cookies())) {
             resolvedPools = next;
-            Pools pools =
-                    before.pools().next(next, config.node().zone(), before.tls().pools(), cookies);
-            switchTo(config, pools, before.tls(), before.told(), false);
-            listeners.refreshSettings();
-            finish(before);
+            Pools pools = before.pools().refresh(next, cookies);
+            watch(config, pools, false);
+            snapshot = new Snapshot(config, pools, before.tls(), before.told(), before.settingsByListener());
+            finish();
         }
     }
 
-    private void switchTo(Config config, Pools pools, TlsSetup tls, Told told, boolean reload) {
+    /** Gives each new version of a pool its first routing. */
+    private void watch(Config config, Pools pools, boolean reload) {
         features.all().forEach(part -> part.onPools(config, pools));
         if (reload) {
             node.health().apply(pools.all(), config.alarms());
@@ -198,12 +207,11 @@ final class ActiveConfig {
                     .filter(pool -> !reload && snapshot.pools().namedOrNull(pool.name()) == null)
                     .toList());
         }
-        snapshot = new ListenerSetup(config, pools, tls, told, compilers, reload).snapshot();
     }
 
-    /** Retires what only {@code before} used, and makes the metrics and the admin API show the current snapshot. */
-    private void finish(Snapshot before) {
-        retire(before.pools().missingIn(snapshot.pools()));
+    /** Retires the removed endpoints, and makes the metrics and the admin API show the current snapshot. */
+    private void finish() {
+        retire(snapshot.pools().removedEndpoints());
         List<InForce.BoundListener> bound = snapshot.config().listeners().stream()
                 .map(each -> new InForce.BoundListener(
                         each, listeners.byName().get(each.name()), listeners.addresses(each.name())))

@@ -101,7 +101,7 @@ final class CompiledRoutes<T> {
         this.files = files;
     }
 
-    /** Call it for every version of the pools, because it learns from them which ones were replaced. */
+    /** Call it for every configuration, because it learns from its pools which ones were replaced. */
     RouteTable<T> update(
             ListenerConfig listener, Pools pools, Reuse reuse, BiFunction<RouteConfig, PolicyScope, T> compile) {
         ListChange<RouteConfig> change = ListChange.of(routes, listener.routes());

@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AccessConfig;
@@ -31,6 +30,7 @@ import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.listener.ProxyHeaderRule;
 import io.millrace.proxy.traffic.listener.ServerNames;
 import io.millrace.proxy.traffic.policy.ConnectionAction;
+import io.millrace.proxy.traffic.policy.Forward;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import java.util.HashMap;
 import java.util.Map;
@@ -73,7 +73,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
     private UdpSettings udp(ListenerConfig listener) {
         UdpConfig udp = listener.udp();
         return new UdpSettings(
-                pools.named(listener.pool()),
+                pools.ref(listener.pool()),
                 clientsOrNull(listener.access()),
                 udp.idleTimeout().toNanos(),
                 udp.responses(),
@@ -116,22 +116,22 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
 
     private ServerNames.Target target(ListenerConfig listener, RouteConfig route, PolicyScope scope) {
         String label = route.label();
-        Pool only = route.pool() == null ? null : pools.named(route.pool());
         return new ServerNames.Target(
                 label,
                 told.tallies().of(listener, label),
                 route.action() instanceof ConnectionAction action
-                        ? action.compile(pools::named, scope)
-                        : client -> only);
+                        ? action.compile(pools::ref, scope)
+                        : new Forward(pools.ref(route.pool())));
     }
 
     private HttpSettings http(ListenerConfig listener) {
         HttpTimeouts timeouts = listener.timeouts();
         ListenerLimits limits = listener.limits();
-        PlanCompiler plans = compilers.http(listener, pools, told);
+        PlanCompiler plans = compilers.http(listener, told);
+        PlanCompiler.Plans compiled = plans.update(config, listener, pools, told.tallies(), reload);
         return new HttpSettings(
-                plans.update(config, listener, pools, told.tallies(), reload),
-                plans.unrouted(told.tallies()),
+                compiled.routes(),
+                compiled.unrouted(),
                 RouteTables.headRules(listener),
                 new ForwardedPolicy(listener.forwarded(), new LoginHeaders(listener.loginHeaders())),
                 timeouts.requestHead().toNanos(),
@@ -150,7 +150,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
     }
 
     private PoolRoute route(String label, String pool, Tally tally) {
-        return new PoolRoute(label, pools.named(pool), tally);
+        return new PoolRoute(label, pools.ref(pool), tally, null);
     }
 
     private Tracing tracingOrNull(ListenerConfig listener) {

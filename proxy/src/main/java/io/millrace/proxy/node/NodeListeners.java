@@ -328,7 +328,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     private void commit(Map<String, Listener> nextListeners, Map<BindKey, Binding> nextBindings) {
         listeners = nextListeners;
-        refreshSettings();
+        listeners.values().forEach(Listener::rememberSettings);
         joinBandwidthGroups(nextBindings.values());
         for (Binding binding : nextBindings.values()) {
             binding.socket().handTo(binding.owner());
@@ -361,11 +361,6 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             binding.owner().listener().bandwidthGroup(group);
         }
         bandwidthGroups = groups;
-    }
-
-    /** Makes the listeners use the current snapshot. */
-    void refreshSettings() {
-        listeners.values().forEach(Listener::rememberSettings);
     }
 
     /** Follows the switch to {@code next}. It visits the connections only if the passthrough routes have changed. */

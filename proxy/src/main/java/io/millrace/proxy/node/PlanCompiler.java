@@ -1,6 +1,6 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.AccessConfig;
 import io.millrace.proxy.config.Config;
@@ -54,7 +54,7 @@ final class PlanCompiler {
     /** What all plans of a listener depend on. */
     private record Basis(
             Policies policies,
-            List<Pool> pools,
+            List<PoolRef> pools,
             RouteOrder order,
             @Nullable Object hsts,
             boolean quic,
@@ -62,32 +62,36 @@ final class PlanCompiler {
             List<RequestFilter> firstFilters,
             List<ResponseFilter> firstResponseFilters) {}
 
+    /** {@code unrouted} serves the requests that match no route or cannot be parsed. */
+    record Plans(RouteTable<RoutePlan> routes, RoutePlan unrouted) {}
+
     private final List<FeaturePart> parts;
     private final FilePresence files;
     private final CompiledRoutes<RoutePlan> routes;
     private final Map<PolicyKey<?, ?>, PlanBuilder> shared = new HashMap<>();
     private ListenerConfig listener;
-    private Pools pools;
+
+    /** Null between updates, so that no plan keeps old versions of all pools alive. */
+    private @Nullable Pools pools;
+
     private PolicyScope listenerScope = new PolicyScope();
     private @Nullable Basis basis;
     private @Nullable RequestFilter deniedClients;
 
-    PlanCompiler(ListenerConfig listener, Pools pools, Told told) {
+    PlanCompiler(ListenerConfig listener, Told told) {
         this.listener = listener;
-        this.pools = pools;
         this.parts = told.parts();
         this.files = told.files();
         this.routes = new CompiledRoutes<>(files);
     }
 
-    RouteTable<RoutePlan> update(
-            Config config, ListenerConfig next, Pools nextPools, RouteTallies tallies, boolean reload) {
+    Plans update(Config config, ListenerConfig next, Pools nextPools, RouteTallies tallies, boolean reload) {
         listener = next;
         pools = nextPools;
         Basis before = basis;
         basis = new Basis(
                 next.policies(),
-                next.policies().pools().stream().map(pools::named).toList(),
+                next.policies().pools().stream().map(this::pool).toList(),
                 next.routeOrder(),
                 next.tls() == null ? null : next.tls().hsts(),
                 NodeQuic.serves(next),
@@ -109,7 +113,15 @@ final class PlanCompiler {
             shared.clear();
             next.policies().byType().keySet().forEach(type -> share((PolicyType<?, ?>) type));
         }
-        return routes.update(next, pools, reuse, (route, scope) -> compile(route, scope, tallies));
+        Plans plans = new Plans(
+                routes.update(next, nextPools, reuse, (route, scope) -> compile(route, scope, tallies)),
+                unrouted(tallies));
+        pools = null;
+        return plans;
+    }
+
+    private PoolRef pool(String name) {
+        return Objects.requireNonNull(pools).ref(name);
     }
 
     /** The policy counters by route label, which is empty for the listener's own. */
@@ -119,9 +131,7 @@ final class PlanCompiler {
     }
 
     private PolicyContext context(@Nullable RouteConfig route, PolicyScope scope) {
-        // Not pools::named, with which a plan could keep all pools of an old configuration alive.
-        return new PolicyContext(
-                listener.name(), listener.policies(), route, scope, name -> pools.named(name), parts, files);
+        return new PolicyContext(listener.name(), listener.policies(), route, scope, this::pool, parts, files);
     }
 
     private <C extends PolicyConfig> void share(PolicyType<?, C> type) {
@@ -137,13 +147,12 @@ final class PlanCompiler {
         PolicyContext context = context(route, scope);
         PlanBuilder plan = compile(EnumSet.allOf(Phase.class), route.policies(), context);
         if (route.pool() != null) {
-            plan.action(new Forward(pools.named(route.pool())));
+            plan.action(new Forward(pool(route.pool())));
         }
         return plan.build(label, tallies.of(listener, label));
     }
 
-    /** The plan for requests that match no route or cannot be parsed. */
-    RoutePlan unrouted(RouteTallies tallies) {
+    private RoutePlan unrouted(RouteTallies tallies) {
         return compile(
                         EnumSet.of(Phase.GUARD, Phase.CONTENT, Phase.RESPONSE),
                         Policies.NONE,

@@ -1,6 +1,5 @@
 package io.millrace.proxy.node;
 
-import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
@@ -39,8 +38,8 @@ final class RouteCompilers {
                 .collect(Collectors.toSet());
     }
 
-    PlanCompiler http(ListenerConfig listener, Pools pools, Told told) {
-        return http.computeIfAbsent(listener.name(), added -> new PlanCompiler(listener, pools, told));
+    PlanCompiler http(ListenerConfig listener, Told told) {
+        return http.computeIfAbsent(listener.name(), added -> new PlanCompiler(listener, told));
     }
 
     CompiledRoutes<ServerNames.Target> tls(ListenerConfig listener, Told told) {

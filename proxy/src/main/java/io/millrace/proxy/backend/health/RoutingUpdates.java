@@ -58,8 +58,8 @@ final class RoutingUpdates implements Consumer<Routing> {
                 newlyDown.add(endpoint);
             }
         }
-        pool.downEndpoints().update(down, probeSoon, nowNanos);
-        pool.counters().limiter().follow(pool, nowNanos);
+        pool.live().downEndpoints().update(down, probeSoon, nowNanos);
+        pool.live().follow(pool, nowNanos);
         if (!newlyDown.isEmpty() && pool.config().connections().closeOnDown()) {
             closeConnections(newlyDown);
         }

@@ -50,6 +50,9 @@ public final class ClientSession extends Deadline {
     /** The endpoint that the client was last sent to while {@link #moving}. */
     private long proposal;
 
+    /** Whether another connection may have moved the session since it was looked up. */
+    private boolean outdated;
+
     private long begunNanos;
     private AffinityOutcome outcome;
 
@@ -76,9 +79,7 @@ public final class ClientSession extends Deadline {
         pool = next;
         table = by;
         seat = by.seat(worker);
-        if (kind != null) {
-            lookUp(worker.nowNanos());
-        }
+        outdated = true;
         return true;
     }
 
@@ -91,7 +92,7 @@ public final class ClientSession extends Deadline {
             proposal = NONE;
             bound(stored);
         }
-        if (found != NONE && outcome != AffinityOutcome.IGNORED && table.placeOf(found) < 0) {
+        if (found != NONE && outcome != AffinityOutcome.IGNORED && ownOrNull() == null) {
             pool.counters().affinity().ignored().increment();
             outcome = AffinityOutcome.IGNORED;
         }
@@ -107,6 +108,7 @@ public final class ClientSession extends Deadline {
         bound = NONE;
         moving = false;
         proposal = NONE;
+        outdated = false;
         outcome = null;
     }
 
@@ -133,18 +135,27 @@ public final class ClientSession extends Deadline {
 
     /** As {@link #pickOrNull}, but binds nobody: {@link #settle} may follow. */
     public Endpoint chooseOrNull(List<Endpoint> tried, long hashKey, long nowNanos) {
-        int place = found == NONE ? -1 : table.placeOf(found);
-        if (place < 0) {
+        if (outdated && kind != null) {
+            lookUp(nowNanos);
+        }
+        outdated = true;
+        Endpoint own = ownOrNull();
+        if (own == null) {
             moving = found != NONE;
             return pool.pickOrNull(worker, tried, hashKey, nowNanos);
         }
-        Endpoint picked = pool.pickBoundOrNull(worker, place, tried, hashKey, nowNanos);
-        moving = !pool.isAt(place, picked);
+        Endpoint picked = pool.pickBoundOrNull(worker, own, tried, hashKey, nowNanos);
+        moving = picked != own;
         outcome = moving ? AffinityOutcome.UNUSABLE : AffinityOutcome.KEPT;
         if (!moving) {
             seat.used(kind, key, found);
         }
         return picked;
+    }
+
+    /** The endpoint of the session that was found; null for none, and if the pool does not have it. */
+    public Endpoint ownOrNull() {
+        return found == NONE ? null : table.endpointOrNull(found);
     }
 
     /** Sends the concurrent connections of a client to one endpoint while its session has not moved yet. */
@@ -154,10 +165,9 @@ public final class ClientSession extends Deadline {
         if (proposed == name) {
             return picked;
         }
-        int place = table.placeOf(proposed);
-        boolean untried =
-                place >= 0 && (tried == null || !tried.contains(pool.endpoints().get(place)));
-        Endpoint target = untried ? pool.keptOrNull(worker, place, nowNanos) : null;
+        Endpoint other = table.endpointOrNull(proposed);
+        boolean untried = other != null && (tried == null || !tried.contains(other));
+        Endpoint target = untried ? pool.keptOrNull(worker, other, nowNanos) : null;
         if (target != null) {
             return target;
         }
@@ -184,7 +194,7 @@ public final class ClientSession extends Deadline {
      * has moved it first, or if this node was cut off meanwhile: the client may have gone on through another node.
      */
     public void accepted(Endpoint endpoint) {
-        if (!moving || pool.cutOffSince(worker, begunNanos)) {
+        if (!moving || pool.live().cutOffSince(worker, begunNanos)) {
             return;
         }
         moving = false;
@@ -200,7 +210,7 @@ public final class ClientSession extends Deadline {
 
     private Endpoint bind(Endpoint picked, long nowNanos) {
         long name = name(picked);
-        if (name == bound || (bound != NONE && pool.cutOffSince(worker, begunNanos))) {
+        if (name == bound || (bound != NONE && pool.live().cutOffSince(worker, begunNanos))) {
             return picked;
         }
         given();
@@ -219,8 +229,8 @@ public final class ClientSession extends Deadline {
         if (bound == name) {
             return picked;
         }
-        int place = table.placeOf(bound);
-        return place < 0 ? null : pool.keptOrNull(worker, place, nowNanos);
+        Endpoint first = table.endpointOrNull(bound);
+        return first == null ? null : pool.keptOrNull(worker, first, nowNanos);
     }
 
     private long name(Endpoint endpoint) {
@@ -328,7 +338,7 @@ public final class ClientSession extends Deadline {
     @Override
     protected void onDeadline() {
         prolong();
-        if (moving && proposal != NONE && !pool.cutOffSince(worker, begunNanos)) {
+        if (moving && proposal != NONE && !pool.live().cutOffSince(worker, begunNanos)) {
             seat.propose(kind, key, proposal, NONE, worker.nowNanos());
             renewLater();
         }
@@ -336,9 +346,7 @@ public final class ClientSession extends Deadline {
 
     /* A full table may have lost the session, but it may also have lived its time, or its endpoint may have left the pool. */
     private boolean mayBeginAgain() {
-        int place = table.placeOf(bound);
-        return !table.endsWhatLasts()
-                && place >= 0
-                && !pool.endpoints().get(place).retired();
+        Endpoint endpoint = table.endpointOrNull(bound);
+        return !table.endsWhatLasts() && endpoint != null && !endpoint.retired();
     }
 }

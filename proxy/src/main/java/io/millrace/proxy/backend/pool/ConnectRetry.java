@@ -52,7 +52,7 @@ final class ConnectRetry extends Deadline {
         ConnectionPolicy policy = pool.config().connections();
         long nowNanos = worker.nowNanos();
         long windowNanos = policy.retryWindow().toNanos();
-        long remainingNanos = pool.downEndpoints().remainingNanos(windowNanos, nowNanos);
+        long remainingNanos = pool.live().downEndpoints().remainingNanos(windowNanos, nowNanos);
         if (tried != null) {
             for (Endpoint endpoint : tried) {
                 remainingNanos = Math.max(remainingNanos, endpoint.outage().remainingNanos(windowNanos, nowNanos));
@@ -75,7 +75,7 @@ final class ConnectRetry extends Deadline {
         if (nowNanos - endNanos >= 0) {
             return false;
         }
-        pool.downEndpoints().requestProbes(nowNanos);
+        pool.live().downEndpoints().requestProbes(nowNanos);
         worker.setDeadline(this, PAUSE_NANOS);
         return true;
     }

@@ -33,6 +33,7 @@ public final class CookieAffinity implements Affinity {
     private final boolean failsWhenDown;
 
     private final CookieConfig cookie;
+    private final List<Endpoint> endpoints;
 
     /** The fixed values by place, with null for an endpoint that has a token; empty if all have one. */
     private final byte[][] values;
@@ -40,6 +41,7 @@ public final class CookieAffinity implements Affinity {
     CookieAffinity(PoolConfig pool, PoolCookies cookies, List<Endpoint> endpoints) {
         AffinityConfig config = pool.affinity();
         this.cookie = config.cookie();
+        this.endpoints = endpoints;
         this.values = fixedValues(pool);
         this.name = new CookieName(pool);
         this.suffixed = cookies.suffixed().contains(pool.name());
@@ -99,6 +101,11 @@ public final class CookieAffinity implements Affinity {
             }
         }
         return tokens.find(bytes, from, to);
+    }
+
+    /** The endpoint of a result of {@link #find}; null if nothing was found. */
+    public Endpoint endpointOrNull(int found) {
+        return found < 0 ? null : endpoints.get(Tokens.endpoint(found));
     }
 
     /** What stands for the endpoint at {@code place}. Ownership: shared, not to be changed. */

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the slots in use at each endpoint of a pool with {@code limits} or an enforced {@link LearnedLimit}, and queues the clients
  * that find none. A freed slot passes straight to the first waiter in the {@link WaitQueue} that can use it.
  *
- * <p>It outlives reloads with the pool's name and counts by address, so old and new versions of the pool share the limit.
+ * <p>It belongs to the {@link LivePool} and counts by address, so old and new versions of the pool share the limit.
  *
  * <p>Threading: any thread. Its monitor also guards the shared fields of each {@link EndpointSlot}, and is taken before that of a
  * learned limit. Pools without either limit never take it on the data path. Without {@code overload}, neither does a
@@ -83,10 +83,6 @@ public final class EndpointLimiter {
         return enqueued;
     }
 
-    synchronized @Nullable Pool activePool() {
-        return current;
-    }
-
     /** Whether an endpoint has had a learned limit lately, so that HTTP requests need a slot. It takes no lock. */
     public boolean engaged() {
         return engaged;
@@ -98,7 +94,7 @@ public final class EndpointLimiter {
     }
 
     /** The active version of the pool, or its routing, has changed: serves or redirects the waiters accordingly. */
-    public synchronized void follow(Pool pool, long atNanos) {
+    synchronized void follow(Pool pool, long atNanos) {
         if (pool != current) {
             inUse.removeUnused();
         }
@@ -113,6 +109,11 @@ public final class EndpointLimiter {
         addresses.forEach(address -> servePinned(address, true));
         serveUnpinned();
         addresses.forEach(address -> servePinned(address, false));
+    }
+
+    /** Has every waiter pick again, so that it finds its pool and rules in a new configuration. It keeps its place. */
+    synchronized void wakeAll() {
+        queue.all().forEach(slot -> wake(slot, null));
     }
 
     /** Takes a slot without the monitor. Returns false if the decision needs it. */
@@ -152,9 +153,12 @@ public final class EndpointLimiter {
         if (place >= 0) {
             return hold(slot, pool.endpoints().get(place));
         }
-        enqueue(slot, place == ALL_FULL ? null : preferred);
+        // The queue hands out the endpoints of the active configuration, which may not be this client's.
+        boolean leftBehind =
+                pool.ref().replaced() && !pool.ref().equals(current().ref());
+        enqueue(slot, place == ALL_FULL && !leftBehind ? null : preferred);
         if (pool != current) {
-            // The caller's version of the pool may lack an endpoint that a reload has just added.
+            // The caller's version of the pool may lack an endpoint that discovery has just added.
             serveUnpinned();
         }
         return null;
@@ -407,7 +411,7 @@ public final class EndpointLimiter {
     private void enqueue(EndpointSlot slot, @Nullable Endpoint pinnedTo) {
         EndpointLimits limits = current().config().connections().limits();
         slot.pinnedTo = pinnedTo;
-        boolean full = queue.size() >= (limits == null ? DEFAULT_QUEUE : limits.queue());
+        boolean full = !slot.woken && queue.size() >= (limits == null ? DEFAULT_QUEUE : limits.queue());
         if (!slot.mayWait() || (full && !tryDisplace(slot))) {
             slot.rejected = true;
             countShed(slot);
@@ -462,6 +466,6 @@ public final class EndpointLimiter {
             hold(slot, granted);
         }
         slot.state = State.WOKEN;
-        slot.resumeOnWorker(current());
+        slot.resumeOnWorker();
     }
 }

@@ -41,8 +41,8 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
         this.worker = worker;
     }
 
-    /** Asks the sticky session or the balancer. */
-    protected abstract @Nullable Endpoint pick(@Nullable List<Endpoint> excluded, long nowNanos);
+    /** Asks the sticky session or the balancer. The version may be another one for each call. */
+    protected abstract @Nullable Endpoint pick(Pool version, @Nullable List<Endpoint> excluded, long nowNanos);
 
     /** Ends with {@link #stop}, {@link #skip} or {@link #failOver}, possibly before it returns. */
     protected abstract void connect(Endpoint endpoint, long nowNanos);
@@ -52,8 +52,8 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
     /** A wait begins, which a tap shows as {@code kind}. */
     protected abstract void onWait(String kind);
 
-    /** A reload or discovery has replaced the {@link #pool}. */
-    protected abstract void onPoolReplaced();
+    /** The pools that the active configuration may route the client to. Asked only after a reload. */
+    protected abstract List<PoolRef> routedPools();
 
     /** The search has continued after a wait, in an event loop turn of its own. */
     protected abstract void onResumed();
@@ -68,6 +68,7 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
     /** Prepares a new search, which {@link #next} starts. */
     public final void reset(Pool searched, long nowNanos) {
         pool = searched;
+        pool = activeVersion();
         tried = null;
         renewBudget(nowNanos);
     }
@@ -77,8 +78,28 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
         budgetStartNanos = nowNanos;
     }
 
+    /** The version of the last pick. An attempt connects by its settings. */
     public final Pool pool() {
         return requireNonNull(pool);
+    }
+
+    /** The version for the next pick. It has only servers that the client's old or new configuration routes it to. */
+    public final Pool activeVersion() {
+        PoolRef ref = pool().ref();
+        Pool own = ref.get();
+        if (!ref.replaced()) {
+            return own;
+        }
+        for (PoolRef routed : routedPools()) {
+            Pool next = routed.get();
+            if (!routed.replaced()
+                    && (next.live().equals(own.live()) || next.name().equals(own.name()))) {
+                return next;
+            }
+        }
+        Pool successor = own.live().active().get();
+        List<Endpoint> left = successor.endpoints();
+        return !left.isEmpty() && left.stream().allMatch(own::has) ? successor : own;
     }
 
     /** What is left of the connect budget. */
@@ -119,17 +140,20 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
         skip(endpoint);
     }
 
-    /** Continues in this version of the pool, with a new connect budget. */
-    public final void againIn(Pool current) {
-        moveTo(current);
+    /** Continues with a new connect budget. */
+    public final void again() {
         renewBudget(worker.nowNanos());
         next(budgetStartNanos);
     }
 
     public void next(long nowNanos) {
-        Pool current = pool();
-        if (retryEpoch != current.retryEpoch()) {
-            retryEpoch = current.retryEpoch();
+        Pool current = activeVersion();
+        if (!current.live().equals(pool().live())) {
+            releaseSlot();
+        }
+        pool = current;
+        if (retryEpoch != current.live().retryEpoch()) {
+            retryEpoch = current.live().retryEpoch();
             tried = null;
         }
         boolean awaitsChecks = current.awaitsChecks();
@@ -137,13 +161,14 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
         if (limit == null) {
             releaseSlot();
         }
-        Endpoint endpoint =
-                limit == null ? pick(tried, nowNanos) : limit.pick(current, tried, () -> pick(tried, nowNanos));
+        Endpoint endpoint = limit == null
+                ? pick(current, tried, nowNanos)
+                : limit.pick(current, tried, () -> pick(current, tried, nowNanos));
         if (endpoint != null) {
             connect(endpoint, nowNanos);
         } else if (limit != null && limit.blocked()) {
             awaitSlot();
-        } else if (moveTo(current.latest())) {
+        } else if (!activeVersion().equals(current)) {
             next(nowNanos);
         } else if (awaitsChecks && tryAwaitChecks()) {
             onWait("first_check");
@@ -154,19 +179,9 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
         }
     }
 
-    private boolean moveTo(Pool current) {
-        boolean replaced = current != pool;
-        if (replaced) {
-            pool = current;
-            tried = current.stillTried(tried);
-            onPoolReplaced();
-        }
-        return replaced;
-    }
-
     private boolean tryAwaitChecks() {
         if (checkWait == null) {
-            checkWait = new FirstCheckWait(worker, pool(), () -> onPickAgain(pool()));
+            checkWait = new FirstCheckWait(worker, pool(), this::onPickAgain);
         }
         return checkWait.tryWait();
     }
@@ -199,8 +214,8 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
     }
 
     @Override
-    public final void onPickAgain(Pool current) {
-        againIn(current);
+    public final void onPickAgain() {
+        again();
         onResumed();
     }
 

@@ -25,8 +25,8 @@ public final class EndpointSlot extends Deadline {
         /** The client now has a slot at the one endpoint that it waited for. */
         void onSlot(Endpoint endpoint);
 
-        /** The client is to {@link EndpointSlot#pick} again in {@code pool}, which a reload may have replaced. */
-        void onPickAgain(Pool pool);
+        /** The client is to {@link EndpointSlot#pick} again. */
+        void onPickAgain();
 
         /** The wait has timed out, or the client has been shed. */
         void onQueueTimeout();
@@ -44,10 +44,10 @@ public final class EndpointSlot extends Deadline {
 
     private static final long MAX_REVIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-    final Priority priority;
+    Priority priority = Priority.NORMAL;
 
     /** One of the {@code RequestKinds} for an HTTP request in a pool with {@code overload}, else 0. */
-    final long kind;
+    long kind;
 
     private final Worker worker;
     private final EndpointLimiter limiter;
@@ -69,6 +69,9 @@ public final class EndpointSlot extends Deadline {
     long sequence;
 
     boolean rejected;
+
+    /** Whether it has just left the queue to pick again, and so may return even if that is full. */
+    boolean woken;
 
     /** Whether it was woken because another client got its place in a full queue. */
     boolean displaced;
@@ -92,16 +95,17 @@ public final class EndpointSlot extends Deadline {
     private long timeoutNanos;
 
     public EndpointSlot(Worker worker, Pool pool, @Nullable Waiter waiter) {
-        this(worker, pool, waiter, Priority.NORMAL, 0);
-    }
-
-    /** A slot to which {@code overload} applies. */
-    public EndpointSlot(Worker worker, Pool pool, @Nullable Waiter waiter, Priority priority, long kind) {
-        this.priority = priority;
-        this.kind = kind;
         this.worker = worker;
         this.limiter = pool.counters().limiter();
         this.waiter = waiter;
+    }
+
+    /** Sets how {@code overload} treats the request from its next pick on. */
+    public void classify(Priority nextPriority, long nextKind) {
+        if (!waiting) {
+            priority = nextPriority;
+            kind = nextKind;
+        }
     }
 
     /** A slot for a connection that is already open, even above the limit. */
@@ -120,7 +124,7 @@ public final class EndpointSlot extends Deadline {
      */
     public @Nullable Endpoint pick(
             Pool pool, @Nullable List<Endpoint> triedBefore, Supplier<@Nullable Endpoint> balancer) {
-        if (!granted) {
+        if (!granted || !pool.has(Objects.requireNonNull(held))) {
             release();
         }
         granted = false;
@@ -220,11 +224,11 @@ public final class EndpointSlot extends Deadline {
     }
 
     /** Threading: any thread. */
-    void resumeOnWorker(Pool current) {
-        worker.execute(() -> resume(current));
+    void resumeOnWorker() {
+        worker.execute(this::resume);
     }
 
-    private void resume(Pool current) {
+    private void resume() {
         if (!limiter.tryResume(this)) {
             return;
         }
@@ -240,7 +244,9 @@ public final class EndpointSlot extends Deadline {
             return;
         }
         granted = held != null;
-        Objects.requireNonNull(waiter).onPickAgain(current);
+        woken = true;
+        Objects.requireNonNull(waiter).onPickAgain();
+        woken = false;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.millrace.proxy.config.RetryBudget;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * What one worker has under way in one pool, and so how many replays it may add.
@@ -23,13 +24,13 @@ public final class Load {
         void onReplayRoom();
     }
 
-    private final RetryBudget budget;
+    private final Supplier<RetryBudget> budget;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
     private int active;
     private int replays;
     private boolean handingOut;
 
-    Load(RetryBudget budget) {
+    Load(Supplier<RetryBudget> budget) {
         this.budget = budget;
     }
 
@@ -51,7 +52,8 @@ public final class Load {
     }
 
     private int most() {
-        return Math.max(budget.min(), active * budget.percent() / 100);
+        RetryBudget current = budget.get();
+        return Math.max(current.min(), active * current.percent() / 100);
     }
 
     /** Whether waiting for room makes sense: there is some, only taken by others right now. */

@@ -25,15 +25,16 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
 /**
- * One pool of one configuration: its endpoints, which of them gets the next pick, and its timeouts.
+ * One version of a {@link LivePool}: its endpoints, which of them gets the next pick, and its timeouts.
  *
- * <p>Threading: immutable but for the routing, which any thread may replace, and for what belongs to each worker: its turns and
- * its {@link Load}.
+ * <p>Threading: immutable but for the routing, which any thread may replace, and for what belongs to each worker: its turns.
  */
 public final class Pool {
 
     private final PoolConfig config;
     private final ClientTls tls;
+    private final LivePool live;
+    private final PoolRef ref;
     private final PoolCounters counters;
     private final PoolPlan plan;
     private final List<Endpoint> inOrder;
@@ -45,7 +46,6 @@ public final class Pool {
     private final int[] tiers;
     private final long connectNanos;
     private final Picker[] pickerOfWorker;
-    private final Load[] loadOfWorker;
 
     /** By worker, the slot for which a pick is under way; null in a pool without limits. */
     private final EndpointSlot[] picking;
@@ -53,19 +53,12 @@ public final class Pool {
     private final IdleQuota idleQuota;
     private final boolean mayShare;
     private final PoolSampler sampler;
-    private final DownEndpoints downEndpoints = new DownEndpoints();
     private volatile Lanes lanes;
     private volatile Routing decision;
     private volatile Runnable onDecision = () -> {};
-    private volatile int retryEpoch;
-    private volatile boolean unreachable;
-    /** When it last stopped being unreachable; null if it never was. */
-    private volatile Long reachableSinceNanos;
 
     /** When a sticky client last found that connects to all endpoints had failed; null for never. */
     private volatile Long allFailedNanos;
-
-    private volatile ReplacedPools replaced = ReplacedPools.NONE;
 
     /**
      * @param tls null for clear text
@@ -76,14 +69,17 @@ public final class Pool {
             PoolConfig config,
             ClientTls tls,
             Affinity affinity,
-            PoolCounters counters,
+            LivePool live,
+            PoolRef ref,
             PoolPlan plan,
             List<Endpoint> endpoints,
             int workers,
             long seed) {
         this.config = config;
         this.tls = tls;
-        this.counters = counters;
+        this.live = live;
+        this.ref = ref;
+        this.counters = live.counters();
         this.plan = plan;
         this.inOrder = List.copyOf(endpoints);
         this.endpoints = endpoints.toArray(Endpoint[]::new);
@@ -96,13 +92,11 @@ public final class Pool {
             places.putIfAbsent(this.endpoints[place], place);
         }
         this.pickerOfWorker = new Picker[workers];
-        this.loadOfWorker = new Load[workers];
         this.picking = limited() || controlsOverload() ? new EndpointSlot[workers] : null;
         SplittableRandom seeds = new SplittableRandom(seed);
         for (int worker = 0; worker < workers; worker++) {
             Activity activity = new Activity(this.endpoints, worker, workers, algorithm.estimatesLatency());
             pickerOfWorker[worker] = new Picker(this.endpoints, algorithm, activity, seeds.split());
-            loadOfWorker[worker] = new Load(config.retryBudget());
         }
         this.idleQuota = IdleQuota.of(config.idleConnections().max(), workers);
         UpstreamConfig upstream = config.upstream();
@@ -112,7 +106,8 @@ public final class Pool {
         this.sampler = config.connections().overload() == null
                 ? null
                 : new PoolSampler(inOrder.stream().map(Endpoint::sampler).toList(), this::pressure);
-        routeThisVersion(PoolHealth.initial(plan));
+        this.lanes = Lanes.of(PoolHealth.initial(plan), algorithm, null);
+        counters.outcomes().touch();
     }
 
     private PoolSampler.Pressure pressure(int place, long nowNanos) {
@@ -133,15 +128,13 @@ public final class Pool {
         return tls == otherTls && Objects.equals(plan.localZone(), localZone) && config.equals(other);
     }
 
-    /** Directs all picks that follow. Threading: any thread, one at a time. */
+    /** Directs all picks that follow, and makes this the current version of its {@link #ref}. Threading: any thread, one at a time. */
     public void route(Routing routing) {
-        routeThisVersion(routing);
+        lanes = Lanes.of(routing, algorithm, lanes);
+        counters.outcomes().touch();
+        ref.set(this);
         decision = routing;
         onDecision.run();
-        if (replaced != ReplacedPools.NONE && !lanes.awaitsChecks()) {
-            replaced.route(routing, inOrder);
-            replaced = counters.connectsWaiting().get() > 0 ? replaced : ReplacedPools.NONE;
-        }
     }
 
     /** The latest health decision; null before the first one. */
@@ -154,38 +147,20 @@ public final class Pool {
         onDecision = listener;
     }
 
-    void routeThisVersion(Routing routing) {
-        lanes = Lanes.of(routing, algorithm, lanes);
-        counters.outcomes().touch();
-    }
-
-    /** Takes over from the previous version of this pool, in which clients may still wait for first checks or for a restart. */
-    void replace(Pool previous) {
-        if (previous.awaitsChecks() || counters.connectsWaiting().get() > 0) {
-            replaced = previous.replaced.plus(previous);
-        }
-    }
-
     /**
      * Whether an endpoint's first health check is under way, so that a client whose pick fails should try again with a
      * {@link FirstCheckWait}. Call it before the pick: the result may arrive between the two.
      */
     public boolean awaitsChecks() {
-        return lanes.awaitsChecks();
+        return lanes.awaitsChecks() && !ref.replaced();
     }
 
-    /**
-     * The active version of a pool with discovery, else this one. A client that has run out of endpoints goes on there, because a
-     * deployment may have replaced them all.
-     */
-    public Pool latest() {
-        return config.discovered() ? active() : this;
+    public LivePool live() {
+        return live;
     }
 
-    /** The version of this pool in the active configuration; this one if the pool has been removed. It takes a lock. */
-    public Pool active() {
-        Pool active = counters.limiter().activePool();
-        return active == null ? this : active;
+    public PoolRef ref() {
+        return ref;
     }
 
     Lanes lanes() {
@@ -249,10 +224,14 @@ public final class Pool {
     }
 
     /**
-     * The endpoint at {@code place} in {@link #endpoints}, taken for a client that is bound to it; null when it cannot be used: it is
+     * One of its endpoints, taken for a client that is bound to it; null when it cannot be used: it is
      * down, ejected, passed over, or in maintenance. One that drains can.
      */
-    public Endpoint keptOrNull(Worker worker, int place, long nowNanos) {
+    public Endpoint keptOrNull(Worker worker, Endpoint own, long nowNanos) {
+        return keptOrNull(worker, placeOf(own), nowNanos);
+    }
+
+    private Endpoint keptOrNull(Worker worker, int place, long nowNanos) {
         counters.outcomes().touch();
         Lanes current = lanes;
         if (current.pending(place) || !pickerOfWorker[worker.index()].keep(current, place, nowNanos, connectNanos)) {
@@ -263,33 +242,39 @@ public final class Pool {
     }
 
     /**
-     * The endpoint to use next for a client that is bound to the one at {@code place}: that one as long as it can be used, or else any,
+     * The endpoint to use next for a client that is bound to {@code own}: that one as long as it can be used, or else any,
      * or null where the client may not go elsewhere or waits for that endpoint's first check. The other arguments are those of {@link #pickOrNull}.
      */
-    public Endpoint pickBoundOrNull(Worker worker, int place, List<Endpoint> tried, long key, long nowNanos) {
+    public Endpoint pickBoundOrNull(Worker worker, Endpoint own, List<Endpoint> tried, long key, long nowNanos) {
+        int place = placeOf(own);
         if (lanes.pending(place)) {
             return null;
         }
-        if (tried == null || !tried.contains(endpoints[place])) {
-            boolean ignoresBackoff = !endpoints[place].passOver().inUse() && lanes.keeps(place) && inOutage(nowNanos);
-            Endpoint own = keptOrNull(worker, place, nowNanos);
-            if (own != null) {
+        if (tried == null || !tried.contains(own)) {
+            boolean ignoresBackoff = !own.passOver().inUse() && lanes.keeps(place) && inOutage(nowNanos);
+            if (keptOrNull(worker, place, nowNanos) != null) {
                 counters.affinity().kept().increment();
                 return own;
             }
-            if (affinity.failsWhenDown() && lanes.keeps(place) && restarting(endpoints[place], nowNanos)) {
-                return endpoints[place];
+            if (affinity.failsWhenDown() && lanes.keeps(place) && restarting(own, nowNanos)) {
+                return own;
             }
             if (!affinity.failsWhenDown() && ignoresBackoff) {
                 counters.affinity().kept().increment();
                 counters.picks().count(worker.index(), tiers[place]);
-                return endpoints[place];
+                return own;
             }
             if (tried == null) {
                 counters.affinity().unusable().increment();
             }
         }
-        return affinity.failsWhenDown() && !onIdleTier(place) ? null : pickOrNull(worker, tried, key, nowNanos);
+        return releases(own) ? pickOrNull(worker, tried, key, nowNanos) : null;
+    }
+
+    /** Whether a client that cannot use its {@code own} endpoint may go to another. */
+    public boolean releases(Endpoint own) {
+        int place = placeOf(own);
+        return !lanes.pending(place) && (!affinity.failsWhenDown() || onIdleTier(place));
     }
 
     /**
@@ -352,40 +337,6 @@ public final class Pool {
         return current.canServe() || current.fallback().length > 0;
     }
 
-    /**
-     * A number that changes when the failures of connects until now were due to this node's network. The endpoints that failed a
-     * client then deserve another try, before any other. Threading: any.
-     */
-    public int retryEpoch() {
-        return retryEpoch;
-    }
-
-    /** Threading: one thread at a time. */
-    public void nextRetryEpoch() {
-        retryEpoch = retryEpoch + 1;
-    }
-
-    /** Sets whether this node may have lost its way to all of the pool's endpoints. Threading: one thread at a time. */
-    public void unreachable(boolean now, long nowNanos) {
-        if (unreachable && !now) {
-            reachableSinceNanos = nowNanos;
-        }
-        unreachable = now;
-    }
-
-    /** Whether the node's own network may be why a client that arrived at {@code arrivedNanos} fails to connect. */
-    public boolean cutOffSince(Worker worker, long arrivedNanos) {
-        if (unreachable || worker.cutOffSince(arrivedNanos)) {
-            return true;
-        }
-        Long sinceNanos = reachableSinceNanos;
-        return sinceNanos != null && arrivedNanos - sinceNanos < 0;
-    }
-
-    public DownEndpoints downEndpoints() {
-        return downEndpoints;
-    }
-
     public boolean has(Endpoint endpoint) {
         return places.containsKey(endpoint);
     }
@@ -395,19 +346,9 @@ public final class Pool {
         return places.get(endpoint);
     }
 
-    /** Returns null for the attempts at an earlier version's endpoints if all have left, so that a session applies again. */
-    public List<Endpoint> stillTried(List<Endpoint> tried) {
-        return tried == null || tried.stream().noneMatch(places::containsKey) ? null : tried;
-    }
-
     /** The tier in which it has {@code endpoint}. */
     public int tierOf(Endpoint endpoint) {
         return tiers[placeOf(endpoint)];
-    }
-
-    /** Whether {@code endpoint}, which may be null, is the one at {@code place}. */
-    public boolean isAt(int place, Endpoint endpoint) {
-        return endpoints[place] == endpoint;
     }
 
     /** How its clients stay with their endpoints; null where they do not. */
@@ -426,7 +367,7 @@ public final class Pool {
         return place != null && lanes.keeps(place);
     }
 
-    /** How many picks went to each tier, by its number, since a pool of this name is there. Threading: any thread. */
+    /** How many picks went to each tier, by its number, in all versions. Threading: any thread. */
     public long[] picksByTier() {
         return counters.picks().sums();
     }
@@ -481,10 +422,6 @@ public final class Pool {
 
     public PoolCounters counters() {
         return counters;
-    }
-
-    public Load load(Worker worker) {
-        return loadOfWorker[worker.index()];
     }
 
     /** How many idle connections the workers may keep per endpoint. */

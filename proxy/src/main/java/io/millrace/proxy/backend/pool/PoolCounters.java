@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened in a pool since the process started; kept over reloads by the pool's name. Threading: any thread.
+ * What has happened in a {@link LivePool}. Threading: any thread.
  *
  * @param cacheServed requests for the pool that the cache served without sending one for them
  * @param cacheStaleOnError requests that got a stale response because the pool failed; they count in no failure

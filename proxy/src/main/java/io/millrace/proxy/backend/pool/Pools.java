@@ -39,6 +39,7 @@ public final class Pools {
     private final Members members;
     private final List<Pool> created;
     private final Set<Pool> retired;
+    private final DepartedEndpoints departed;
     private final PoolCookies cookies;
     private final Sessions sessions;
 
@@ -71,6 +72,7 @@ public final class Pools {
             Members members,
             List<Pool> created,
             Set<Pool> retired,
+            DepartedEndpoints departed,
             PoolCookies cookies,
             Sessions sessions) {
         this.workers = workers;
@@ -78,6 +80,7 @@ public final class Pools {
         this.members = members;
         this.created = created;
         this.retired = retired;
+        this.departed = departed;
         this.cookies = cookies;
         this.sessions = sessions;
     }
@@ -95,6 +98,7 @@ public final class Pools {
                 Members.NONE,
                 List.of(),
                 Set.of(),
+                DepartedEndpoints.NONE,
                 PoolCookies.random(),
                 Sessions.NONE);
     }
@@ -111,36 +115,53 @@ public final class Pools {
      * @param tls of those that are spoken to over TLS, by their names
      */
     public Pools next(List<PoolConfig> configs, String localZone, Map<String, ClientTls> tls) {
-        return next(configs, localZone, tls, cookies);
-    }
-
-    /** As {@link #next(List, String, Map)}, with other secrets or names of cookies. */
-    public Pools next(List<PoolConfig> configs, String localZone, Map<String, ClientTls> tls, PoolCookies nextCookies) {
-        return next(configs, localZone, tls, nextCookies, sessions);
+        return next(configs, localZone, tls, cookies, sessions, Map.of());
     }
 
     /**
-     * As {@link #next(List, String, Map)}, with other cookies and tables.
+     * As {@link #next(List, String, Map)}, with other cookies and tables. Follow it with {@link #activate}.
      *
      * @param nextSessions the tables of those pools whose clients are known by one
+     * @param renames the new name of each pool that has one
      */
     public Pools next(
             List<PoolConfig> configs,
             String localZone,
             Map<String, ClientTls> tls,
             PoolCookies nextCookies,
-            Sessions nextSessions) {
+            Sessions nextSessions,
+            Map<String, String> renames) {
+        return next(configs, localZone, tls, nextCookies, nextSessions, renames, before -> new PoolRef());
+    }
+
+    /** The same pools with other endpoints or cookie secrets. Routes reach each new version once it has a routing. */
+    public Pools refresh(List<PoolConfig> configs, PoolCookies nextCookies) {
+        return next(configs, members.zone(), members.tls(), nextCookies, sessions, Map.of(), Pool::ref);
+    }
+
+    private Pools next(
+            List<PoolConfig> configs,
+            String localZone,
+            Map<String, ClientTls> tls,
+            PoolCookies nextCookies,
+            Sessions nextSessions,
+            Map<String, String> renames,
+            Function<Pool, PoolRef> refAfter) {
+        Map<String, Pool> predecessors = new HashMap<>();
+        renames.keySet().forEach(name -> predecessors.put(name, null));
+        renames.forEach((name, newName) -> predecessors.put(newName, namedOrNull(name)));
         boolean sameSurroundings = Objects.equals(localZone, members.zone())
                 && tls.equals(members.tls())
                 && nextCookies.equals(cookies)
-                && nextSessions == sessions;
+                && nextSessions == sessions
+                && renames.isEmpty();
         ListChange<PoolConfig> change = sameSurroundings
                 ? ListChange.of(members.configs(), configs)
                 : ListChange.whole(members.configs(), configs);
         List<Pool> made = new ArrayList<>();
         Set<Pool> gone = new HashSet<>(change.middle(members.inOrder()));
         List<Pool> pools = change.splice(members.inOrder(), config -> {
-            Pool before = namedOrNull(config.name());
+            Pool before = predecessors.getOrDefault(config.name(), namedOrNull(config.name()));
             ClientTls tlsOfPool = tls.get(config.name());
             if (before != null
                     && hasSameClients(config, nextCookies, nextSessions)
@@ -149,9 +170,11 @@ public final class Pools {
                 return before;
             }
             Pool pool = next(
+                    before,
                     config,
                     localZone,
                     tlsOfPool,
+                    refAfter,
                     endpoints -> affinityOrNull(config, endpoints, nextCookies, nextSessions));
             made.add(pool);
             return pool;
@@ -160,7 +183,14 @@ public final class Pools {
         gone.forEach(pool -> recent.put(pool.name(), null));
         made.forEach(pool -> recent.put(pool.name(), pool));
         Members next = new Members(List.copyOf(configs), localZone, tls, List.copyOf(pools), members.indexed(), recent);
-        return new Pools(workers, seeds, next, made, gone, nextCookies, nextSessions);
+        return new Pools(workers, seeds, next, made, gone, departed.next(gone, made), nextCookies, nextSessions);
+    }
+
+    /** The listeners now route to these pools. Each client in the queue of a replaced one asks where it belongs. */
+    public void activate(long nowNanos) {
+        retired.forEach(pool -> pool.ref().markReplaced());
+        created.forEach(pool -> pool.live().activate(pool.ref(), nowNanos));
+        retired.forEach(pool -> pool.counters().limiter().wakeAll());
     }
 
     private boolean hasSameClients(PoolConfig pool, PoolCookies nextCookies, Sessions nextSessions) {
@@ -192,11 +222,16 @@ public final class Pools {
         return new CookieAffinity(config, nextCookies, endpoints);
     }
 
-    private Pool next(PoolConfig config, String localZone, ClientTls tls, Function<List<Endpoint>, Affinity> affinity) {
-        Pool before = namedOrNull(config.name());
+    private Pool next(
+            Pool before,
+            PoolConfig config,
+            String localZone,
+            ClientTls tls,
+            Function<Pool, PoolRef> refAfter,
+            Function<List<Endpoint>, Affinity> affinity) {
         Map<Endpoint.Identity, Endpoint> known = new HashMap<>();
         if (before != null) {
-            before.endpoints().forEach(endpoint -> known.put(endpoint.identity(), endpoint));
+            before.endpoints().forEach(endpoint -> known.put(endpoint.moveTo(config.name()), endpoint));
         }
         List<Endpoint> members = new ArrayList<>();
         List<MemberPlan> plans = new ArrayList<>();
@@ -222,10 +257,11 @@ public final class Pools {
                 config.discovered()
                         || config.zones().stream()
                                 .anyMatch(zone -> zone.endpoints().isEmpty()));
-        PoolCounters counters = before == null ? new PoolCounters(workers) : before.counters();
-        Pool pool = new Pool(config, tls, affinity.apply(members), counters, plan, members, workers, seeds.nextLong());
-        if (before != null) {
-            pool.replace(before);
+        LivePool live = before == null ? new LivePool(workers) : before.live();
+        PoolRef ref = before == null ? live.active() : refAfter.apply(before);
+        Pool pool = new Pool(config, tls, affinity.apply(members), live, ref, plan, members, workers, seeds.nextLong());
+        if (before == null || ref != before.ref()) {
+            ref.set(pool);
         }
         return pool;
     }
@@ -264,23 +300,14 @@ public final class Pools {
                 config.ownState());
     }
 
-    /** The endpoints of this object that its successor {@code next} no longer has. */
-    public List<Endpoint> missingIn(Pools next) {
-        List<Endpoint> missing = new ArrayList<>(endpoints(next.retired));
-        missing.removeIf(endpoint -> {
-            Pool pool = next.namedOrNull(endpoint.identity().pool());
-            return pool != null && pool.has(endpoint);
-        });
-        return missing;
+    /** The endpoints of the previous configuration that this one no longer has. */
+    public List<Endpoint> removedEndpoints() {
+        return departed.latest();
     }
 
     /** The endpoints of all pools. */
     public List<Endpoint> endpoints() {
-        return endpoints(all());
-    }
-
-    private static List<Endpoint> endpoints(Collection<Pool> pools) {
-        return pools.stream()
+        return all().stream()
                 .flatMap(pool -> pool.endpoints().stream())
                 .distinct()
                 .toList();
@@ -293,6 +320,11 @@ public final class Pools {
             throw new IllegalStateException("no pool " + name);
         }
         return pool;
+    }
+
+    /** Errors: as {@link #named}. */
+    public PoolRef ref(String name) {
+        return named(name).ref();
     }
 
     public Pool namedOrNull(String name) {

@@ -35,6 +35,7 @@ public final class TableAffinity implements Affinity {
      * Names of endpoints are hashes, so they are looked up by open addressing as they are. `slots` holds places, counted from 1, and is
      * never more than half full. Of endpoints with the same address the first one is meant.
      */
+    private final List<Endpoint> endpoints;
     private final long[] names;
     private final int[] slots;
 
@@ -55,6 +56,7 @@ public final class TableAffinity implements Affinity {
         this.endsWhatLasts = table.lifetime() != null;
         this.failsWhenDown = config.onDown() == OnDown.FAIL;
         this.seats = seats;
+        this.endpoints = endpoints;
         this.tentativePerSecond = tentativePerSecond(table);
         this.names = endpoints.stream()
                 .mapToLong(each -> Mix.endpoint(pool, each.identity().hostAndPort()))
@@ -142,8 +144,9 @@ public final class TableAffinity implements Affinity {
         return names[place];
     }
 
-    /** The place of the endpoint that sessions call {@code endpoint}; -1 when the pool does not have it. */
-    int placeOf(long endpoint) {
-        return slots[slot(endpoint)] - 1;
+    /** The endpoint that sessions call {@code name}; null when the pool does not have it. */
+    Endpoint endpointOrNull(long name) {
+        int place = slots[slot(name)] - 1;
+        return place < 0 ? null : endpoints.get(place);
     }
 }

@@ -2,11 +2,13 @@ package io.millrace.proxy.backend.pool;
 
 import io.millrace.proxy.config.Priority;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,13 @@ final class WaitQueue {
         return pinned.values().stream()
                 .flatMap(List::stream)
                 .flatMap(line -> line.waiters().stream())
+                .toList();
+    }
+
+    /** Oldest first. */
+    List<EndpointSlot> all() {
+        return Stream.concat(unpinned.stream().flatMap(line -> line.waiters().stream()), allPinned().stream())
+                .sorted(Comparator.comparingLong(slot -> slot.sequence))
                 .toList();
     }
 

@@ -23,9 +23,11 @@ import io.millrace.proxy.net.socket.UdpLink;
 import io.millrace.proxy.net.socket.UdpLinkHandler;
 import io.millrace.proxy.stats.tally.Tally;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One backend server of a pool: who it is, and beside it what is known of it at run time.
  *
- * <p>A reload keeps the object, with its counters and idle connections, as long as pool, zone and address stay. Its weight
+ * <p>A reload keeps the object, with its counters and idle connections, as long as pool, zone and address stay, also if the pool is renamed. Its weight
  * belongs to the tier that holds it, not here.
  *
  * <p>Threading: any thread; what takes a worker for that one only.
@@ -97,7 +99,7 @@ public final class Endpoint {
      */
     public record Forwarded(LongAdder open, LongAdder failed, AtomicBoolean failing) {}
 
-    private final Identity identity;
+    private volatile Identity identity;
     private final String nameInPool;
     private final byte[] addressText;
     private final byte[] hostText;
@@ -109,6 +111,7 @@ public final class Endpoint {
     private final EndpointSampler sampler = new EndpointSampler();
     private final Tally tally = new Tally();
     private volatile boolean retired;
+    private volatile List<WeakReference<Endpoint>> predecessors = List.of();
     private volatile EndpointLinks links;
     private final AtomicInteger connectionGeneration = new AtomicInteger();
     private final AtomicInteger withoutClient = new AtomicInteger();
@@ -152,6 +155,21 @@ public final class Endpoint {
 
     public Identity identity() {
         return identity;
+    }
+
+    /** Its pool has this name from now on. Returns its identity then. */
+    public Identity moveTo(String pool) {
+        if (!pool.equals(identity.pool())) {
+            identity = new Identity(pool, identity.zone(), identity.address(), identity.way());
+        }
+        return identity;
+    }
+
+    /** Takes the place of earlier endpoints with its address, whose requests count in {@link #inFlight}. */
+    public void succeed(List<Endpoint> earlier) {
+        predecessors = earlier.isEmpty()
+                ? List.of()
+                : earlier.stream().map(WeakReference::new).toList();
     }
 
     /** Whether a connect has failed and none has succeeded since, relayed or forwarded by the kernel. */
@@ -271,8 +289,18 @@ public final class Endpoint {
         return forwarded;
     }
 
-    /** Active requests and connections, including forwarded ones. */
+    /** Active requests and connections at its server, including forwarded ones. */
     public int inFlight() {
+        int sum = ownInFlight();
+        for (WeakReference<Endpoint> each : predecessors) {
+            Endpoint earlier = each.get();
+            sum += earlier == null ? 0 : earlier.ownInFlight();
+        }
+        return sum;
+    }
+
+    /** As {@link #inFlight}, without those of its predecessors. */
+    public int ownInFlight() {
         return traffic.inFlight() + forwarded.open().intValue();
     }
 

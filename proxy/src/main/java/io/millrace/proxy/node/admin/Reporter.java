@@ -348,7 +348,7 @@ public final class Reporter {
                 member.availability(),
                 100 * member.share(),
                 member.warmPercent(),
-                member.inFlight() + endpoint.forwarded().open().intValue(),
+                endpoint.inFlight(),
                 endpoint.exchanges().sum(),
                 endpoint.ok(),
                 endpoint.traffic().gatewayFailures()

@@ -136,10 +136,7 @@ final class TargetSurvey {
                 .filter(each -> matches(query.zone(), each.identity().zone())
                         && matches(query.endpoint(), each.identity().hostAndPort()))
                 .toList();
-        long inFlight = endpoints.stream()
-                .mapToLong(each ->
-                        each.traffic().inFlight() + each.forwarded().open().longValue())
-                .sum();
+        long inFlight = endpoints.stream().mapToLong(Endpoint::inFlight).sum();
         Map<Traffic, Health> health = query.health()
                 ? node.health()
                         .settledHealth(endpoints.stream().map(Endpoint::traffic).toList())

@@ -117,7 +117,7 @@ final class AddressTracking {
                 lackedByAllNanos.put(name, nowNanos);
             }
         } else if (lackedNanos != null && nowNanos - lackedNanos < RECOVERY_NANOS) {
-            pool.downEndpoints().requestProbes(nowNanos);
+            pool.live().downEndpoints().requestProbes(nowNanos);
         } else if (health.reachability().silence().lasting() || !(restarts.pending(name) || pool.awaitsChecks())) {
             yielded.add(name);
         }

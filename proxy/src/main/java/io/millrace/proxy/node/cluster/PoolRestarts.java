@@ -134,9 +134,9 @@ final class PoolRestarts {
             if (servedElsewhere || (lacking.contains(name) && unreachable)) {
                 onRecovery.add(name);
             }
-            pool.unreachable(silent || servedElsewhere, nowNanos);
+            pool.live().unreachable(silent || servedElsewhere, nowNanos);
             if (silent || servedElsewhere) {
-                pool.nextRetryEpoch();
+                pool.live().nextRetryEpoch();
             }
         }
         health.pause(paused, onRecovery).forEach(name -> dueNanos.putIfAbsent(name, nowNanos + SETTLE_NANOS));
@@ -198,7 +198,7 @@ final class PoolRestarts {
 
     private void restart(List<Pool> pools) {
         if (!pools.isEmpty()) {
-            pools.forEach(Pool::nextRetryEpoch);
+            pools.forEach(pool -> pool.live().nextRetryEpoch());
             health.restart(pools.stream().collect(Collectors.toMap(Pool::name, this::failbacksOfPeers)));
             pools.forEach(pool -> dueNanos.remove(pool.name()));
         }

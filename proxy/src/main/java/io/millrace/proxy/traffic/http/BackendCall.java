@@ -14,6 +14,7 @@ import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -64,6 +65,7 @@ public final class BackendCall {
 
     private State state = State.IDLE;
     private @Nullable Pool pool;
+    private long hashKey;
     private @Nullable UpstreamStream upstream;
     private boolean upgradeRequested;
 
@@ -138,10 +140,12 @@ public final class BackendCall {
 
     void searchAgain() {
         state = State.SEARCHING;
-        search.againIn(pool().active());
+        search.again();
     }
 
-    void beginSearch(Pool chosen, RequestHead unedited, long nowNanos) {
+    void beginSearch(Pool routed, RequestHead unedited, long nowNanos) {
+        search.reset(routed, nowNanos);
+        Pool chosen = search.pool();
         RequestHead head = request.head();
         pool = chosen;
         state = State.SEARCHING;
@@ -150,13 +154,12 @@ public final class BackendCall {
         receiver.begin();
         recorder.pool(chosen);
         sentBody.begin();
-        long key = hashKey(chosen, unedited);
+        hashKey = hashKey(chosen, unedited);
         readAffinity(chosen, unedited, nowNanos);
         request.plan().forwarding().edit(request);
         sender.openStages();
-        chosen.load(worker).exchangeBegun();
         repeats.begin(chosen);
-        search.begin(chosen, key, nowNanos);
+        search.begin(nowNanos);
     }
 
     /** Finds the client's sticky session. It removes the affinity cookie, so take the hash key first. */
@@ -172,22 +175,22 @@ public final class BackendCall {
         return rule == null ? 0 : RequestKey.of(rule, head, request.client());
     }
 
-    /**
-     * A reload or discovery has replaced the pool while the request had no endpoint. Returns the hash key, which is
-     * taken again only for a new rule, because the route may have edited the head since.
-     */
-    long moveTo(Pool current, long key) {
-        boolean sameRule = Objects.equals(pool().keyRuleOrNull(), current.keyRuleOrNull());
-        long nextKey = sameRule ? key : hashKey(current, request.head());
-        pool().load(worker).exchangeEnded();
-        current.load(worker).exchangeBegun();
-        pool = current;
-        recorder.pool(current);
-        if (!bond.moveTo(current)) {
-            bond.end();
-            readAffinity(current, request.head(), worker.nowNanos());
+    /** The endpoint of the request's session, or else the balancer's choice. */
+    @Nullable
+    Endpoint pick(Pool version, @Nullable List<Endpoint> tried, long nowNanos) {
+        if (!version.equals(pool)) {
+            // The route may have edited the head, so the key and the session are read again only under a new rule.
+            if (!Objects.equals(pool().keyRuleOrNull(), version.keyRuleOrNull())) {
+                hashKey = hashKey(version, request.head());
+            }
+            if (!bond.moveTo(version)) {
+                bond.end();
+                readAffinity(version, request.head(), nowNanos);
+            }
+            pool = version;
+            recorder.pool(version);
         }
-        return nextKey;
+        return bond.pickOrNull(version, worker, tried, hashKey, nowNanos);
     }
 
     /** Whether the request waits for an endpoint below its limit. */
@@ -492,8 +495,7 @@ public final class BackendCall {
         } else if (done != null) {
             done.cancel();
         }
-        pool().load(worker).exchangeEnded();
-        repeats.giveBack();
+        repeats.end();
         sender.closeStages();
     }
 

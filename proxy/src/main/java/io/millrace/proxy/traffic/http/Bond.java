@@ -103,6 +103,16 @@ final class Bond {
         };
     }
 
+    /** Whether the client's session lets it go to {@code endpoint}. */
+    boolean permits(Pool pool, Endpoint endpoint) {
+        Endpoint own = switch (way) {
+            case NONE -> null;
+            case COOKIE -> cookie.ownOrNull();
+            case TABLE -> table.session().ownOrNull();
+        };
+        return own == null || own == endpoint || pool.releases(own);
+    }
+
     /**
      * An answer of {@code endpoint} has come, from which a table may learn.
      *
@@ -120,7 +130,7 @@ final class Bond {
     boolean recognized() {
         return switch (way) {
             case NONE -> false;
-            case COOKIE -> cookie.recognized();
+            case COOKIE -> cookie.ownOrNull() != null;
             case TABLE -> table.session().recognized();
         };
     }

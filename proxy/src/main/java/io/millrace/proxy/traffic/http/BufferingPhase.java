@@ -2,8 +2,8 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.traffic.policy.Buffering;
+import io.millrace.proxy.traffic.policy.RoutePlan;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,9 +14,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class BufferingPhase {
-
-    /** After a faster upload the pool counts as current, which saves small requests a lock. */
-    private static final long SLOW_UPLOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final BackendCall call;
     private final Exchange exchange;
@@ -96,11 +93,22 @@ final class BufferingPhase {
         exchange.recorder.course().buffered(nowNanos);
         if (call.searched()) {
             call.searchAgain();
-        } else if (nowNanos - exchange.begunNanos() < SLOW_UPLOAD_NANOS) {
-            call.beginSearch(call.pool(), call.head(), nowNanos);
         } else {
-            call.beginSearch(policy().currentPool(exchange.request, call.pool()), call.head(), nowNanos);
+            call.beginSearch(routedPool(), call.head(), nowNanos);
         }
+    }
+
+    /** The request follows its route to another pool, if nothing else of the route has changed. */
+    private Pool routedPool() {
+        RoutePlan plan = exchange.routeAfterReloadOrNull();
+        Buffering next = plan == null ? null : plan.forwarding().buffering();
+        Pool pool = plan != null
+                        && next != null
+                        && next.route().equals(policy().route())
+                        && !plan.pools().contains(call.pool().ref())
+                ? plan.pool(exchange.request)
+                : null;
+        return pool == null ? call.pool() : pool;
     }
 
     private Buffering policy() {

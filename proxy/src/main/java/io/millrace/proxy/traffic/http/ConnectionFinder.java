@@ -353,7 +353,7 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
 
     @Override
     public boolean excuses(ConnectFailure failure) {
-        return failure.mayBeOwnNetwork() && pool().cutOffSince(worker, exchange.begunNanos());
+        return failure.mayBeOwnNetwork() && pool().live().cutOffSince(worker, exchange.begunNanos());
     }
 
     @Override

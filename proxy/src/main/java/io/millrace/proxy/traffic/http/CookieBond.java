@@ -30,11 +30,14 @@ final class CookieBond {
     private static final byte[] COOKIE = FieldLines.ascii("cookie");
     private static final HeaderName SET_COOKIE = HeaderName.of("Set-Cookie");
     private static final HeaderName CACHE_CONTROL = HeaderName.of("Cache-Control");
-    private static final int NONE = -1;
 
     private Pool pool;
     private CookieAffinity affinity;
-    private int found;
+
+    /** The endpoint that the cookie names; null for none. */
+    private Endpoint own;
+
+    private boolean outdated;
     private AffinityOutcome outcome;
 
     /** A copy of the cookie's value for {@link #moveTo}, valid if {@link #hasToken}. Null until a request has one. */
@@ -89,7 +92,7 @@ final class CookieBond {
     /** Begins with a request: takes the cookie out of it. */
     void read(Pool of, CookieAffinity by, RequestHead head) {
         pool = of;
-        if (takeOut(by, head) && found < 0) {
+        if (takeOut(by, head) && own == null) {
             pool.counters().affinity().ignored().increment();
             outcome = AffinityOutcome.IGNORED;
         }
@@ -98,7 +101,7 @@ final class CookieBond {
     /** Takes the cookie out of a request, and returns whether it had one. Counts nothing. */
     boolean takeOut(CookieAffinity by, RequestHead head) {
         affinity = by;
-        found = NONE;
+        own = null;
         hasToken = false;
         tokenIsSuffixed = false;
         hasSuffixed = false;
@@ -160,15 +163,21 @@ final class CookieBond {
 
     private void lookUp(byte[] b, int from, int to, boolean suffixed) {
         hasSuffixed |= suffixed;
-        boolean goesFirst = found < 0 || (suffixed && !tokenIsSuffixed && affinity.find(b, from, to) >= 0);
+        boolean goesFirst = own == null || (suffixed && !tokenIsSuffixed && affinity.find(b, from, to) >= 0);
         if (goesFirst && to - from <= CookieConfig.MAX_VALUE) {
             tokenLength = to - from;
             token = token == null || token.length < tokenLength ? new byte[tokenLength] : token;
             System.arraycopy(b, from, token, 0, tokenLength);
             hasToken = true;
             tokenIsSuffixed = suffixed;
-            found = affinity.find(b, from, to);
+            findOwn();
         }
+    }
+
+    private void findOwn() {
+        int found = hasToken ? affinity.find(token, 0, tokenLength) : -1;
+        own = affinity.endpointOrNull(found);
+        outdated = Tokens.outdated(found);
     }
 
     /** Continues with the pool's next version. Returns false if that has another cookie. */
@@ -178,8 +187,8 @@ final class CookieBond {
         }
         pool = next;
         affinity = by;
-        found = hasToken ? by.find(token, 0, tokenLength) : NONE;
-        outcome = hasToken && found < 0 ? AffinityOutcome.IGNORED : null;
+        findOwn();
+        outcome = hasToken && own == null ? AffinityOutcome.IGNORED : null;
         return true;
     }
 
@@ -201,12 +210,11 @@ final class CookieBond {
 
     /** The endpoint for the request: its own as long as that can be used, or else any. */
     Endpoint pickOrNull(Worker worker, List<Endpoint> tried, long key, long nowNanos) {
-        if (found < 0) {
+        if (own == null) {
             return pool.pickOrNull(worker, tried, key, nowNanos);
         }
-        int place = Tokens.endpoint(found);
-        Endpoint picked = pool.pickBoundOrNull(worker, place, tried, key, nowNanos);
-        outcome = pool.isAt(place, picked) ? AffinityOutcome.KEPT : AffinityOutcome.UNUSABLE;
+        Endpoint picked = pool.pickBoundOrNull(worker, own, tried, key, nowNanos);
+        outcome = picked == own ? AffinityOutcome.KEPT : AffinityOutcome.UNUSABLE;
         return picked;
     }
 
@@ -222,10 +230,7 @@ final class CookieBond {
             return null;
         }
         boolean withSuffix = hasSuffixed || affinity.suffixed();
-        boolean bound = found >= 0
-                && !Tokens.outdated(found)
-                && Tokens.endpoint(found) == place
-                && tokenIsSuffixed == withSuffix;
+        boolean bound = endpoint == own && !outdated && tokenIsSuffixed == withSuffix;
         if (bound || Answer.ofStatus(response.status()) == Answer.GATEWAY_FAILURE) {
             return null;
         }
@@ -275,8 +280,8 @@ final class CookieBond {
         outcome = outcome == null ? AffinityOutcome.GIVEN : outcome;
     }
 
-    boolean recognized() {
-        return found >= 0;
+    Endpoint ownOrNull() {
+        return own;
     }
 
     /** What has become of it; null for nothing. */

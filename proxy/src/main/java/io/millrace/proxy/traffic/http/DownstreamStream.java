@@ -1,11 +1,16 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
+import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The client's side of one exchange, as the exchange sees it: where the answer goes.
@@ -20,6 +25,15 @@ public interface DownstreamStream {
     /** The name of the listener; null for a request of Millrace's own. */
     default String listenerOrNull() {
         return null;
+    }
+
+    /** The settings that the client's next request would get. */
+    Supplier<HttpSettings> activeSettings();
+
+    /** The pools that the active configuration may route the request to, which began at {@code pool}. */
+    default List<PoolRef> routedPools(Exchange exchange, Pool pool) {
+        RoutePlan plan = exchange.routeAfterReloadOrNull();
+        return plan == null ? List.of() : plan.pools();
     }
 
     /** The idle backend connections that only this stream's client connection may use. */

@@ -158,6 +158,16 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         return settings;
     }
 
+    /** The route that the active configuration gives the request; null if there is none, or no reload has come since. */
+    RoutePlan routeAfterReloadOrNull() {
+        HttpSettings active = downstream.activeSettings().get();
+        if (active == settings) {
+            return null;
+        }
+        RouteRequest routed = http.routeRequest().set(head, request.client(), active.forwarded(), request.trusted());
+        return Preflight.route(active.routes(), routed, active.routes().route(routed), RoutePlan::preflightRule);
+    }
+
     public boolean toHead() {
         return responder.toHead();
     }

@@ -40,6 +40,7 @@ public final class Repeats implements Load.Waiter {
     private final Request request;
     private final Search search;
     private Pool pool;
+    private Load load;
     private int replays;
     private int moves;
     private int refusals;
@@ -66,6 +67,8 @@ public final class Repeats implements Load.Waiter {
 
     void begin(Pool replayed) {
         pool = replayed;
+        load = pool.live().load(worker);
+        load.exchangeBegun();
         replays = 0;
         moves = 0;
         refusals = 0;
@@ -96,8 +99,7 @@ public final class Repeats implements Load.Waiter {
         if (retries == null
                 || !retries.covers(status)
                 || !repeatable()
-                || !tryCounted(replays < retries.count()
-                        && (holdsReplay || pool.load(worker).tryReplay()))) {
+                || !tryCounted(replays < retries.count() && (holdsReplay || load.tryReplay()))) {
             return false;
         }
         holdsReplay = true;
@@ -147,7 +149,7 @@ public final class Repeats implements Load.Waiter {
      */
     public void onEndpointDown() {
         Endpoint down = call.attempt.endpoint();
-        Pool current = call.pool().latest();
+        Pool current = search.activeVersion();
         boolean bound = call.bond.outcomeOrNull() == AffinityOutcome.KEPT && current.keeps(down);
         if (!bound && current.offers(other -> other != down && !search.hasTried(other))) {
             leaveDownEndpoint();
@@ -246,20 +248,20 @@ public final class Repeats implements Load.Waiter {
     }
 
     private boolean budgeted() {
-        return holdsReplay || pool.load(worker).mayWait();
+        return holdsReplay || load.mayWait();
     }
 
     /** Searches anew, at once or when the budget has room. {@code left} is as for {@link Search#leave}. */
     private void replay(Endpoint left) {
         call.leaveUpstream();
         search.leave(left);
-        if (holdsReplay || pool.load(worker).tryReplay()) {
+        if (holdsReplay || load.tryReplay()) {
             onReplayRoom();
         } else {
             setWaiting(true);
             exchange.tap.waitFor("retry_budget", pool);
             pool.counters().replaysDelayed().increment();
-            pool.load(worker).awaitReplay(this);
+            load.awaitReplay(this);
             exchange.arm(
                     Exchange.Wait.RETRY_BUDGET, pool.timeouts().connectBudget().toNanos());
         }
@@ -296,15 +298,20 @@ public final class Repeats implements Load.Waiter {
         }
         if (waiting) {
             setWaiting(false);
-            pool.load(worker).stopWaiting(this);
+            load.stopWaiting(this);
         }
+    }
+
+    void end() {
+        load.exchangeEnded();
+        giveBack();
     }
 
     /** Lets the next replay begin: what endpoints must be spared is many requests at once, not long answers. */
     void giveBack() {
         if (holdsReplay) {
             holdsReplay = false;
-            pool.load(worker).replayEnded();
+            load.replayEnded();
         }
     }
 

@@ -5,6 +5,7 @@ import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.EndpointSearch;
 import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.stats.tally.Course;
@@ -24,10 +25,6 @@ final class Search extends EndpointSearch {
     private final BackendCall exchange;
     private final Exchange owner;
     private final RequestSampling sampling;
-    private long key;
-
-    /** One of the {@link RequestKinds}; 0 in a pool without {@code overload}. */
-    private long kind;
 
     /** The endpoint whose connection was lost last, to be connected to once more when there is no other; null when it was. */
     private Endpoint lost;
@@ -46,23 +43,21 @@ final class Search extends EndpointSearch {
         this.sampling = exchange.attempt.sampling;
     }
 
-    /**
-     * Begins for a new exchange.
-     *
-     * @param hashKey by which the pool chooses, where it hashes
-     */
-    void begin(Pool searched, long hashKey, long nowNanos) {
-        reset(searched, nowNanos);
-        key = hashKey;
-        kind = searched.controlsOverload()
-                ? RequestKinds.of(owner.request.plan().label().hashCode() + RequestSampling.kind(exchange.head()))
-                : 0;
+    /** Begins for a new exchange, after {@link #reset}. */
+    void begin(long nowNanos) {
         lost = null;
         stayed = false;
         finder.idleAllowed = true;
         if (!tryPrivate(nowNanos) && !tryTrial(nowNanos)) {
             next(nowNanos);
         }
+    }
+
+    /** One of the {@link RequestKinds}; 0 in a pool without {@code overload}. */
+    private long kind() {
+        return pool().controlsOverload()
+                ? RequestKinds.of(owner.request.plan().label().hashCode() + RequestSampling.kind(exchange.head()))
+                : 0;
     }
 
     /** A connection that belongs to the client goes before balancing and session affinity: it holds the client's login. */
@@ -85,7 +80,7 @@ final class Search extends EndpointSearch {
             awaitSlot();
             return true;
         }
-        exchange.attempt.begin(own.endpoint(), slot, kind, nowNanos);
+        exchange.attempt.begin(own.endpoint(), slot, kind(), nowNanos);
         finder.sendOver(own.connection(), nowNanos);
         return true;
     }
@@ -123,10 +118,11 @@ final class Search extends EndpointSearch {
     }
 
     @Override
-    protected Endpoint pick(List<Endpoint> tried, long nowNanos) {
-        Endpoint endpoint = exchange.bond.pickOrNull(pool(), worker, tried, key, nowNanos);
-        if (endpoint == null && (slot == null || !slot.blocked())) {
-            endpoint = lost == null || pool().rulesOut(lost) ? null : lost;
+    protected Endpoint pick(Pool version, List<Endpoint> tried, long nowNanos) {
+        Endpoint endpoint = exchange.pick(version, tried, nowNanos);
+        if (endpoint == null && lost != null && (slot == null || !slot.blocked())) {
+            boolean usable = version.has(lost) && !version.rulesOut(lost) && exchange.bond.permits(version, lost);
+            endpoint = usable ? lost : null;
             lost = null;
         }
         return endpoint;
@@ -134,7 +130,7 @@ final class Search extends EndpointSearch {
 
     @Override
     protected void connect(Endpoint endpoint, long nowNanos) {
-        exchange.attempt.begin(endpoint, slot, kind, nowNanos);
+        exchange.attempt.begin(endpoint, slot, kind(), nowNanos);
         finder.goTo(endpoint, nowNanos);
     }
 
@@ -143,7 +139,7 @@ final class Search extends EndpointSearch {
         if (reason == Reason.NO_ENDPOINT) {
             owner.recorder.noEndpoint();
             exchange.fail(Failure.UNAVAILABLE);
-        } else if (kind != 0) {
+        } else if (pool().controlsOverload()) {
             exchange.fail(Failure.OVERLOADED);
         } else {
             exchange.fail(reason == Reason.QUEUE_FULL ? Failure.QUEUE_FULL : Failure.QUEUE_TIMEOUT);
@@ -156,9 +152,8 @@ final class Search extends EndpointSearch {
     }
 
     @Override
-    protected void onPoolReplaced() {
-        lost = lost != null && pool().has(lost) ? lost : null;
-        key = exchange.moveTo(pool(), key);
+    protected List<PoolRef> routedPools() {
+        return owner.downstream.routedPools(owner, pool());
     }
 
     @Override
@@ -180,11 +175,10 @@ final class Search extends EndpointSearch {
             return null;
         }
         if (slot == null) {
-            Priority priority = kind == 0
-                    ? Priority.NORMAL
-                    : owner.request.plan().forwarding().priority();
-            slot = new EndpointSlot(worker, pool, exchange.queues ? this : null, priority, kind);
+            slot = new EndpointSlot(worker, pool, exchange.queues ? this : null);
         }
+        slot.classify(
+                pool.controlsOverload() ? owner.request.plan().forwarding().priority() : Priority.NORMAL, kind());
         return slot;
     }
 
@@ -229,16 +223,11 @@ final class Search extends EndpointSearch {
         lost = endpoint;
     }
 
-    /** Begins once more for the same exchange, among the endpoints that discovery reports now. */
-    void again() {
-        againIn(pool().latest());
-    }
-
     /** Begins once more for the same exchange, at {@code endpoint} and over HTTP/1.1. */
     void againOverHttp1(Endpoint endpoint) {
         long nowNanos = worker.nowNanos();
         renewBudget(nowNanos);
-        exchange.attempt.begin(endpoint, slot, kind, nowNanos);
+        exchange.attempt.begin(endpoint, slot, kind(), nowNanos);
         finder.goAlone(endpoint, nowNanos, false);
     }
 

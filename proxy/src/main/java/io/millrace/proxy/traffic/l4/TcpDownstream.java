@@ -6,6 +6,7 @@ import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.EndpointSearch;
 import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.TableAffinity;
 import io.millrace.proxy.backend.upstream.ConnectFailure;
@@ -80,6 +81,12 @@ public final class TcpDownstream extends ProtocolConnection
     /** A queued client that has sent this much is no longer read. */
     private static final int QUEUED_READ_BYTES = 4096;
 
+    /** Finds the pools that the active configuration may route a connection to. */
+    public interface Router {
+        List<PoolRef> pools(Client client, String serverNameOrNull);
+    }
+
+    private final Router router;
     private final TcpSocket socket;
     private final TcpSettings settings;
     private final Map<ConnectionFailure, LongAdder> failures;
@@ -90,7 +97,7 @@ public final class TcpDownstream extends ProtocolConnection
     private final TcpSearch search;
     private Client client;
 
-    /** That of the settings, unless a reload replaced it while the connection was queued. Null until it begins. */
+    /** The version of the last pick. Null until it begins. */
     private Pool pool;
 
     /** Null where the pool has no table. */
@@ -118,12 +125,14 @@ public final class TcpDownstream extends ProtocolConnection
      */
     public TcpDownstream(
             ConnectionOwner owner,
+            Router router,
             Worker worker,
             TcpSocket socket,
             TcpSettings settings,
             Map<ConnectionFailure, LongAdder> failures,
             OutcomeCounts outcomes) {
         super(owner, worker);
+        this.router = router;
         this.socket = socket;
         this.settings = settings;
         this.failures = failures;
@@ -253,7 +262,15 @@ public final class TcpDownstream extends ProtocolConnection
         }
 
         @Override
-        protected Endpoint pick(List<Endpoint> tried, long nowNanos) {
+        protected Endpoint pick(Pool version, List<Endpoint> tried, long nowNanos) {
+            if (version != pool) {
+                pool = version;
+                if (session == null || !session.moveTo(pool)) {
+                    endSession();
+                    session = null;
+                    beginSession();
+                }
+            }
             long key = pool.keyRuleOrNull() == null ? 0 : client().sourceKey().hash();
             return session == null
                     ? pool.pickOrNull(worker, tried, key, nowNanos)
@@ -274,6 +291,7 @@ public final class TcpDownstream extends ProtocolConnection
             passage.begin(endpoint.traffic(), worker.index(), nowNanos);
             course.connecting(endpoint.tally(), nowNanos);
             if (record != null) {
+                record.pool(pool.name());
                 record.endpoint(endpoint, pool.tierOf(endpoint));
             }
             connecting = new Connecting(worker, endpoint, TcpDownstream.this);
@@ -304,13 +322,8 @@ public final class TcpDownstream extends ProtocolConnection
         }
 
         @Override
-        protected void onPoolReplaced() {
-            pool = pool();
-            if (session == null || !session.moveTo(pool)) {
-                endSession();
-                session = null;
-                beginSession();
-            }
+        protected List<PoolRef> routedPools() {
+            return router.pools(client(), settings.route().serverName());
         }
 
         @Override
@@ -322,10 +335,10 @@ public final class TcpDownstream extends ProtocolConnection
 
         @Override
         protected EndpointSlot slotIfLimited() {
-            if (slot == null && pool.limited()) {
-                slot = new EndpointSlot(worker, pool, this);
+            if (slot == null && pool().limited()) {
+                slot = new EndpointSlot(worker, pool(), this);
             }
-            return pool.limited() ? slot : null;
+            return pool().limited() ? slot : null;
         }
     }
 
@@ -525,7 +538,7 @@ public final class TcpDownstream extends ProtocolConnection
 
     @Override
     public boolean excuses(ConnectFailure failure) {
-        return failure.mayBeOwnNetwork() && pool.cutOffSince(worker, acceptedNanos);
+        return failure.mayBeOwnNetwork() && pool.live().cutOffSince(worker, acceptedNanos);
     }
 
     @Override

@@ -17,6 +17,6 @@ public record TcpSettings(PoolRoute route, int bufferBytes, AccessLog accessLog)
     }
 
     Pool pool() {
-        return route.pool();
+        return route.pool().get();
     }
 }

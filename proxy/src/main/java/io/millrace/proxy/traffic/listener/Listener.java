@@ -502,11 +502,11 @@ public final class Listener implements ConnectionOwner, ClientGate {
         ListenerSettings settings = address.settings();
         if (settings instanceof ListenerSettings.Tcp tcp) {
             TcpSettings settled = routeOrNull == null ? tcp.tcp() : tcp.tcp().with(routeOrNull);
-            return new TcpDownstream(this, worker, socket, settled, connectionFailures, outcomes);
+            return new TcpDownstream(this, address, worker, socket, settled, connectionFailures, outcomes);
         }
         if (routeOrNull != null) {
             TcpSettings passthrough = new TcpSettings(routeOrNull, settings.bufferBytes(), settings.accessLog());
-            return new TcpDownstream(this, worker, socket, passthrough, connectionFailures, outcomes);
+            return new TcpDownstream(this, address, worker, socket, passthrough, connectionFailures, outcomes);
         }
         HttpWorker http = httpWorkers.get(worker.index());
         return Alpn.choseHttp2(socket)

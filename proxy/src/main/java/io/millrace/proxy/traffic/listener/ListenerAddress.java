@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.config.WhenFull;
 import io.millrace.proxy.net.loop.ConnectionOwner;
@@ -10,7 +11,9 @@ import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ClientGate;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.http.HttpSettings;
+import io.millrace.proxy.traffic.l4.TcpDownstream;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread.
  */
 @NullMarked
-public final class ListenerAddress implements ConnectionOwner, ClientGate {
+public final class ListenerAddress implements ConnectionOwner, ClientGate, TcpDownstream.Router {
 
     private final Listener listener;
     private volatile @Nullable ListenerSettings frozen;
@@ -58,6 +61,20 @@ public final class ListenerAddress implements ConnectionOwner, ClientGate {
     @Override
     public boolean deniesBehind(Client proxy, InetAddress realClient) {
         return settings().entrance().deniesBehind(proxy, realClient);
+    }
+
+    @Override
+    public List<PoolRef> pools(Client client, @Nullable String serverName) {
+        ListenerSettings settings = settings();
+        ServerNames names = settings.entrance().names();
+        if (names != null) {
+            ServerNames.Target route =
+                    names.routeOrNull(serverName, client.address().getAddress());
+            return route == null ? List.of() : route.pools().pools();
+        }
+        return settings instanceof ListenerSettings.Tcp tcp
+                ? List.of(tcp.tcp().route().pool())
+                : List.of();
     }
 
     boolean waitsWhenFull() {

@@ -66,7 +66,7 @@ public record ServerNames(RouteTable<Target> routes, boolean silentRefusals, Map
                     entrance, EntranceFailure.ROUTE_REFUSED, "refused by route " + route.label(), Alert.INTERNAL_ERROR);
             return false;
         }
-        entrance.route(new PoolRoute(route.label(), pool, route.tally()));
+        entrance.route(new PoolRoute(route.label(), pool.ref(), route.tally(), name));
         return true;
     }
 }

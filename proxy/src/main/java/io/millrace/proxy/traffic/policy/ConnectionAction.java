@@ -1,6 +1,8 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.millrace.proxy.backend.pool.Destinations;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.config.policy.ActionConfig;
 import io.millrace.proxy.traffic.client.Client;
 import java.util.function.Function;
@@ -12,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 public interface ConnectionAction extends ActionConfig {
 
     /** Chooses the pool of each connection. Threading: any worker. */
-    interface Chooser {
+    interface Chooser extends Destinations {
         /** Null to refuse the connection. */
         @Nullable
         Pool pool(Client client);
     }
 
-    Chooser compile(Function<String, Pool> pools, PolicyScope scope);
+    Chooser compile(Function<String, PoolRef> pools, PolicyScope scope);
 }

@@ -126,7 +126,7 @@ public final class PlanBuilder {
         if (keepsBackendHead) {
             requestEdits.add(0, RequestEdit.KEEP_BACKEND_HEAD);
         }
-        RoutePlan plan = new RoutePlan(
+        return new RoutePlan(
                 label,
                 tally,
                 requestFilters,
@@ -135,10 +135,6 @@ public final class PlanBuilder {
                 forwarding(requestEdits),
                 responseFilters,
                 Map.copyOf(guardTypes));
-        if (buffering != null) {
-            buffering.latest().set(plan);
-        }
-        return plan;
     }
 
     private Forwarding forwarding(List<RequestEdit> edits) {

@@ -1,6 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
-import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.Policies;
@@ -25,7 +25,7 @@ public record PolicyContext(
         Policies listenerPolicies,
         @Nullable RouteConfig route,
         PolicyScope scope,
-        Function<String, Pool> pools,
+        Function<String, PoolRef> pools,
         List<?> parts,
         FilePresence files) {
 
@@ -38,7 +38,7 @@ public record PolicyContext(
                 .orElseThrow();
     }
 
-    public Pool pool(String name) {
+    public PoolRef pool(String name) {
         return pools.apply(name);
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.policy;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.config.policy.PolicyKey;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.route.GuardDemand;
@@ -179,6 +180,11 @@ public final class RoutePlan {
     /** The pool for a request that passed all filters; null if the route has none. */
     public @Nullable Pool pool(Request request) {
         return proxyAction == null ? null : proxyAction.pool(request);
+    }
+
+    /** The pools that {@link #pool} may return. */
+    public List<PoolRef> pools() {
+        return proxyAction == null ? List.of() : proxyAction.pools();
     }
 
     /** Whether a request can reach an {@link Interceptor}. */

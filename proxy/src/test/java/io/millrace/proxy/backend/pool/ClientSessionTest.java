@@ -49,7 +49,7 @@ class ClientSessionTest {
                     zones: [ { name: z, endpoints: [ %s ] } ]
                 """.formatted(onDown, endpoints);
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
-        return Pools.none(1, 3).next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions);
+        return Pools.none(1, 3).next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions, Map.of());
     }
 
     private Pool pool(String onDown) {
@@ -128,6 +128,22 @@ class ClientSessionTest {
             assertThat(session.outcomeOrNull()).isEqualTo(AffinityOutcome.KEPT);
         }
         assertThat(pool.counters().affinity().kept().sum()).isEqualTo(10);
+    }
+
+    @Test
+    void aRetryFollowsASessionThatAnotherConnectionHasMoved() {
+        Pool pool = pool("rebind");
+        Endpoint old = connect(pool, 1);
+        route(pool, (pool.placeOf(old) + 1) % 3);
+        ClientSession other = new ClientSession(worker);
+        begin(session, pool, 1);
+        pick(session, null);
+        begin(other, pool, 1);
+        Endpoint moved = pick(other, null);
+        accept(other, moved);
+        route(pool, 0, 1, 2);
+
+        assertThat(pick(session, null)).isSameAs(moved).isNotSameAs(old);
     }
 
     @Test
@@ -334,9 +350,9 @@ class ClientSessionTest {
         Pool pool = pools("rebind", many).named("app");
         TableAffinity table = (TableAffinity) pool.affinityOrNull();
         for (Endpoint endpoint : pool.endpoints()) {
-            assertThat(table.placeOf(name(endpoint))).isEqualTo(pool.placeOf(endpoint));
+            assertThat(table.endpointOrNull(name(endpoint))).isSameAs(endpoint);
         }
-        assertThat(table.placeOf(12_345)).isNegative();
+        assertThat(table.endpointOrNull(12_345)).isNull();
     }
 
     @Test

@@ -75,7 +75,7 @@ final class EndpointLimiterTest {
         }
 
         @Override
-        public void onPickAgain(Pool active) {
+        public void onPickAgain() {
             throw new AssertionError("the pool has not changed");
         }
 

@@ -12,13 +12,13 @@ class LoadTest {
 
     @Test
     void grantsTheMinimumWithoutAnyLoad() {
-        Load load = new Load(new RetryBudget(20, 3));
+        Load load = new Load(() -> new RetryBudget(20, 3));
         assertThat(grants(load, 10)).isEqualTo(3);
     }
 
     @Test
     void grantsAShareOfTheActiveExchanges() {
-        Load load = new Load(new RetryBudget(20, 3));
+        Load load = new Load(() -> new RetryBudget(20, 3));
         for (int i = 0; i < 100; i++) {
             load.exchangeBegun();
         }
@@ -27,7 +27,7 @@ class LoadTest {
 
     @Test
     void grantsAgainWhenAReplayHasEnded() {
-        Load load = new Load(new RetryBudget(0, 1));
+        Load load = new Load(() -> new RetryBudget(0, 1));
         assertThat(load.tryReplay()).isTrue();
         assertThat(load.tryReplay()).isFalse();
         load.replayEnded();
@@ -36,12 +36,12 @@ class LoadTest {
 
     @Test
     void grantsNothingWhereTheBudgetIsNothing() {
-        assertThat(new Load(new RetryBudget(0, 0)).tryReplay()).isFalse();
+        assertThat(new Load(() -> new RetryBudget(0, 0)).tryReplay()).isFalse();
     }
 
     @Test
     void tellsThoseThatWaitInTheirOrderAsRoomComes() {
-        Load load = new Load(new RetryBudget(0, 2));
+        Load load = new Load(() -> new RetryBudget(0, 2));
         List<String> told = new ArrayList<>();
         assertThat(grants(load, 2)).isEqualTo(2);
         load.awaitReplay(() -> told.add("first"));
@@ -56,7 +56,7 @@ class LoadTest {
 
     @Test
     void tellsNobodyWhoNoLongerWaits() {
-        Load load = new Load(new RetryBudget(0, 1));
+        Load load = new Load(() -> new RetryBudget(0, 1));
         List<String> told = new ArrayList<>();
         Load.Waiter gone = () -> told.add("gone");
         assertThat(load.tryReplay()).isTrue();
@@ -69,7 +69,7 @@ class LoadTest {
 
     @Test
     void goesOnAfterOneThatThrows() {
-        Load load = new Load(new RetryBudget(0, 1));
+        Load load = new Load(() -> new RetryBudget(0, 1));
         List<String> told = new ArrayList<>();
         assertThat(load.tryReplay()).isTrue();
         load.awaitReplay(() -> {
@@ -83,7 +83,7 @@ class LoadTest {
 
     @Test
     void goesThroughManyThatFailAtOnceWithoutGoingDeeper() {
-        Load load = new Load(new RetryBudget(0, 1));
+        Load load = new Load(() -> new RetryBudget(0, 1));
         int[] told = {0};
         assertThat(load.tryReplay()).isTrue();
         for (int i = 0; i < 100_000; i++) {
@@ -102,7 +102,7 @@ class LoadTest {
 
     @Test
     void letsOneGoEvenWhenTheShareHasBecomeLessThanOne() {
-        Load load = new Load(new RetryBudget(20, 0));
+        Load load = new Load(() -> new RetryBudget(20, 0));
         for (int i = 0; i < 5; i++) {
             load.exchangeBegun();
         }
@@ -116,8 +116,8 @@ class LoadTest {
 
     @Test
     void waitingIsInVainWhereTheBudgetIsNothing() {
-        assertThat(new Load(new RetryBudget(0, 0)).mayWait()).isFalse();
-        assertThat(new Load(new RetryBudget(0, 1)).mayWait()).isTrue();
+        assertThat(new Load(() -> new RetryBudget(0, 0)).mayWait()).isFalse();
+        assertThat(new Load(() -> new RetryBudget(0, 1)).mayWait()).isTrue();
     }
 
     private static int grants(Load load, int attempts) {

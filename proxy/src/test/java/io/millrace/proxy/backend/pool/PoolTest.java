@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.healthcheck.PassOver;
 import io.millrace.healthcheck.pool.MemberPlan;
+import io.millrace.healthcheck.pool.PoolHealth;
 import io.millrace.healthcheck.pool.Routing;
 import io.millrace.healthcheck.pool.Routing.Lane;
 import io.millrace.healthcheck.tier.Mode;
@@ -147,26 +148,41 @@ class PoolTest {
                         """), null, Map.of());
         assertThat(endpoint(after.named("web"), "10.0.0.1:80")).isSameAs(endpoint(before.named("web"), "10.0.0.1:80"));
         assertThat(after.named("web").counters()).isSameAs(before.named("web").counters());
-        assertThat(before.missingIn(after))
+        assertThat(after.removedEndpoints())
                 .extracting(endpoint -> endpoint.identity().hostAndPort())
                 .containsExactlyInAnyOrder("10.0.0.2:80", "10.0.1.1:80");
+    }
+
+    @Test
+    void routesReachAnEndpointThatDiscoveryAddsOnceItHasARouting() {
+        String one = "- { name: web, endpoints: [ '10.0.2.1:80' ] }\n";
+        Pools before = first(one);
+        PoolRef route = before.ref("web");
+
+        Pool next = before.refresh(pools(one.replace(" ]", ", '10.0.2.2:80' ]")), before.cookies())
+                .named("web");
+
+        assertThat(route.get()).isSameAs(before.named("web"));
+        next.route(PoolHealth.initial(next.plan()));
+        assertThat(route.get()).isSameAs(next);
+        assertThat(next.live()).isSameAs(before.named("web").live());
     }
 
     @Test
     void aPoolIsTheSameAsLongAsNothingChangesForIt() {
         String other = "- { name: other, zones: [ { name: a, endpoints: [ \"10.0.2.1:80\" ] } ] }\n";
         Pools before = first(TWO_ZONES + other);
-        Load load = before.named("web").load(worker);
+        Load load = before.named("web").live().load(worker);
         int replays = 0;
         while (load.tryReplay()) {
             replays++;
         }
         Pools after = before.next(pools(TWO_ZONES + other.replace("2.1", "2.2")), null, Map.of());
-        assertThat(after.named("web").load(worker).tryReplay())
+        assertThat(after.named("web").live().load(worker).tryReplay())
                 .as("room for more than %d replays", replays)
                 .isFalse();
         assertThat(after.named("web")).isSameAs(before.named("web"));
-        assertThat(before.missingIn(after)).isEqualTo(before.named("other").endpoints());
+        assertThat(after.removedEndpoints()).isEqualTo(before.named("other").endpoints());
         assertThat(after.next(pools(TWO_ZONES), "a", Map.of()).named("web")).isNotSameAs(after.named("web"));
     }
 
@@ -279,7 +295,7 @@ class PoolTest {
         assertThat(same.endpoints()).isEqualTo(clear.endpoints());
         Pools secured = clear.next(pools("- { name: web, tls: {}, " + zones), null, Map.of());
         assertThat(secured.endpoints()).doesNotContainAnyElementsOf(clear.endpoints());
-        assertThat(clear.missingIn(secured)).isEqualTo(clear.endpoints());
+        assertThat(secured.removedEndpoints()).isEqualTo(clear.endpoints());
     }
 
     @Test

@@ -87,11 +87,12 @@ final class SimulatedNode {
         pools = pools.next(valid.config().pools(), null, Map.of());
         pool = pools.named("p");
         monitor.apply(List.of(new WatchedPool(pool.plan(), this::route, null, member -> {}, pool.samplerOrNull())));
+        pools.activate(time.nanos());
     }
 
     private void route(Routing routing) {
         pool.route(routing);
-        pool.counters().limiter().follow(pool, time.nanos());
+        pool.live().follow(pool, time.nanos());
     }
 
     /** An operator sets the state of endpoints. */

@@ -9,6 +9,8 @@ import io.millrace.proxy.backend.overload.RequestKinds;
 import io.millrace.proxy.backend.pool.EndpointSearch;
 import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.LoadReporter;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.simulation.Clients.Result;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Priority;
@@ -65,13 +67,15 @@ final class SimulatedRequest extends EndpointSearch {
         }
         visit.cancel();
         trial = null;
-        againIn(node.pool);
+        again();
         return true;
     }
 
     @Override
-    protected Endpoint pick(List<Endpoint> excluded, long nowNanos) {
-        Endpoint own = call.home < 0 || excluded != null ? null : pool().keptOrNull(worker, call.home, nowNanos);
+    protected Endpoint pick(Pool version, List<Endpoint> excluded, long nowNanos) {
+        Endpoint own = call.home < 0 || excluded != null
+                ? null
+                : pool().keptOrNull(worker, version.endpoints().get(call.home), nowNanos);
         return own != null ? own : pool().pickOrNull(worker, excluded, 0, worker.nowNanos());
     }
 
@@ -80,7 +84,8 @@ final class SimulatedRequest extends EndpointSearch {
         if (slot == null
                 && (pool().limited()
                         || (kind != 0 && pool().counters().limiter().engaged()))) {
-            slot = new EndpointSlot(worker, pool(), this, clients.priority, kind);
+            slot = new EndpointSlot(worker, pool(), this);
+            slot.classify(clients.priority, kind);
         }
         return slot;
     }
@@ -131,7 +136,9 @@ final class SimulatedRequest extends EndpointSearch {
     protected void onWait(String step) {}
 
     @Override
-    protected void onPoolReplaced() {}
+    protected List<PoolRef> routedPools() {
+        return List.of(node.pool.ref());
+    }
 
     @Override
     protected void onResumed() {}

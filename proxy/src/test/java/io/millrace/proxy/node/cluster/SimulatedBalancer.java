@@ -139,9 +139,11 @@ final class SimulatedBalancer implements Network {
 
     private void serve() {
         PoolTables tables = new PoolTables(replica, 1, HashSecret.of("site", 1), clocks.monotonic());
-        pools = pools.next(config.pools(), null, Map.of(), pools.cookies(), tables.seats(tables.of(config.pools())));
+        pools = pools.next(
+                config.pools(), null, Map.of(), pools.cookies(), tables.seats(tables.of(config.pools())), Map.of());
         health.apply(pools.all(), List.of());
         recovery.onPools(config, pools.all());
+        pools.activate(clocks.monotonic().getAsLong());
         if (GtmConfig.of(config) != null) {
             TrafficManager manager = new TrafficManager(
                     health.wire(), health.prober(), clocks.monotonic(), clocks.wall(), site.random.nextLong(), 1_000);

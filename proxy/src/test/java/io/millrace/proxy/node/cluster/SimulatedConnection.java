@@ -56,8 +56,8 @@ final class SimulatedConnection {
         if (site.nowMillis - arrivedMillis > PATIENCE_MILLIS || !site.nodes().contains(node)) {
             return;
         }
-        if (retryEpoch != pool.retryEpoch()) {
-            retryEpoch = pool.retryEpoch();
+        if (retryEpoch != pool.live().retryEpoch()) {
+            retryEpoch = pool.live().retryEpoch();
             tried.clear();
         }
         long nowNanos = node.worker.nowNanos();
@@ -85,7 +85,7 @@ final class SimulatedConnection {
                 if (again == null) {
                     site.after(
                             CONNECT_MILLIS / 2,
-                            () -> fail(endpoint, passage, pool.cutOffSince(node.worker, arrivedNanos)));
+                            () -> fail(endpoint, passage, pool.live().cutOffSince(node.worker, arrivedNanos)));
                 } else {
                     end(endpoint, passage, again);
                 }

@@ -3,7 +3,7 @@ package io.millrace.proxy.feature.policy.auth;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
-import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.config.LoginHeadersConfig;
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.stats.outcome.Outcome;
@@ -55,7 +55,7 @@ final class ForwardAuth implements RequestFilter {
     private final PolicyCounter denied;
     private final PolicyCounter failed;
 
-    ForwardAuth(AuthConfig.Forward config, Pool pool, String listener, PolicyScope scope) {
+    ForwardAuth(AuthConfig.Forward config, PoolRef pool, String listener, PolicyScope scope) {
         this.config = config;
         Tally tally = new Tally();
         for (Priority priority : Priority.values()) {

@@ -1,6 +1,8 @@
 package io.millrace.proxy.feature.policy.buffering;
 
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.policy.ActionConfig;
+import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.schema.ConfigSchema;
 import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.config.schema.KeepingOff;
@@ -19,8 +21,10 @@ import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.PolicyType;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
@@ -81,7 +85,7 @@ public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingC
                 .orElse(new BufferingConfig(0, 0));
     }
 
-    /** The plan uses the disk and the route versions of its configuration. */
+    /** The plan uses the disk of its configuration. */
     @Override
     public boolean isReusable() {
         return false;
@@ -94,10 +98,24 @@ public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingC
                 config.requestBytes(),
                 config.responseBytes(),
                 context.part(BufferingPart.class).disk,
-                RouteVersions.latest(context),
+                withoutAction(context),
                 scope.counter(KEY.name(), "request"),
                 scope.counter(KEY.name(), "response"),
                 scope.counter(KEY.name(), "overflow")));
+    }
+
+    /** An upload holds no endpoint, so after a switch to another pool the old one looks idle, and may be stopped. */
+    private static Object withoutAction(PolicyContext context) {
+        Policies own = Objects.requireNonNull(context.route()).policies();
+        List<List<Object>> policies = Stream.concat(
+                        own.inheritedFrom(context.listenerPolicies()).values().stream(), own.all().stream())
+                .filter(policy -> !(policy instanceof ActionConfig))
+                .map(policy -> List.of(
+                        policy.describe(),
+                        policy.requestEdits(),
+                        policy.protects() ? policy.check(context.match()) : ""))
+                .toList();
+        return List.of(context.match(), policies);
     }
 
     @Override

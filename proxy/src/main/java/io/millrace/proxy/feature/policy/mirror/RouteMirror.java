@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.policy.mirror;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.traffic.policy.PolicyContext;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
@@ -35,7 +36,7 @@ final class RouteMirror implements RequestBodyStage.Factory {
     private record Usage(AtomicInteger requests, AtomicLong bytes, AtomicLong position) {}
 
     private final MirrorConfig config;
-    private final Pool pool;
+    private final PoolRef pool;
     private final Usage usage;
     private final PolicyCounter sent;
     private final PolicyCounter dropped;
@@ -68,7 +69,7 @@ final class RouteMirror implements RequestBodyStage.Factory {
     @Override
     public @Nullable RequestBodyStage open(Request request, Pool chosen, boolean bodyFollows) {
         // A listener's mirror, or a split, can name the request's own pool, which must not run it twice.
-        boolean ownPool = chosen.name().equals(pool.name());
+        boolean ownPool = chosen.name().equals(pool.get().name());
         if (ownPool || request.head().upgradeRequested() || !isSampled()) {
             return null;
         }
@@ -77,7 +78,7 @@ final class RouteMirror implements RequestBodyStage.Factory {
             usage.requests().decrementAndGet();
         }
         request.record(room ? sent : dropped);
-        return room ? MirroredRequest.start(this, request, pool, bodyFollows) : null;
+        return room ? MirroredRequest.start(this, request, pool.get(), bodyFollows) : null;
     }
 
     /** Random choices would often miss the share of a few hundred requests by a tenth. */

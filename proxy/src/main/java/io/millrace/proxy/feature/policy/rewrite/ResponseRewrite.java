@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.policy.rewrite;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.traffic.http.Interception;
@@ -35,15 +36,14 @@ final class ResponseRewrite implements ResponseFilter {
     /** One for each of the route's paths, longest first; empty if the prefix stays. */
     private final List<ReversePrefix> prefixes;
 
-    /** Those of all the route's pools, since a cached response has no endpoint. */
-    private final List<EndpointConfig> endpoints;
+    /** All those of the route, since a cached response has no endpoint. */
+    private final List<PoolRef> pools;
 
     ResponseRewrite(RewriteConfig config, PolicyContext context) {
         String forwarded = config.prefix();
         this.prefixes = forwarded == null ? List.of() : prefixes(context.match(), forwarded);
-        this.endpoints = Objects.requireNonNull(context.route()).action().pools().stream()
-                .flatMap(pool -> context.pool(pool).config().zones().stream())
-                .flatMap(zone -> zone.endpoints().stream())
+        this.pools = Objects.requireNonNull(context.route()).action().pools().stream()
+                .map(context::pool)
                 .toList();
     }
 
@@ -100,8 +100,14 @@ final class ResponseRewrite implements ResponseFilter {
                 request.secure(),
                 UrlHost.parse(text(head, head.authorityStart(), head.authorityEnd())),
                 UrlHost.parse(text(head, head.forwardedAuthorityStart(), head.forwardedAuthorityEnd())),
-                endpoints,
+                this::endpoints,
                 prefix(text(head, head.pathStart(), head.pathEnd())));
+    }
+
+    private Stream<EndpointConfig> endpoints() {
+        return pools.stream()
+                .flatMap(pool -> pool.get().config().zones().stream())
+                .flatMap(zone -> zone.endpoints().stream());
     }
 
     /** If the path spells its prefix in an unusual way, any of the route's prefixes leads to the same place. */

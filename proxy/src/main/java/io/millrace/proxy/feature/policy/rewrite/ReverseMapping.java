@@ -1,11 +1,12 @@
 package io.millrace.proxy.feature.policy.rewrite;
 
 import io.millrace.proxy.config.EndpointConfig;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ record ReverseMapping(
         boolean secure,
         @Nullable UrlHost client,
         @Nullable UrlHost forwarded,
-        List<EndpointConfig> endpoints,
+        Supplier<Stream<EndpointConfig>> endpoints,
         @Nullable ReversePrefix prefix) {
 
     /** The groups are the origin, its scheme, its host, the path, and the query with the fragment. */
@@ -104,7 +105,8 @@ record ReverseMapping(
             return true;
         }
         boolean forwardedName = forwarded != null && host.name().equals(forwarded.name()) && !forwarded.equals(client);
-        return endpoints.stream()
+        return endpoints
+                .get()
                 .anyMatch(endpoint -> endpoint.address().getPort() == host.portOr(defaultPort)
                         && (forwardedName || host.names(endpoint)));
     }
@@ -151,7 +153,7 @@ record ReverseMapping(
             return value;
         }
         boolean ofBackend = (forwarded != null && forwarded.isIn(domain))
-                || endpoints.stream().anyMatch(new UrlHost(domain, UrlHost.NO_PORT)::names);
+                || endpoints.get().anyMatch(new UrlHost(domain, UrlHost.NO_PORT)::names);
         if (!ofBackend) {
             return value;
         }

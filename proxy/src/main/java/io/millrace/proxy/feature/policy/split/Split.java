@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.policy.split;
 
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.config.HashConfig;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.policy.ConnectionAction;
@@ -10,6 +11,7 @@ import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.ProxyAction;
 import io.millrace.proxy.traffic.policy.Request;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,26 +28,26 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
     /** 2^64 divided by the golden ratio. Its multiples spread evenly, so even a few requests follow the weights. */
     private static final long STEP = 0x9E3779B97F4A7C15L;
 
-    private record Share(Pool pool, int weight, PolicyCounter chosen) {}
+    private record Share(PoolRef pool, int weight, PolicyCounter chosen) {}
 
     private final Share[] shares;
     private final @Nullable KeyRule clientKey;
     private final SplitSequence sequence;
     private final boolean sticky;
 
-    Split(SplitConfig config, Function<String, Pool> pools, PolicyScope scope) {
+    Split(SplitConfig config, Function<String, PoolRef> pools, PolicyScope scope) {
         this.shares = config.shares().stream()
                 .map(share ->
                         new Share(pools.apply(share.pool()), share.weight(), scope.counter("split", share.pool())))
                 .filter(share -> share.weight() > 0)
                 .toArray(Share[]::new);
         this.clientKey = Arrays.stream(shares)
-                .map(share -> share.pool().keyRuleOrNull())
+                .map(share -> share.pool().get().keyRuleOrNull())
                 .filter(rule -> rule != null && rule.on() != HashConfig.On.PATH && rule.on() != HashConfig.On.TARGET)
                 .findFirst()
                 .orElse(null);
-        this.sticky = Arrays.stream(shares).anyMatch(share -> share.pool().affinityOrNull() != null);
-        // Each change of endpoints compiles the route again. Starting over would favour the first pool.
+        this.sticky = Arrays.stream(shares).anyMatch(share -> share.pool().get().affinityOrNull() != null);
+        // Each reload compiles the route again. Starting over would favour the first pool.
         this.sequence = scope.keep(Split.class, SplitSequence.class, SplitSequence::new);
     }
 
@@ -53,7 +55,7 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
     public Pool pool(Request request) {
         Share share = choose(request);
         request.record(share.chosen());
-        return share.pool();
+        return share.pool().get();
     }
 
     @Override
@@ -61,13 +63,19 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
         // Only the address can bring a connection back to the pool that has its session.
         Share share = at(sticky || clientKey != null ? client.sourceKey().hash() : sequence.next(), serving());
         share.chosen().increment();
-        return share.pool();
+        return share.pool().get();
+    }
+
+    @Override
+    public List<PoolRef> pools() {
+        return Arrays.stream(shares).map(Share::pool).toList();
     }
 
     private Share choose(Request request) {
         long serving = serving();
         for (int i = 0; i < shares.length; i++) {
-            if (weight(i, serving) > 0 && request.owner().hasSession(shares[i].pool())) {
+            if (weight(i, serving) > 0
+                    && request.owner().hasSession(shares[i].pool().get())) {
                 return shares[i];
             }
         }
@@ -79,7 +87,7 @@ final class Split implements ProxyAction, ConnectionAction.Chooser {
     private long serving() {
         long serving = 0;
         for (int i = 0; i < shares.length; i++) {
-            Pool pool = shares[i].pool();
+            Pool pool = shares[i].pool().get();
             if (pool.canServe() || pool.awaitsChecks()) {
                 serving |= 1L << i;
             }

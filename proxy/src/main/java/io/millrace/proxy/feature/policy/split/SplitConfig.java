@@ -1,6 +1,6 @@
 package io.millrace.proxy.feature.policy.split;
 
-import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.traffic.policy.ConnectionAction;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import java.util.List;
@@ -43,7 +43,7 @@ record SplitConfig(List<Share> shares, List<StatusShare> statuses) implements Co
     }
 
     @Override
-    public Chooser compile(Function<String, Pool> pools, PolicyScope scope) {
+    public Chooser compile(Function<String, PoolRef> pools, PolicyScope scope) {
         Split split = new Split(this, pools, scope);
         return statuses.isEmpty() ? split : new StatusSplit(this, split, scope);
     }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.policy.split;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.policy.ConnectionAction;
 import io.millrace.proxy.traffic.policy.Decision;
@@ -11,6 +12,7 @@ import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.ProxyAction;
 import io.millrace.proxy.traffic.policy.Request;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,11 @@ final class StatusSplit implements LocalAction, ConnectionAction.Chooser {
         }
         share.chosen().increment();
         return null;
+    }
+
+    @Override
+    public List<PoolRef> pools() {
+        return pools.pools();
     }
 
     /** Null when it is the pools' turn. */

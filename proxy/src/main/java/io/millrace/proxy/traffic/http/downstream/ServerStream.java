@@ -9,6 +9,7 @@ import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.PrivateUpstreams;
 import io.millrace.proxy.traffic.http.RequestSender;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** A client's request in any HTTP version, with its exchange and its minimum body rate. Threading: its worker. */
@@ -39,6 +40,11 @@ abstract class ServerStream<C extends HttpDownstream> implements DownstreamStrea
 
     /** Sets the client's deadline, which leads to {@link #checkBodyClock} while the body is arriving. */
     abstract void arm(long delayNanos);
+
+    @Override
+    public final Supplier<HttpSettings> activeSettings() {
+        return connection.running;
+    }
 
     @Override
     public final String listenerOrNull() {

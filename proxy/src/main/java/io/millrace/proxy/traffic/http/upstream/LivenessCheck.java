@@ -109,7 +109,7 @@ final class LivenessCheck extends Deadline implements Connecting.Listener, Upstr
     }
 
     private void connect() {
-        Pool active = pool.active();
+        Pool active = pool.live().active().get();
         pool = active.has(endpoint) ? active : pool;
         state = State.CONNECTING;
         connecting = new Connecting(worker, endpoint, this);
@@ -139,7 +139,7 @@ final class LivenessCheck extends Deadline implements Connecting.Listener, Upstr
     @Override
     public boolean excuses(ConnectFailure failure) {
         return !(lostRequest || tested.socket().counts().retransmitting())
-                || pool.cutOffSince(worker, silentSinceNanos);
+                || pool.live().cutOffSince(worker, silentSinceNanos);
     }
 
     @Override

@@ -86,7 +86,7 @@ final class SharedOpening extends Deadline
 
     @Override
     public boolean excuses(ConnectFailure failure) {
-        return failure.mayBeOwnNetwork() && pool.cutOffSince(worker, wantedNanos);
+        return failure.mayBeOwnNetwork() && pool.live().cutOffSince(worker, wantedNanos);
     }
 
     @Override

@@ -460,7 +460,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
 
     private void endFlowsToDownEndpoints() {
         Pool pool = settings.get().pool();
-        Object state = pool.downEndpoints().state();
+        Object state = pool.live().downEndpoints().state();
         if (state != seenDownState && pool.config().connections().closeOnDown()) {
             seenDownState = state;
             table.endAll(FlowEnd.ENDPOINT_LOST, flow -> flow.endpoint().outage().down());

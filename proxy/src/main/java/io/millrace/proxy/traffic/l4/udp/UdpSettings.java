@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.l4.udp;
 
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.pool.TableAffinity;
 import io.millrace.proxy.config.TableConfig.On;
 import io.millrace.proxy.config.UdpConfig;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * @param accessLog null for none
  */
 public record UdpSettings(
-        Pool pool,
+        PoolRef poolRef,
         Networks clients,
         long idleNanos,
         int responses,
@@ -29,6 +30,10 @@ public record UdpSettings(
 
     /** As long as ICMP messages may take that say that nobody listens. */
     static final long UNANSWERED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    Pool pool() {
+        return poolRef.get();
+    }
 
     /** After which a silent flow ends. */
     long silenceNanos() {
@@ -47,7 +52,7 @@ public record UdpSettings(
 
     /** Whether {@link #requests} applies. A session table by source address keeps a client on its endpoint. */
     boolean rebalances() {
-        return requests > 0 && !(pool.affinityOrNull() instanceof TableAffinity table && table.on() != On.FLOW);
+        return requests > 0 && !(pool().affinityOrNull() instanceof TableAffinity table && table.on() != On.FLOW);
     }
 
     boolean admits(InetSocketAddress client) {

@@ -35,7 +35,7 @@ final class ReverseMappingTest {
     }
 
     private static ReverseMapping mapping(String client, String forwarded, ReversePrefix prefix) {
-        return new ReverseMapping(false, UrlHost.parse(client), UrlHost.parse(forwarded), ENDPOINTS, prefix);
+        return new ReverseMapping(false, UrlHost.parse(client), UrlHost.parse(forwarded), ENDPOINTS::stream, prefix);
     }
 
     private static ReverseMapping tool() {
@@ -98,7 +98,7 @@ final class ReverseMappingTest {
             """)
     void aRedirectKeepsTheClientOnTlsUnlessItsOnlyPurposeIsToLeave(String client, String url, String expected) {
         UrlHost host = UrlHost.parse(client);
-        assertThat(new ReverseMapping(true, host, host, ENDPOINTS, null).redirect(url, "/dir"))
+        assertThat(new ReverseMapping(true, host, host, ENDPOINTS::stream, null).redirect(url, "/dir"))
                 .isEqualTo(expected);
     }
 

@@ -1,0 +1,46 @@
+package io.millrace.proxy.backend.pool;
+
+import io.millrace.proxy.backend.upstream.Endpoint;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The endpoints that have left the configuration. A new endpoint with the same address also counts their requests in
+ * flight, since an operator stops a server when that count is 0.
+ *
+ * @param latest those that left with the last change
+ * @param busy those that had left before, and were still in use then
+ */
+@NullMarked
+record DepartedEndpoints(List<Endpoint> latest, List<Endpoint> busy) {
+
+    static final DepartedEndpoints NONE = new DepartedEndpoints(List.of(), List.of());
+
+    DepartedEndpoints next(Collection<Pool> retired, Collection<Pool> created) {
+        List<Endpoint> left = onlyIn(retired, created);
+        List<Endpoint> stillBusy = Stream.concat(latest.stream(), busy.stream())
+                .filter(endpoint -> endpoint.ownInFlight() > 0)
+                .toList();
+        Map<InetSocketAddress, List<Endpoint>> byAddress =
+                Stream.concat(left.stream(), stillBusy.stream()).collect(Collectors.groupingBy(Endpoint::address));
+        onlyIn(created, retired)
+                .forEach(endpoint -> endpoint.succeed(byAddress.getOrDefault(endpoint.address(), List.of())));
+        return new DepartedEndpoints(left, stillBusy);
+    }
+
+    private static List<Endpoint> onlyIn(Collection<Pool> pools, Collection<Pool> otherVersions) {
+        Map<LivePool, Pool> others = otherVersions.stream().collect(Collectors.toMap(Pool::live, pool -> pool));
+        return pools.stream()
+                .flatMap(pool -> {
+                    Pool other = others.get(pool.live());
+                    return pool.endpoints().stream().filter(each -> other == null || !other.has(each));
+                })
+                .distinct()
+                .toList();
+    }
+}
