@@ -36,7 +36,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -341,19 +340,14 @@ public final class Monitor {
 
     private void change(LongConsumer step) {
         if (!stopped) {
-            onLoop(() -> settled(nowNanos -> {
+            onLoop(() -> {
+                long nowNanos = nanoClock.getAsLong();
                 step.accept(nowNanos);
-                return true;
-            }));
+                forgetUnusedChecks();
+                scheduleTick(nowNanos);
+                return null;
+            });
         }
-    }
-
-    private boolean settled(LongPredicate change) {
-        long nowNanos = nanoClock.getAsLong();
-        boolean result = change.test(nowNanos);
-        forgetUnusedChecks();
-        scheduleTick(nowNanos);
-        return result;
     }
 
     /** What operators said and what has not ended, in the order in which it was said. It waits for the loop. */

@@ -2,6 +2,7 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.stats.metrics.Scrape;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -267,7 +268,11 @@ final class WaitingClientsIT {
     void aRenamedPoolKeepsItsQueueAndItsLimit() throws Exception {
         Waiting waiting = begin(Wait.QUEUE);
 
+        assertThat(Scrape.text(node.node().meters())).contains("pool=\"app\"");
+
         node.reload(file(new Site(Map.of("other", 0), "other", "other")));
+
+        assertThat(Scrape.text(node.node().meters())).contains("pool=\"other\"").doesNotContain("pool=\"app\"");
         RawClient later = send("/later");
 
         awaitMetric("millrace.pool.queue.waiting", 2);
@@ -337,6 +342,20 @@ final class WaitingClientsIT {
         letGo.countDown();
 
         assertThat(client.response().status()).isEqualTo(503);
+    }
+
+    @Test
+    void aClientThatStaysWithARemovedServerKeepsItsLimit() throws Exception {
+        Waiting waiting = begin(Wait.QUEUE);
+
+        poolKeys = "";
+        node.reload(file(new Site(Map.of("orders", 2, "app", 1), "orders", "app")));
+        assertThat(send("/").response().text()).isEqualTo("1");
+
+        awaitMetric("millrace.pool.queue.waiting", 1);
+        assertThat(servers.getFirst().connections()).hasSize(1);
+        waiting.end().close();
+        assertThat(waiting.client().response().text()).isEqualTo("0");
     }
 
     @Test

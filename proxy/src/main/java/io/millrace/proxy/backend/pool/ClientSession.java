@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: its worker. Limits: reused from {@link #begin} to {@link #begin}. It allocates nothing for a
  * client that stays with its endpoint; a binding, a move and each proposal for one allocate a cache entry.
  */
-public final class ClientSession extends Deadline {
+public class ClientSession extends Deadline {
 
     /*
      *   begin ──session──> its endpoint can be used ──────────────────────────> goes there
@@ -31,10 +31,10 @@ public final class ClientSession extends Deadline {
     /** Well within the second for which a proposal stands. */
     private static final long RENEWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final Worker worker;
+    protected final Worker worker;
     private Pool pool;
-    private TableAffinity table;
-    private SessionSeat seat;
+    protected TableAffinity table;
+    protected SessionSeat seat;
     private KeyKind kind;
     private long key;
 

@@ -117,10 +117,9 @@ public final class EndpointLimiter {
     }
 
     /** Takes a slot without the monitor. Returns false if the decision needs it. */
-    boolean tryAcquireUnlocked(EndpointSlot slot, Endpoint endpoint) {
-        Pool pool = current;
+    boolean tryAcquireUnlocked(EndpointSlot slot, Pool pool, Endpoint endpoint) {
         EndpointLimits limits =
-                pool == null ? null : pool.config().connections().limits();
+                pool.equals(current) ? pool.config().connections().limits() : null;
         if (limits == null || needsMonitor(slot) || !inUse.tryAcquire(endpoint.address(), limits.perEndpoint())) {
             return false;
         }
@@ -254,6 +253,7 @@ public final class EndpointLimiter {
     private void arrive(EndpointSlot slot, Pool pool, Endpoint preferred) {
         nowNanos = slot.nowNanos();
         slot.preferred = preferred;
+        slot.limits = pool.config().connections().limits();
         if (current == null) {
             current = pool;
         }
@@ -275,7 +275,8 @@ public final class EndpointLimiter {
     }
 
     private boolean hasRoom(EndpointSlot slot, Endpoint endpoint) {
-        EndpointLimits limits = current().config().connections().limits();
+        EndpointLimits limits =
+                current().has(endpoint) ? current().config().connections().limits() : slot.limits;
         return (limits == null || inUse.freeze(endpoint.address()) < limits.perEndpoint())
                 && (!controlled(slot)
                         || endpoint.learnedLimit()

@@ -98,8 +98,7 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
             }
         }
         Pool successor = own.live().active().get();
-        List<Endpoint> left = successor.endpoints();
-        return !left.isEmpty() && left.stream().allMatch(own::has) ? successor : own;
+        return successor.hasSameTiers(own) ? successor : own;
     }
 
     /** What is left of the connect budget. */
@@ -146,12 +145,18 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
         next(budgetStartNanos);
     }
 
-    public void next(long nowNanos) {
+    /** Makes the {@link #activeVersion} its {@link #pool}. A slot does not pass to another pool. */
+    protected final Pool refresh() {
         Pool current = activeVersion();
         if (!current.live().equals(pool().live())) {
             releaseSlot();
         }
         pool = current;
+        return current;
+    }
+
+    public void next(long nowNanos) {
+        Pool current = refresh();
         if (retryEpoch != current.live().retryEpoch()) {
             retryEpoch = current.live().retryEpoch();
             tried = null;
@@ -164,7 +169,9 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
         Endpoint endpoint = limit == null
                 ? pick(current, tried, nowNanos)
                 : limit.pick(current, tried, () -> pick(current, tried, nowNanos));
-        if (endpoint != null) {
+        if (endpoint != null && current.ref().replaced() && current.rulesOut(endpoint)) {
+            skip(endpoint);
+        } else if (endpoint != null) {
             connect(endpoint, nowNanos);
         } else if (limit != null && limit.blocked()) {
             awaitSlot();

@@ -2,6 +2,7 @@ package io.millrace.proxy.backend.pool;
 
 import io.millrace.proxy.backend.overload.Permit;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.EndpointLimits;
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
@@ -80,6 +81,10 @@ public final class EndpointSlot extends Deadline {
     @Nullable
     Endpoint preferred;
 
+    /** Those of the version that it picked from. They apply to an endpoint that has left the pool. */
+    @Nullable
+    EndpointLimits limits;
+
     /** Its part of the learned limit of {@link #held}. */
     @Nullable
     Permit permit;
@@ -149,7 +154,7 @@ public final class EndpointSlot extends Deadline {
     /** Replaces the balancer's choice with an endpoint that has room, before the client is bound to it; null if none has. */
     @Nullable
     Endpoint assign(Pool pool, Endpoint preferred) {
-        return held != null || limiter.tryAcquireUnlocked(this, preferred)
+        return held != null || limiter.tryAcquireUnlocked(this, pool, preferred)
                 ? held
                 : limiter.acquireAny(this, pool, preferred);
     }
@@ -160,7 +165,7 @@ public final class EndpointSlot extends Deadline {
             return true;
         }
         release();
-        return limiter.tryAcquireUnlocked(this, endpoint) || limiter.acquire(this, pool, endpoint);
+        return limiter.tryAcquireUnlocked(this, pool, endpoint) || limiter.acquire(this, pool, endpoint);
     }
 
     /** Whether the last pick found the endpoints full. The client is then either {@link #waiting} or rejected. */

@@ -17,6 +17,7 @@ import io.millrace.proxy.config.UpstreamHttp2Config;
 import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.ClientTls;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +127,13 @@ public final class Pool {
     /** Whether a pool that is made of these would be this one, but for its clients. */
     boolean isMadeOf(PoolConfig other, String localZone, ClientTls otherTls) {
         return tls == otherTls && Objects.equals(plan.localZone(), localZone) && config.equals(other);
+    }
+
+    /** Whether both versions send a client to the same endpoints, given the same health. */
+    boolean hasSameTiers(Pool other) {
+        return inOrder.equals(other.inOrder)
+                && Arrays.equals(tiers, other.tiers)
+                && config.tiers().equals(other.config.tiers());
     }
 
     /** Directs all picks that follow, and makes this the current version of its {@link #ref}. Threading: any thread, one at a time. */
@@ -314,11 +322,13 @@ public final class Pool {
     }
 
     /**
-     * Whether {@code endpoint} has gone DOWN or is held, and must not be connected to. This also holds in a pool that a reload has replaced, whose
-     * routing is out of date.
+     * Whether {@code endpoint} has gone DOWN or is held, and must not be connected to. This also holds in a version that a reload has replaced, whose
+     * routing is out of date. With manual failback, so is a removed endpoint: nothing would mark it as held.
      */
     public boolean rulesOut(Endpoint endpoint) {
-        return endpoint.outage().held() || (endpoint.outage().down() && !lanes.usesDown(placeOf(endpoint)));
+        return endpoint.outage().held()
+                || (endpoint.retired() && config.tiers().manualFailback())
+                || (endpoint.outage().down() && !lanes.usesDown(placeOf(endpoint)));
     }
 
     /** Whether a working endpoint takes new traffic; failing ones that are tried as a last resort do not count. Threading: any. */

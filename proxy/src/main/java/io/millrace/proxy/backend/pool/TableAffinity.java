@@ -35,10 +35,10 @@ public final class TableAffinity implements Affinity {
      * Names of endpoints are hashes, so they are looked up by open addressing as they are. `slots` holds places, counted from 1, and is
      * never more than half full. Of endpoints with the same address the first one is meant.
      */
-    private final List<Endpoint> endpoints;
     private final long[] names;
     private final int[] slots;
 
+    private final List<Endpoint> endpoints;
     private final On on;
     private final byte[] name;
     private final long useNanos;

@@ -16,14 +16,14 @@ import org.jspecify.annotations.NullMarked;
 final class CacheMetrics {
 
     /** The key of one pool's group. A pool that is removed and added again has new counters. */
-    private record OfPool(PoolCounters counters) {}
+    private record OfPool(String name, PoolCounters counters) {}
 
     private CacheMetrics() {}
 
     static Map<Object, Consumer<Registration>> of(CacheStore store, Collection<Pool> pools) {
         Map<Object, Consumer<Registration>> groups = new HashMap<>();
         groups.put(store, metrics -> addStore(metrics, store));
-        pools.forEach(pool -> groups.put(new OfPool(pool.counters()), metrics -> addPool(metrics, pool)));
+        pools.forEach(pool -> groups.put(new OfPool(pool.name(), pool.counters()), metrics -> addPool(metrics, pool)));
         return groups;
     }
 

@@ -6,9 +6,11 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -46,9 +48,10 @@ final class LimitMemory {
     /** Call it before workers use the pools. */
     synchronized void follow(Collection<Pool> retired, Collection<Pool> created, long nowNanos) {
         Map<Server, LearnedLimit> next = limits(created);
+        Set<LearnedLimit> kept = new HashSet<>(next.values());
         limits(retired).forEach((server, limit) -> {
             present.remove(server);
-            if (!limit.equals(next.get(server))) {
+            if (!kept.contains(limit)) {
                 remember(server, limit.state(nowNanos), nowNanos);
             }
         });

@@ -9,6 +9,7 @@ import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
 /** The metrics of all endpoints. They are kept in tables, because a node may have thousands of endpoints. */
 @NullMarked
 final class EndpointMetrics {
-    private final MeterTable<Endpoint> all = new MeterTable<>(EndpointMetrics::tags);
-    private final MeterTable<Endpoint> http2 = new MeterTable<>(EndpointMetrics::tags);
+    private final MeterTable<Endpoint> all = newTable();
+    private final MeterTable<Endpoint> http2 = newTable();
 
     EndpointMetrics(TableRegistry registry, HealthMeters health) {
         addTraffic(all);
@@ -37,7 +38,12 @@ final class EndpointMetrics {
         http2.setRows(() -> endpoints.get().filter(Endpoint::maySpeakHttp2));
     }
 
-    static Tags tags(Endpoint endpoint) {
+    /** An endpoint outlives a rename of its pool, which changes its labels. */
+    static MeterTable<Endpoint> newTable() {
+        return new MeterTable<>(EndpointMetrics::tags, endpoint -> List.of(endpoint, endpoint.identity()));
+    }
+
+    private static Tags tags(Endpoint endpoint) {
         Endpoint.Identity identity = endpoint.identity();
         return Tags.of("pool", identity.pool(), "zone", identity.zone(), "endpoint", identity.hostAndPort());
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class OverloadMetrics {
     private final MeterTable<PoolMeters.Row> pools = new MeterTable<>(row -> Tags.of("pool", row.pool()));
-    private final MeterTable<Endpoint> endpoints = new MeterTable<>(EndpointMetrics::tags);
+    private final MeterTable<Endpoint> endpoints = EndpointMetrics.newTable();
 
     OverloadMetrics(TableRegistry registry) {
         for (Priority priority : Priority.values()) {

@@ -41,6 +41,11 @@ final class UnservedClients {
         ListChange<Pool> change = ListChange.of(activePools, active.pools());
         activePools = active.pools();
         allPools = null;
+        if (change.added().stream().anyMatch(this::isRenamed)) {
+            // Routes name their pools, so they leave the places before those change their names.
+            listeners.forEach(place -> configure(place, null, tallies));
+            change.removed().forEach(pool -> pools.remove(pool.name()));
+        }
         change.added().forEach(this::add);
         List<ListenerPlace> before = listeners;
         listeners = new ArrayList<>();
@@ -55,10 +60,15 @@ final class UnservedClients {
             pool.endpoints().stream()
                     .distinct()
                     .forEach(each -> release(each.tally().outcomes()));
+            Place place = place(pool.counters().outcomes());
             if (release(pool.counters().outcomes())) {
-                pools.remove(pool.name());
+                pools.remove(pool.name(), place);
             }
         }
+    }
+
+    private boolean isRenamed(Pool pool) {
+        return !Objects.equals(pools.get(pool.name()), place(pool.counters().outcomes()));
     }
 
     private void add(Pool pool) {

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class MeterTable<T> {
     private final Function<T, Tags> labels;
+    private final Function<T, Object> keys;
     private final List<Column<T>> columns = new ArrayList<>();
     private final AtomicReference<@Nullable Supplier<Stream<T>>> pending = new AtomicReference<>();
     private List<Row<T>> rows = List.of();
@@ -55,11 +56,17 @@ public final class MeterTable<T> {
         }
     }
 
-    record Row<T>(T subject, Labels labels) {}
+    record Row<T>(T subject, Object key, Labels labels) {}
 
     /** @param labels gives the same label names for every object */
     public MeterTable(Function<T, Tags> labels) {
+        this(labels, subject -> subject);
+    }
+
+    /** @param keys differs for two objects, and changes whenever the labels of one do */
+    public MeterTable(Function<T, Tags> labels, Function<T, Object> keys) {
         this.labels = labels;
+        this.keys = keys;
     }
 
     public void gauge(String name, String help, ToDoubleFunction<T> value) {
@@ -85,7 +92,7 @@ public final class MeterTable<T> {
 
     /**
      * Replaces all rows. The next reader calls {@code subjects}, so a change costs nothing until then. The objects'
-     * labels must differ, and never change.
+     * labels must differ, and change only with their keys.
      */
     public void setRows(Supplier<Stream<T>> subjects) {
         pending.set(subjects);
@@ -98,11 +105,11 @@ public final class MeterTable<T> {
     synchronized List<Row<T>> rows() {
         Supplier<Stream<T>> subjects = pending.getAndSet(null);
         if (subjects != null) {
-            Map<T, Row<T>> known = new HashMap<>(2 * rows.size());
-            rows.forEach(row -> known.put(row.subject(), row));
+            Map<Object, Row<T>> known = new HashMap<>(2 * rows.size());
+            rows.forEach(row -> known.put(row.key(), row));
             rows = subjects.get()
-                    .map(subject ->
-                            known.computeIfAbsent(subject, added -> new Row<>(added, Labels.of(labels.apply(added)))))
+                    .map(subject -> known.computeIfAbsent(
+                            keys.apply(subject), key -> new Row<>(subject, key, Labels.of(labels.apply(subject)))))
                     .toList();
         }
         return rows;

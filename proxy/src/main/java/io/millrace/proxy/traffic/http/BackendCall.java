@@ -178,19 +178,24 @@ public final class BackendCall {
     /** The endpoint of the request's session, or else the balancer's choice. */
     @Nullable
     Endpoint pick(Pool version, @Nullable List<Endpoint> tried, long nowNanos) {
-        if (!version.equals(pool)) {
-            // The route may have edited the head, so the key and the session are read again only under a new rule.
-            if (!Objects.equals(pool().keyRuleOrNull(), version.keyRuleOrNull())) {
-                hashKey = hashKey(version, request.head());
-            }
-            if (!bond.moveTo(version)) {
-                bond.end();
-                readAffinity(version, request.head(), nowNanos);
-            }
-            pool = version;
-            recorder.pool(version);
-        }
+        use(version, nowNanos);
         return bond.pickOrNull(version, worker, tried, hashKey, nowNanos);
+    }
+
+    /** The route may have edited the head, so the key and the session are read again only under a new rule. */
+    void use(Pool version, long nowNanos) {
+        if (version.equals(pool)) {
+            return;
+        }
+        if (!Objects.equals(pool().keyRuleOrNull(), version.keyRuleOrNull())) {
+            hashKey = hashKey(version, request.head());
+        }
+        if (!bond.moveTo(version)) {
+            bond.end();
+            readAffinity(version, request.head(), nowNanos);
+        }
+        pool = version;
+        recorder.pool(version);
     }
 
     /** Whether the request waits for an endpoint below its limit. */

@@ -67,7 +67,7 @@ final class Bond {
         return switch (way) {
             case NONE -> false;
             case COOKIE -> next.affinityOrNull() instanceof CookieAffinity affinity && cookie.moveTo(next, affinity);
-            case TABLE -> table.session().moveTo(next);
+            case TABLE -> table.moveTo(next);
         };
     }
 
@@ -99,7 +99,7 @@ final class Bond {
         return switch (way) {
             case NONE -> pool.pickOrNull(worker, tried, key, nowNanos);
             case COOKIE -> cookie.pickOrNull(worker, tried, key, nowNanos);
-            case TABLE -> table.session().pickOrNull(tried, key, nowNanos);
+            case TABLE -> table.pickOrNull(tried, key, nowNanos);
         };
     }
 
@@ -108,7 +108,7 @@ final class Bond {
         Endpoint own = switch (way) {
             case NONE -> null;
             case COOKIE -> cookie.ownOrNull();
-            case TABLE -> table.session().ownOrNull();
+            case TABLE -> table.ownOrNull();
         };
         return own == null || own == endpoint || pool.releases(own);
     }
@@ -131,7 +131,7 @@ final class Bond {
         return switch (way) {
             case NONE -> false;
             case COOKIE -> cookie.ownOrNull() != null;
-            case TABLE -> table.session().recognized();
+            case TABLE -> table.recognized();
         };
     }
 
@@ -140,19 +140,19 @@ final class Bond {
         return switch (way) {
             case NONE -> null;
             case COOKIE -> cookie.outcomeOrNull();
-            case TABLE -> table.session().outcomeOrNull();
+            case TABLE -> table.outcomeOrNull();
         };
     }
 
     /** The entry of the table that it keeps in use; null for none. */
     StickySession inUseOrNull() {
-        return way == Way.TABLE ? table.session().inUseOrNull() : null;
+        return way == Way.TABLE ? table.inUseOrNull() : null;
     }
 
     /** The exchange is over, with the tunnel that has come of it. */
     void end() {
         if (way == Way.TABLE) {
-            table.session().end();
+            table.end();
         }
         way = Way.NONE;
     }

@@ -1,15 +1,11 @@
 package io.millrace.proxy.traffic.http;
 
-import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
-import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
-import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -27,13 +23,9 @@ public interface DownstreamStream {
         return null;
     }
 
-    /** The settings that the client's next request would get. */
-    Supplier<HttpSettings> activeSettings();
-
-    /** The pools that the active configuration may route the request to, which began at {@code pool}. */
-    default List<PoolRef> routedPools(Exchange exchange, Pool pool) {
-        RoutePlan plan = exchange.routeAfterReloadOrNull();
-        return plan == null ? List.of() : plan.pools();
+    /** The settings that the client's next request would get; null for a request that no route has chosen a pool for. */
+    default Supplier<HttpSettings> activeSettingsOrNull() {
+        return null;
     }
 
     /** The idle backend connections that only this stream's client connection may use. */

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -176,8 +177,16 @@ public final class Fetch {
 
     private final class Receiver extends InternalStream {
 
+        private final @Nullable Supplier<HttpSettings> activeSettings;
+
         Receiver(Request original) {
             super(original);
+            activeSettings = ((Exchange) original.owner()).downstream.activeSettingsOrNull();
+        }
+
+        @Override
+        public @Nullable Supplier<HttpSettings> activeSettingsOrNull() {
+            return activeSettings;
         }
 
         @Override

@@ -10,7 +10,6 @@ import io.millrace.proxy.traffic.policy.RouteTimeouts;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** The client's side of an exchange that Millrace starts itself. It asks for no upgrade, and by default has no body. */
@@ -22,13 +21,10 @@ public abstract class InternalStream implements DownstreamStream {
 
     protected final Exchange exchange;
     private final PrivateUpstreams privateUpstreams;
-    private final Supplier<HttpSettings> activeSettings;
 
     @SuppressWarnings("this-escape") // The exchange only stores the reference.
     protected InternalStream(Request original) {
-        Exchange of = (Exchange) original.owner();
-        activeSettings = of.downstream.activeSettings();
-        exchange = new Exchange(of.http, this, UNREPORTED);
+        exchange = new Exchange(((Exchange) original.owner()).http, this, UNREPORTED);
         privateUpstreams = new PrivateUpstreams(original.worker());
         // Closed, so that a connection that has carried a login is never used again.
         privateUpstreams.close();
@@ -43,11 +39,6 @@ public abstract class InternalStream implements DownstreamStream {
         exchange.backend().queues = false;
         RouteTimeouts timeouts = original.plan().forwarding().timeouts().uncounted();
         exchange.beginFetch(label, Forwarding.of(timeouts, Priority.LOW), pool, head, head, of);
-    }
-
-    @Override
-    public final Supplier<HttpSettings> activeSettings() {
-        return activeSettings;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Priority;
 import io.millrace.proxy.stats.tally.Course;
+import io.millrace.proxy.traffic.policy.RoutePlan;
 import java.util.List;
 
 /**
@@ -47,6 +48,7 @@ final class Search extends EndpointSearch {
     void begin(long nowNanos) {
         lost = null;
         stayed = false;
+        privateQueued = false;
         finder.idleAllowed = true;
         if (!tryPrivate(nowNanos) && !tryTrial(nowNanos)) {
             next(nowNanos);
@@ -113,7 +115,13 @@ final class Search extends EndpointSearch {
             reset(pool(), nowNanos);
             lost = null;
         }
-        privateQueued = false;
+        if (privateQueued) {
+            privateQueued = false;
+            exchange.use(refresh(), nowNanos);
+            if (tryPrivate(nowNanos)) {
+                return;
+            }
+        }
         super.next(nowNanos);
     }
 
@@ -153,7 +161,8 @@ final class Search extends EndpointSearch {
 
     @Override
     protected List<PoolRef> routedPools() {
-        return owner.downstream.routedPools(owner, pool());
+        RoutePlan plan = owner.routeAfterReloadOrNull();
+        return plan == null ? List.of() : plan.pools();
     }
 
     @Override
@@ -188,10 +197,7 @@ final class Search extends EndpointSearch {
             super.onSlot(endpoint);
             return;
         }
-        renewBudget(worker.nowNanos());
-        if (!tryPrivate(worker.nowNanos())) {
-            again();
-        }
+        again();
         onResumed();
     }
 

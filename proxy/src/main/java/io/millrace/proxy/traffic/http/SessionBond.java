@@ -5,7 +5,6 @@ import io.millrace.proxy.backend.pool.ClientSession;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.SourceKey;
 import io.millrace.proxy.backend.pool.TableAffinity;
-import io.millrace.proxy.backend.session.SessionSeat;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.TableConfig.On;
 import io.millrace.proxy.net.loop.Worker;
@@ -21,21 +20,10 @@ import io.millrace.sessionsync.key.KeyKind;
  *
  * <p>Threading: the worker of the client's connection. Limits: allocates only what {@link ClientSession} does.
  */
-final class SessionBond {
-
-    private final Worker worker;
-    private final ClientSession session;
-    private TableAffinity table;
-    private SessionSeat seat;
+final class SessionBond extends ClientSession {
 
     SessionBond(Worker worker) {
-        this.worker = worker;
-        this.session = new ClientSession(worker);
-    }
-
-    /** The session of the client, from {@link #read} on. */
-    ClientSession session() {
-        return session;
+        super(worker);
     }
 
     /** Begins with a request: looks for the session of its client. */
@@ -44,14 +32,14 @@ final class SessionBond {
         seat = affinity.seat(worker);
         if (affinity.on() == On.SOURCE) {
             SourceKey source = client.sourceKey();
-            session.begin(pool, affinity, source.kind(), source.number(), nowNanos);
+            begin(pool, affinity, source.kind(), source.number(), nowNanos);
             return;
         }
         long part = partOf(head);
         if (part == HeadPart.MISSING) {
-            session.beginUnrecognised(pool, affinity);
+            beginUnrecognised(pool, affinity);
         } else {
-            session.begin(pool, affinity, KeyKind.HASH64, hash(head, part), nowNanos);
+            begin(pool, affinity, KeyKind.HASH64, hash(head, part), nowNanos);
         }
     }
 
@@ -82,8 +70,8 @@ final class SessionBond {
     /** An answer has come: what it gives the client to be recognised by leads to {@code endpoint} from now on. */
     void answered(ResponseHead answer, Endpoint endpoint, long nowNanos) {
         // A connection alone proves nothing: it may have been idle since before the network failed.
-        if (session.moving() && Answer.ofStatus(answer.status()) != Answer.GATEWAY_FAILURE) {
-            session.accepted(endpoint);
+        if (moving() && Answer.ofStatus(answer.status()) != Answer.GATEWAY_FAILURE) {
+            accepted(endpoint);
         }
         if (table.on() == On.HEADER) {
             learn(answer, HeadPart.header(answer, table.name()), endpoint, nowNanos);
@@ -100,8 +88,8 @@ final class SessionBond {
         }
         long key = hash(answer, part);
         // A response that did not move the session does not move it by repeating its key.
-        if (!session.moving(key)) {
-            session.learn(key, endpoint, nowNanos);
+        if (!moving(key)) {
+            learn(key, endpoint, nowNanos);
         }
     }
 }

@@ -2,8 +2,6 @@ package io.millrace.proxy.traffic.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.millrace.proxy.backend.pool.Pool;
-import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.policy.Request;
@@ -74,12 +72,6 @@ final class Subrequest extends InternalStream {
     void addTo(Footprint footprint) {
         footprint.add(headBytes + body.capacity());
         exchange.addTo(footprint);
-    }
-
-    /** No route matches a subrequest. It stays with its pool. */
-    @Override
-    public List<PoolRef> routedPools(Exchange unrouted, Pool pool) {
-        return List.of(pool.live().active());
     }
 
     @Override

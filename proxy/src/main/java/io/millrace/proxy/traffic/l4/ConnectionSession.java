@@ -1,12 +1,9 @@
 package io.millrace.proxy.traffic.l4;
 
-import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.ClientSession;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.SourceKey;
-import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.TableAffinity;
-import io.millrace.proxy.backend.session.SessionSeat;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.TableConfig.On;
 import io.millrace.proxy.net.loop.Worker;
@@ -23,19 +20,14 @@ import java.util.List;
  *
  * <p>Threading: the worker of the connection.
  */
-final class ConnectionSession {
-
-    private final Worker worker;
-    private final SessionSeat seat;
-    private final ClientSession session;
+final class ConnectionSession extends ClientSession {
 
     /** Null where clients are known by their address, and when the answer has been read. */
     private ServerHelloReader answer;
 
     private ConnectionSession(Worker worker, TableAffinity table) {
-        this.worker = worker;
+        super(worker);
         this.seat = table.seat(worker);
-        this.session = new ClientSession(worker);
         this.answer = table.on() == On.TLS_SESSION ? new ServerHelloReader() : null;
     }
 
@@ -47,18 +39,13 @@ final class ConnectionSession {
         ConnectionSession begun = new ConnectionSession(worker, table);
         if (begun.answer == null) {
             SourceKey source = client.sourceKey();
-            begun.session.begin(pool, table, source.kind(), source.number(), worker.nowNanos());
+            begun.begin(pool, table, source.kind(), source.number(), worker.nowNanos());
         } else if (client.tlsSession().isEmpty()) {
-            begun.session.beginUnrecognised(pool, table);
+            begun.beginUnrecognised(pool, table);
         } else {
-            begun.session.begin(pool, table, KeyKind.HASH64, begun.hash(client.tlsSession()), worker.nowNanos());
+            begun.begin(pool, table, KeyKind.HASH64, begun.hash(client.tlsSession()), worker.nowNanos());
         }
         return begun;
-    }
-
-    /** See {@link ClientSession#moveTo}. */
-    boolean moveTo(Pool next) {
-        return session.moveTo(next);
     }
 
     private long hash(String tlsSession) {
@@ -67,16 +54,15 @@ final class ConnectionSession {
     }
 
     /** Whoever says a session of TLS that nobody knows has made it up, as TLS 1.3 wants it: only what a server gives is remembered. */
-    Endpoint pickOrNull(List<Endpoint> tried, long hashKey, long nowNanos) {
-        return answer == null
-                ? session.pickOrNull(tried, hashKey, nowNanos)
-                : session.chooseOrNull(tried, hashKey, nowNanos);
+    @Override
+    public Endpoint pickOrNull(List<Endpoint> tried, long hashKey, long nowNanos) {
+        return answer == null ? super.pickOrNull(tried, hashKey, nowNanos) : chooseOrNull(tried, hashKey, nowNanos);
     }
 
     /** {@code endpoint} has accepted the connection. A TLS session moves only if the endpoint resumes it. */
     void connected(Endpoint endpoint) {
         if (answer == null) {
-            session.accepted(endpoint);
+            accepted(endpoint);
         }
     }
 
@@ -89,21 +75,9 @@ final class ConnectionSession {
     boolean answered(Endpoint endpoint, ByteBuf in) {
         boolean more = answer.wantsMore(in);
         if (!answer.sessionId().isEmpty()) {
-            session.learn(hash(answer.sessionId()), endpoint, worker.nowNanos());
+            learn(hash(answer.sessionId()), endpoint, worker.nowNanos());
         }
         answer = more ? answer : null;
         return more;
-    }
-
-    AffinityOutcome outcomeOrNull() {
-        return session.outcomeOrNull();
-    }
-
-    StickySession inUseOrNull() {
-        return session.inUseOrNull();
-    }
-
-    void end() {
-        session.end();
     }
 }

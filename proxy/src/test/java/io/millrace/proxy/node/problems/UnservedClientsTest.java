@@ -101,6 +101,13 @@ class UnservedClientsTest {
     }
 
     @Test
+    void aRenamedPoolHasItsProblemOnceAndUnderItsNewName() throws Exception {
+        reload(CONFIG.formatted("off").replace("shop", "store"));
+
+        assertThat(run(6, 1, Cause.SLOW_RESPONSE)).singleElement().asString().startsWith("pool store");
+    }
+
+    @Test
     void amongManyIdlePoolsAndRoutesAProblemBeginsAndEndsOnTime() throws Exception {
         StringBuilder routes = new StringBuilder("routes: [ ");
         StringBuilder pools = new StringBuilder();

@@ -42,7 +42,7 @@ abstract class ServerStream<C extends HttpDownstream> implements DownstreamStrea
     abstract void arm(long delayNanos);
 
     @Override
-    public final Supplier<HttpSettings> activeSettings() {
+    public final Supplier<HttpSettings> activeSettingsOrNull() {
         return connection.running;
     }
 

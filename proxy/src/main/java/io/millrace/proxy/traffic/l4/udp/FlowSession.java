@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.l4.udp;
 
-import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.ClientSession;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.SourceKey;
@@ -21,9 +20,8 @@ import java.util.List;
  * <p>Why flows are told of at once only within a rate: whoever forges addresses begins as many as he likes, and would fill the tables of all nodes. Clients
  * that are known by their address are, since all that one of them begins at the same time has to lead to one endpoint.
  */
-final class FlowSession {
+final class FlowSession extends ClientSession {
 
-    private final ClientSession session;
     private final boolean byFlow;
     private boolean told;
 
@@ -33,8 +31,8 @@ final class FlowSession {
     /** Null unless the session moves without a response. */
     private Unrefused unrefused;
 
-    private FlowSession(ClientSession session, boolean byFlow) {
-        this.session = session;
+    private FlowSession(Worker worker, boolean byFlow) {
+        super(worker);
         this.byFlow = byFlow;
     }
 
@@ -43,7 +41,7 @@ final class FlowSession {
         if (!(pool.affinityOrNull() instanceof TableAffinity table)) {
             return null;
         }
-        ClientSession session = new ClientSession(worker);
+        FlowSession session = new FlowSession(worker, table.on() == On.FLOW);
         if (table.on() == On.FLOW) {
             byte[] client = key.client();
             long hash = table.seat(worker).hash(client, 0, client.length);
@@ -52,55 +50,46 @@ final class FlowSession {
             SourceKey source = key.source();
             session.begin(pool, table, source.kind(), source.number(), nowNanos);
         }
-        return new FlowSession(session, table.on() == On.FLOW);
+        return session;
     }
 
-    Endpoint pickOrNull(List<Endpoint> tried, long hashKey, long nowNanos) {
-        return byFlow ? session.chooseOrNull(tried, hashKey, nowNanos) : session.pickOrNull(tried, hashKey, nowNanos);
+    @Override
+    public Endpoint pickOrNull(List<Endpoint> tried, long hashKey, long nowNanos) {
+        return byFlow ? chooseOrNull(tried, hashKey, nowNanos) : super.pickOrNull(tried, hashKey, nowNanos);
     }
 
     /** The flow has begun, and may be a forged one. Returns false when it goes without a session, since too many begin. */
     boolean tryTellTentatively(Endpoint endpoint, long nowNanos) {
-        if (session.moving()) {
+        if (moving()) {
             return true;
         }
-        tentative = byFlow && session.trySettleTentatively(endpoint, nowNanos);
+        tentative = byFlow && trySettleTentatively(endpoint, nowNanos);
         return tentative || !byFlow;
     }
 
     /** The flow goes on, forged or not, and must not outlive a session that it has. */
-    void prolong() {
+    void prolongTentative() {
         if (tentative) {
             tentative = false;
-            session.prolong();
+            prolong();
         }
     }
 
     /** The flow is no forged one. */
-    void tell(Endpoint endpoint, Worker worker) {
-        if (byFlow && !told && !session.moving()) {
+    void tell(Endpoint endpoint) {
+        if (byFlow && !told && !moving()) {
             told = true;
             tentative = false;
-            session.settle(endpoint, worker.nowNanos());
+            settle(endpoint, worker.nowNanos());
         }
-    }
-
-    /** Whether the flow goes to another endpoint than that of its session, which has not accepted it yet. */
-    boolean moving() {
-        return session.moving();
-    }
-
-    /** {@code endpoint} has responded. */
-    void accepted(Endpoint endpoint) {
-        session.accepted(endpoint);
     }
 
     /**
      * For a flow that may get no response: {@code endpoint} has accepted the client if no ICMP error ends the flow
      * soon. A node that is cut off gets no ICMP errors either, so the wait lasts until it would have noticed that.
      */
-    void acceptUnlessRefused(Endpoint endpoint, Worker worker) {
-        unrefused = new Unrefused(endpoint, worker);
+    void acceptUnlessRefused(Endpoint endpoint) {
+        unrefused = new Unrefused(endpoint);
         worker.setDeadline(unrefused, Math.max(UdpSettings.UNANSWERED_NANOS, worker.cutOffDelayNanos()));
     }
 
@@ -111,30 +100,24 @@ final class FlowSession {
         }
     }
 
-    /** What has become of the tie between the client and its endpoint; null for nothing. */
-    AffinityOutcome outcomeOrNull() {
-        return session.outcomeOrNull();
-    }
-
-    void end() {
-        session.end();
+    @Override
+    public void end() {
+        super.end();
         if (unrefused != null) {
-            unrefused.worker.cancelDeadline(unrefused);
+            worker.cancelDeadline(unrefused);
         }
     }
 
     private final class Unrefused extends Deadline {
         private final Endpoint endpoint;
-        private final Worker worker;
 
-        Unrefused(Endpoint endpoint, Worker worker) {
+        Unrefused(Endpoint endpoint) {
             this.endpoint = endpoint;
-            this.worker = worker;
         }
 
         @Override
         protected void onDeadline() {
-            session.accepted(endpoint);
+            accepted(endpoint);
         }
     }
 }

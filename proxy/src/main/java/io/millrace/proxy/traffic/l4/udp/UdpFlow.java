@@ -278,7 +278,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     /** Lets others know where the client goes, once it is no forged one. */
     void tell() {
         if (session != null && lasting(worker.coarseNanos())) {
-            session.tell(endpoint, worker);
+            session.tell(endpoint);
         } else {
             prolongSession();
         }
@@ -286,7 +286,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
 
     private void prolongSession() {
         if (session != null && begunAWhileAgo(worker.coarseNanos())) {
-            session.prolong();
+            session.prolongTentative();
         }
     }
 

@@ -296,7 +296,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             counters.untold().increment();
         }
         if (session != null && session.moving() && !current.expectsResponses()) {
-            session.acceptUnlessRefused(endpoint, worker);
+            session.acceptUnlessRefused(endpoint);
         }
         return flow;
     }
