@@ -14,24 +14,20 @@ import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.stats.tally.Tally;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
-import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
 import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
 import io.millrace.proxy.traffic.listener.Admission;
-import io.millrace.proxy.traffic.listener.BoundSocket;
+import io.millrace.proxy.traffic.listener.BoundAddress;
 import io.millrace.proxy.traffic.listener.Listener;
-import io.millrace.proxy.traffic.listener.ListenerAddress;
 import io.millrace.proxy.traffic.upgrade.MovedRelay;
 import io.millrace.proxy.traffic.upgrade.MovedRelay.RelayBinding;
 import io.netty.util.concurrent.Future;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -41,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives the connections of another process to the workers, under the listeners, pools and endpoints of the same names. A relay
- * whose listener, pool or endpoint is gone goes on as it would after a reload that removed them.
+ * whose listener, address, pool or endpoint is gone goes on as it would after a reload that removed them.
  *
  * <p>Threading: one thread at a time, no worker. Limits: one stand-in for each listener and endpoint of the old process.
  */
@@ -59,10 +55,11 @@ final class ConnectionAdopter {
 
     private final Workers workers;
     private final Admission admission;
-    private final Supplier<List<BoundSocket>> sockets;
+    private final NodeListeners listeners;
     private final Supplier<InForce> inForce;
     private final Supplier<Snapshot> snapshot;
     private final Map<String, Listener> removedListeners = new HashMap<>();
+    private final Map<List<Listener>, BoundAddress> removedAddresses = new ConcurrentHashMap<>();
     private final Map<Endpoint.Identity, Endpoint> removedEndpoints = new HashMap<>();
     private final Tally removedRoutes = new Tally();
     private int turn;
@@ -70,12 +67,12 @@ final class ConnectionAdopter {
     ConnectionAdopter(
             Workers workers,
             Admission admission,
-            Supplier<List<BoundSocket>> sockets,
+            NodeListeners listeners,
             Supplier<InForce> inForce,
             Supplier<Snapshot> snapshot) {
         this.workers = workers;
         this.admission = admission;
-        this.sockets = sockets;
+        this.listeners = listeners;
         this.inForce = inForce;
         this.snapshot = snapshot;
     }
@@ -100,8 +97,10 @@ final class ConnectionAdopter {
         }
     }
 
-    private static void adoptRelay(Worker worker, RelayBinding binding, Relayed relayed) {
-        MovedRelay relay = new MovedRelay(worker, binding, relayed);
+    private void adoptRelay(Worker worker, RelayBinding binding, Relayed relayed) {
+        TcpSocket client = Sockets.adopt(worker, relayed.state().client());
+        BoundAddress address = addressOf(client, binding.listener());
+        MovedRelay relay = new MovedRelay(worker, address, client, binding, relayed);
         if (!relay.begin()) {
             return;
         }
@@ -110,15 +109,16 @@ final class ConnectionAdopter {
                 && INGRESS_ROUTE.matcher(relayed.target().route()).matches()) {
             // Without its https listener, no later guard could end this passthrough.
             relay.abort();
-        } else if (binding.listener().settings() == null) {
+        } else if (!address.accepting()) {
             relay.drain();
         }
     }
 
     private void adoptIdle(Worker worker, IdleHttp idle) {
         TcpSocket socket = Sockets.adopt(worker, idle.socket());
-        ListenerAddress address = addressFor(socket, idle.accepted());
-        if (address == null) {
+        BoundAddress address =
+                listeners.covering(Sockets.acceptedAt(socket), idle.accepted().listener());
+        if (address == null || address.listener().protocol() != Protocol.HTTP) {
             socket.close();
         } else {
             address.listener().adoptIdle(address, worker, socket, idle);
@@ -152,16 +152,21 @@ final class ConnectionAdopter {
         return null;
     }
 
-    /** At its own listener if that still has the address, else at the one that would accept the connection now. */
-    private @Nullable ListenerAddress addressFor(TcpSocket connection, Accepted from) {
-        InetSocketAddress local = Sockets.acceptedAt(connection);
-        Predicate<BoundSocket> own = socket -> socket.owner().name().equals(from.listener());
-        Predicate<BoundSocket> exact = socket -> socket.bound().equals(local);
-        BoundSocket found = sockets.get().stream()
-                .filter(socket -> socket.covers(local))
-                .max(Comparator.comparing(own::test).thenComparing(exact::test))
-                .orElse(null);
-        return found == null || found.owner().protocol() != Protocol.HTTP ? null : found.address();
+    /** A closed stand-in if the listener has lost the address. That counts for the listener that has replaced it. */
+    private BoundAddress addressOf(TcpSocket client, Listener listener) {
+        BoundAddress found = listeners.covering(Sockets.acceptedAt(client), listener.name());
+        if (found != null && found.listener().equals(listener)) {
+            return found;
+        }
+        Listener counting = found != null && listener.settings() == null ? found.listener() : listener;
+        BoundAddress standIn = removedAddresses.computeIfAbsent(List.of(listener, counting), _ -> {
+            BoundAddress lost = new BoundAddress(listener);
+            lost.freeze();
+            lost.close();
+            return lost;
+        });
+        standIn.countFor(counting);
+        return standIn;
     }
 
     private Endpoint endpoint(@Nullable Pool pool, RelayTarget target) {

@@ -133,9 +133,7 @@ public final class Node {
         logs = new NodeLogs(count, next -> features().collect(part -> part.logs(next)));
         listeners = new NodeListeners(workers, admission, () -> snapshot().settingsByListener(), inheritance);
         connections = new ConnectionTransfer(
-                workers,
-                new ConnectionAdopter(workers, admission, listeners::streamSockets, this::inForce, this::snapshot)
-                        ::adopt);
+                workers, new ConnectionAdopter(workers, admission, listeners, this::inForce, this::snapshot)::adopt);
         sessions = new NodeSessions(node.name(), count);
         problems = new ProblemWatch(health);
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());

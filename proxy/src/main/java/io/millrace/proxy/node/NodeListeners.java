@@ -24,11 +24,12 @@ import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
 import io.millrace.proxy.traffic.http.upstream.HttpUpstreams;
 import io.millrace.proxy.traffic.listener.Admission;
 import io.millrace.proxy.traffic.listener.BindException;
+import io.millrace.proxy.traffic.listener.BoundAddress;
 import io.millrace.proxy.traffic.listener.BoundSocket;
 import io.millrace.proxy.traffic.listener.FlowTransfer;
 import io.millrace.proxy.traffic.listener.Listener;
-import io.millrace.proxy.traffic.listener.ListenerAddress;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
+import io.millrace.proxy.traffic.listener.WaitingClientTransfer;
 import java.io.DataInput;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,6 +46,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -79,7 +82,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     /** @param permissions null unless it is a Unix socket */
     private record Binding(
             BoundSocket socket,
-            ListenerAddress owner,
+            BoundAddress owner,
             ListenerConfig config,
             @Nullable SocketPermissions permissions) {}
 
@@ -91,6 +94,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     private final Workers workers;
     private final Inheritance inheritance;
     private final FlowTransfer flows;
+    private final WaitingClientTransfer waiting = new WaitingClientTransfer();
     private final NodeQuic quic;
     private final List<HttpWorker> httpWorkers;
     private final Admission admission;
@@ -98,6 +102,9 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     private Map<String, Listener> listeners = Map.of();
     private volatile Map<BindKey, Binding> bindings = Map.of();
     private Map<String, BandwidthGroup> bandwidthGroups = Map.of();
+
+    /** The sockets that the configuration lacks, while clients wait there. */
+    private final List<BoundSocket> draining = new CopyOnWriteArrayList<>();
 
     /** In an upgrade, the sockets that the successor takes. The others serve until the release. */
     private List<BoundSocket> moving = List.of();
@@ -158,9 +165,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         return sockets().stream()
                 .filter(socket -> socket.datagrams() == key.datagrams())
                 .map(BoundSocket::bound)
-                .anyMatch(own -> own.getPort() == key.address().getPort()
-                        && (own.getAddress().isAnyLocalAddress()
-                                || key.address().getAddress().isAnyLocalAddress()));
+                .anyMatch(own -> InheritedSockets.overlap(own, key.address()));
     }
 
     private static void checkAddress(BindKey key, ListenerConfig config, VirtualAddresses ha) throws BindException {
@@ -225,10 +230,9 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 for (int index = 0; index < config.binds().size(); index++) {
                     BindKey key = BindKey.of(config, index);
                     Binding kept = bindings.get(key);
-                    ListenerAddress owner =
-                            kept != null && kept.owner().listener().equals(listener)
-                                    ? kept.owner()
-                                    : new ListenerAddress(listener);
+                    BoundAddress owner = kept != null && kept.owner().listener().equals(listener)
+                            ? kept.owner()
+                            : new BoundAddress(listener);
                     if (UnixAddress.isUnix(key.address())) {
                         nextBindings.put(
                                 key,
@@ -253,21 +257,19 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             abort.run();
             throw e;
         }
-        Set<ListenerAddress> lost =
+        Set<BoundAddress> lost =
                 bindings.values().stream().map(Binding::owner).collect(Collectors.toCollection(HashSet::new));
         nextBindings.values().forEach(binding -> lost.remove(binding.owner()));
-        lost.forEach(ListenerAddress::freeze);
+        lost.forEach(BoundAddress::freeze);
         return new Prepared<>(
                 nextListeners,
                 () -> {
-                    Set<Listener> removed = new HashSet<>(listeners.values());
-                    removed.removeAll(nextListeners.values());
                     commit(nextListeners, nextBindings);
                     // The drain comes last, when no socket accepts for a lost address any more.
-                    drainLost(lost, quicChange.commit(next), removed);
+                    drainLost(lost, quicChange.commit(next));
                 },
                 () -> {
-                    lost.forEach(ListenerAddress::unfreeze);
+                    lost.forEach(BoundAddress::unfreeze);
                     abort.run();
                 });
     }
@@ -280,7 +282,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     }
 
     private BoundSocket open(
-            BindKey key, ListenerAddress owner, ListenerConfig config, VirtualAddresses ha, List<BoundSocket> opened)
+            BindKey key, BoundAddress owner, ListenerConfig config, VirtualAddresses ha, List<BoundSocket> opened)
             throws BindException {
         int port = key.address().getPort();
         boolean portIsOurs = holds(key.datagrams(), port, opened) || (key.datagrams() && quic.holds(port));
@@ -299,7 +301,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     }
 
     /** Keeps an open socket unless it has lost its file. */
-    private Binding bindUnix(BindKey key, ListenerAddress owner, ListenerConfig config, List<BoundSocket> opened)
+    private Binding bindUnix(BindKey key, BoundAddress owner, ListenerConfig config, List<BoundSocket> opened)
             throws BindException {
         Binding known = bindings.get(key);
         Binding kept = known == null || known.socket().lostFile() ? null : known;
@@ -328,6 +330,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     private void commit(Map<String, Listener> nextListeners, Map<BindKey, Binding> nextBindings) {
         listeners = nextListeners;
+        passCounts(nextBindings.values());
         listeners.values().forEach(Listener::rememberSettings);
         joinBandwidthGroups(nextBindings.values());
         for (Binding binding : nextBindings.values()) {
@@ -336,14 +339,70 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             binding.socket().permit(binding.permissions());
             binding.socket().startAccepting();
         }
-        bindings.forEach((key, binding) -> {
+        Map<BindKey, Binding> before = bindings;
+        bindings = nextBindings;
+        before.forEach((key, binding) -> {
             Binding next = nextBindings.get(key);
-            if (next == null || !next.socket().equals(binding.socket())) {
+            if (next == null) {
+                drain(binding.socket());
+            } else if (!next.socket().equals(binding.socket())) {
                 binding.socket().close();
             }
         });
-        bindings = nextBindings;
+        if (inheritance.waiting()) {
+            streamSockets().forEach(this::inheritOverlapping);
+        }
         admission.onLimitsChanged();
+    }
+
+    /** The connections of a removed listener count for the one that takes over an address of it. */
+    private void passCounts(Collection<Binding> next) {
+        Set<BoundAddress> known = bindings.values().stream().map(Binding::owner).collect(Collectors.toSet());
+        List<Binding> added = next.stream()
+                .filter(binding -> !known.contains(binding.owner()))
+                .toList();
+        added.forEach(binding -> binding.owner().countFor(binding.owner().listener()));
+        Set<Listener> replaced = new HashSet<>(listeners.values());
+        for (Binding old : bindings.values()) {
+            Listener listener = old.owner().listener();
+            for (Binding heir : replaced.contains(listener) ? List.<Binding>of() : added) {
+                if (heir.socket().sharesClients(old.socket()) && replaced.add(listener)) {
+                    listener.counted()
+                            .forEach(address -> address.countFor(heir.owner().listener()));
+                }
+            }
+        }
+    }
+
+    private void drain(BoundSocket socket) {
+        socket.drain(this::covering);
+        draining.add(socket);
+        draining.removeIf(BoundSocket::finished);
+    }
+
+    /** The predecessor would reset the clients that wait at these sockets, or serve them under its old rules. */
+    private void inheritOverlapping(BoundSocket own) {
+        inheritance
+                .sockets()
+                .untakenAt(own.bound())
+                .forEach((key, address) -> draining.add(
+                        BoundSocket.inherit(workers, key, address, own.owner(), inheritance, this::covering)));
+    }
+
+    private @Nullable BoundAddress covering(InetSocketAddress local) {
+        return covering(local, null);
+    }
+
+    /** Who has this address now: the {@code preferred} listener, else as the kernel chooses. Threading: any thread. */
+    @Nullable
+    BoundAddress covering(InetSocketAddress local, @Nullable String preferred) {
+        Predicate<BoundSocket> own = socket -> socket.owner().name().equals(preferred);
+        Predicate<BoundSocket> exact = socket -> socket.bound().equals(local);
+        return streamSockets().stream()
+                .filter(socket -> socket.covers(local))
+                .max(Comparator.comparing(own::test).thenComparing(exact::test))
+                .map(BoundSocket::address)
+                .orElse(null);
     }
 
     /** A group that keeps its name keeps its queues and counters. */
@@ -367,8 +426,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     void endRevokedPassthrough(Config before, Config next) {
         if (!passthrough(before).equals(passthrough(next))) {
             workers.onEach(worker -> worker.connections().forEach(connection -> {
-                if (connection.owner().listener() instanceof Listener listener) {
-                    listener.endIfPassthroughRevoked(connection);
+                if (connection.owner().address() instanceof BoundAddress address) {
+                    address.listener().endIfPassthroughRevoked(connection);
                 }
             }));
         }
@@ -380,13 +439,11 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 .collect(Collectors.toMap(ListenerConfig::name, ListenerConfig::passthrough));
     }
 
-    /** @param removed for the relays that an upgrade has moved here, which know only their listener */
-    private void drainLost(Set<ListenerAddress> lost, Set<ListenerAddress> withoutQuic, Set<Listener> removed) {
+    private void drainLost(Set<BoundAddress> lost, Set<BoundAddress> withoutQuic) {
         if (!lost.isEmpty() || !withoutQuic.isEmpty()) {
             drain(connection -> lost.contains(connection.owner().address())
                     || (connection.overQuic()
-                            && withoutQuic.contains(connection.owner().address()))
-                    || removed.contains(connection.owner().listener()));
+                            && withoutQuic.contains(connection.owner().address())));
         }
     }
 
@@ -411,7 +468,9 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     }
 
     List<BoundSocket> sockets() {
-        return Stream.concat(bindings.values().stream().map(Binding::socket), quic.sockets())
+        draining.removeIf(BoundSocket::finished);
+        return Stream.of(bindings.values().stream().map(Binding::socket), quic.sockets(), draining.stream())
+                .flatMap(sockets -> sockets)
                 .toList();
     }
 
@@ -433,6 +492,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     @Override
     public void offer(TransferSink successor) throws IOException {
+        waiting.reset();
         moving = sockets();
         for (BoundSocket socket : moving) {
             socket.offer(successor);
@@ -442,9 +502,11 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     @Override
     public void reply(TransferSink predecessor) throws IOException {
+        waiting.reply(predecessor);
+        List<BoundSocket> taken = sockets();
         predecessor.send(TransferMessage.of(TAKEN, out -> {
-            out.writeInt(sockets().size());
-            for (BoundSocket socket : sockets()) {
+            out.writeInt(taken.size());
+            for (BoundSocket socket : taken) {
                 out.writeUTF(socket.key());
             }
         }));
@@ -453,7 +515,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     @Override
     public boolean receive(TransferMessage message) throws IOException {
         if (!message.kind().equals(TAKEN)) {
-            return flows.receive(message);
+            return flows.receive(message) || waiting.receive(message, this::sockets);
         }
         DataInput body = message.body();
         Set<String> taken = new HashSet<>();
@@ -484,16 +546,20 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     }
 
     @Override
-    public void release(TransferSink successor) {
+    public void release(TransferSink successor) throws IOException {
+        List<TransferMessage> clients = waiting.detach(moving);
         moving.forEach(BoundSocket::leaveFile);
         // QUIC connections send through their sockets until they have drained.
         for (BoundSocket socket : sockets()) {
-            if (!socket.quic()) {
+            if (!socket.quic() && moving.contains(socket)) {
                 socket.close();
+            } else if (!socket.quic()) {
+                socket.drain(_ -> null);
             } else if (!moving.contains(socket)) {
                 socket.shut();
             }
         }
+        waiting.send(clients, successor);
     }
 
     /** QUIC connections got their datagrams through the successor, so they are lost. */
@@ -504,6 +570,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 connection.abort();
             }
         }));
+        sockets().stream().filter(socket -> !socket.datagrams()).forEach(BoundSocket::shut);
         quic.close();
     }
 
@@ -518,6 +585,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     public void close() {
         workers.onEach(worker -> worker.connections().forEach(DownstreamConnection::abort));
         bindings.values().forEach(binding -> binding.socket().close());
+        draining.forEach(BoundSocket::close);
         quic.close();
         flows.close();
     }

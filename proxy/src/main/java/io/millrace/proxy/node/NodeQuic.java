@@ -8,8 +8,8 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.InheritedSockets;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.traffic.listener.BindException;
+import io.millrace.proxy.traffic.listener.BoundAddress;
 import io.millrace.proxy.traffic.listener.BoundSocket;
-import io.millrace.proxy.traffic.listener.ListenerAddress;
 import io.millrace.proxy.traffic.listener.QuicSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,13 +50,13 @@ final class NodeQuic {
 
     /** The sockets of the next configuration, while it is prepared. */
     final class Change {
-        private final Map<QuicSocket, ListenerAddress> owners = new LinkedHashMap<>();
+        private final Map<QuicSocket, BoundAddress> owners = new LinkedHashMap<>();
 
         /** Those that did not serve before. */
         private final List<QuicSocket> added = new ArrayList<>();
 
         /** Binds the UDP port with the number of {@code tcp}'s, or keeps it. */
-        void bind(BoundSocket tcp, ListenerAddress owner, boolean portIsOurs, boolean virtual) throws BindException {
+        void bind(BoundSocket tcp, BoundAddress owner, boolean portIsOurs, boolean virtual) throws BindException {
             InetSocketAddress address = new InetSocketAddress(
                     tcp.configured().getAddress(), tcp.bound().getPort());
             String key = InheritedSockets.key("quic", address);
@@ -81,10 +81,10 @@ final class NodeQuic {
         }
 
         /** Returns the addresses whose QUIC connections must drain. */
-        Set<ListenerAddress> commit(Config next) {
-            Set<ListenerAddress> reduced = new HashSet<>();
+        Set<BoundAddress> commit(Config next) {
+            Set<BoundAddress> reduced = new HashSet<>();
             for (QuicSocket socket : sockets.values()) {
-                ListenerAddress owner = owners.get(socket);
+                BoundAddress owner = owners.get(socket);
                 if (owner != null) {
                     socket.socket().handTo(owner);
                     socket.socket().startAccepting();

@@ -408,6 +408,22 @@ class MovedConnectionsIT {
         assertMoved(client, false);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMovedTunnelDrainsWhenItsListenerGivesUpTheAddress(boolean inTheUpgrade) throws Exception {
+        String text = start(Setup.http(List.of("timeouts: { tunnel-drain: 0s }"), List.of(), backend(TUNNEL)));
+        String moved = text.replace("127.0.0.1:0", "127.0.0.2:0");
+        RawClient client = tunnel("");
+
+        upgrade(inTheUpgrade ? moved : text);
+        if (!inTheUpgrade) {
+            echo(client);
+            node.reload(TestNode.config(3, moved));
+        }
+
+        assertThat(client.ending()).isEqualTo(Ending.FIN);
+    }
+
     @Test
     void aTunnelOfARemovedListenerEndsAfterTunnelDrain() throws Exception {
         String text = start(Setup.http(List.of("timeouts: { tunnel-drain: 0s }"), List.of(), backend(TUNNEL)));

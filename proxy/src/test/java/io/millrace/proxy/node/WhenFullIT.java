@@ -303,9 +303,11 @@ class WhenFullIT {
         InProcessUpgrade upgrade = nodes.begin(old, config);
         upgrade.pause();
         upgrade.release();
-        assertThat(held.response().status()).isEqualTo(200);
-        held.close();
         first.close();
+        // Either may get the successor's slot first, and gives it up after its response.
+        held.halfClose();
+        inBacklog.halfClose();
+        assertThat(held.response().status()).isEqualTo(200);
         assertThat(inBacklog.response().status()).isEqualTo(200);
     }
 }

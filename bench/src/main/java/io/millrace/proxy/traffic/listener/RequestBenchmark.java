@@ -63,7 +63,7 @@ public class RequestBenchmark {
     @Setup
     public void start() throws Exception {
         site = new MemorySite(
-                workload, (listener, worker, socket) -> listener.accept(new ListenerAddress(listener), worker, socket));
+                workload, (listener, worker, socket) -> listener.accept(new BoundAddress(listener), worker, socket));
     }
 
     @Setup(Level.Invocation)

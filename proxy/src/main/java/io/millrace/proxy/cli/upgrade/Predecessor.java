@@ -203,7 +203,7 @@ final class Predecessor {
                 parts.forEach(UpgradePart::onSuccessorExit);
                 limitNanos = Math.min(limitNanos, elapsedNanos + graceNanos);
             }
-            last = node.admission().open() == 0 || elapsedNanos >= limitNanos || stop.isDone();
+            last = node.admission().idle() || elapsedNanos >= limitNanos || stop.isDone();
             if (!successorLost) {
                 runAll(UpgradePart::whileDraining);
             }

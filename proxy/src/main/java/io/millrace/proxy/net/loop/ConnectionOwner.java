@@ -1,16 +1,11 @@
 package io.millrace.proxy.net.loop;
 
-/** Who admitted a downstream connection and counts it: its listener. */
+/** Who admitted a downstream connection and counts it: its bound address. */
 public interface ConnectionOwner {
 
     String name();
 
-    /** The listener itself, if this owner stands in for it. */
-    default ConnectionOwner listener() {
-        return this;
-    }
-
-    /** The listener's address that accepted the connection, if this owner stands in for it. */
+    /** The bound address itself, if this owner stands in for it. */
     default ConnectionOwner address() {
         return this;
     }

@@ -31,7 +31,7 @@ public abstract class DownstreamConnection implements MemoryHolder {
         return owner;
     }
 
-    /** Replaces the owner by one of the same listener. */
+    /** Replaces the owner by one of the same address. */
     public final void owner(ConnectionOwner next) {
         owner = next;
     }
@@ -41,6 +41,11 @@ public abstract class DownstreamConnection implements MemoryHolder {
 
     /** Ends the connection as soon as what it carries is complete; soon when it carries nothing. */
     public abstract void drain();
+
+    /** As {@link #drain}, for a client that has only just arrived. Its first request is still served. */
+    public void drainNewClient() {
+        drain();
+    }
 
     /** As {@link #drain}, but only for a connection that carries requests. Others go on undisturbed. */
     public void endKeepAlive() {}

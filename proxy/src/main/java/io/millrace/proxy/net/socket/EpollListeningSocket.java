@@ -111,6 +111,15 @@ final class EpollListeningSocket extends ListeningSocket implements RawHandle {
     }
 
     @Override
+    public int queued(int otherwise) {
+        try {
+            return unix ? otherwise : SocketInfo.of(worker).backlog(descriptor);
+        } catch (IOException e) {
+            return otherwise;
+        }
+    }
+
+    @Override
     public void keepAlive(TcpKeepalive keepalive) {
         if (!unix) {
             KeepaliveOptions.set(descriptor, keepalive);

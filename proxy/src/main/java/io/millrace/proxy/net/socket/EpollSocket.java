@@ -519,7 +519,9 @@ final class EpollSocket extends TcpSocket implements RawHandle, Runnable {
         byte[] unsent = output.takeUnsent();
         open = false;
         countNoMore();
-        registration.cancel();
+        if (registration != null) {
+            registration.cancel();
+        }
         return new DetachedSocket(descriptor.intValue(), remoteAddress(), unsent, unread);
     }
 

@@ -41,6 +41,11 @@ public abstract class ListeningSocket {
     /** Accepts, or leaves connections in the kernel's backlog. */
     public abstract void accepting(boolean wanted);
 
+    /** How many clients wait in the kernel's backlog; {@code otherwise} where the transport cannot ask. Threading: the worker. */
+    public int queued(int otherwise) {
+        return otherwise;
+    }
+
     /** Sets TCP keepalive for the connections that arrive from now on. Not to be called after {@link #close}. */
     public abstract void keepAlive(TcpKeepalive keepalive);
 

@@ -64,6 +64,11 @@ final class SocketInfo implements AutoCloseable {
         return readTcp(socket).getInt(TcpCounts.NOT_SENT_BYTES);
     }
 
+    /** For a listening socket, tcpi_unacked is the number of connections that wait to be accepted. */
+    int backlog(Socket listening) throws IOException {
+        return readTcp(listening).getInt(TcpCounts.UNACKED_SEGMENTS);
+    }
+
     /** The shortest recent round trip; over an hour if none was measured. */
     long roundTripMicros(Socket socket) throws IOException {
         return Integer.toUnsignedLong(readTcp(socket).getInt(MIN_RTT));

@@ -32,7 +32,7 @@ public record TcpCounts(long received, long sent, long sendIdleNanos, boolean un
             new RawUnixChannelOption("MILLRACE_TCP_INFO", LEVEL_TCP, TCP_INFO, BYTES);
     private static final int RETRANSMITS = 2;
     private static final int PROBES = 3;
-    private static final int UNACKED_SEGMENTS = 24;
+    static final int UNACKED_SEGMENTS = 24;
     private static final int LAST_DATA_SENT = 44;
     private static final int LAST_ACK_RECEIVED = 56;
     private static final int ACKED = 120;

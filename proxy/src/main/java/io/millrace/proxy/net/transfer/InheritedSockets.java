@@ -97,6 +97,25 @@ public final class InheritedSockets {
         return taken;
     }
 
+    /** The listeners' TCP sockets that are not taken yet and share clients with {@code address}, by key. */
+    public synchronized Map<String, InetSocketAddress> untakenAt(InetSocketAddress address) {
+        Map<String, InetSocketAddress> found = new HashMap<>();
+        offers.forEach((key, offer) -> {
+            if (key.startsWith("tcp ") && !offer.groups().isEmpty() && overlap(offer.bound(), address)) {
+                found.put(key, offer.bound());
+            }
+        });
+        return found;
+    }
+
+    /** Whether sockets on these IP addresses could accept the same client. */
+    public static boolean overlap(InetSocketAddress one, InetSocketAddress other) {
+        return one.getPort() == other.getPort()
+                && !UnixAddress.isUnix(one)
+                && !UnixAddress.isUnix(other)
+                && (includes(one.getAddress(), other.getAddress()) || includes(other.getAddress(), one.getAddress()));
+    }
+
     /** Whether a probe for other programs on {@code address} would find the predecessor. */
     public synchronized boolean overlaps(boolean datagrams, InetSocketAddress address) {
         return onPort(datagrams, address)

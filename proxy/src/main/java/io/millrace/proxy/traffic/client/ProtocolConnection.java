@@ -40,9 +40,4 @@ public abstract class ProtocolConnection extends DownstreamConnection {
      * @param client who it is, by all that the steps before have found out
      */
     public abstract void takeOver(Client client);
-
-    /** As {@link #drain}, for a client that has only just finished its handshake. Its first request is still served. */
-    public void drainNewClient() {
-        drain();
-    }
 }

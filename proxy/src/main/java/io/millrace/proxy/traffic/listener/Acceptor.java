@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.listener;
 
 import io.millrace.proxy.config.TcpKeepalive;
+import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.AcceptListener;
 import io.millrace.proxy.net.socket.ListeningSocket;
@@ -25,19 +26,37 @@ import org.slf4j.LoggerFactory;
  * <p>With {@code when-full: wait} it holds the first client that finds no slot, and pauses until {@link
  * PausedAcceptors} gives it one. Limits: it holds one client, or on a Netty channel one batch of accepts.
  *
+ * <p>While its address drains, it serves the clients that waited before, and those that another address covers.
+ *
  * <p>Threading: its worker.
  */
-final class Acceptor implements AcceptListener, Door {
+final class Acceptor extends Deadline implements AcceptListener, Door {
 
     private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
     private static final long PAUSE_MILLIS = 200;
     static final int BACKLOG = 4096;
+    private static final int UNLIMITED = Integer.MAX_VALUE;
+
+    /** A draining socket that has accepted for so long without finding the listener full has an empty backlog. */
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final BoundSocket owner;
     private final Worker worker;
     private final Queue<TcpSocket> held = new ArrayDeque<>(1);
     private ListeningSocket socket;
     private volatile boolean closed;
+
+    /** Whether the node stops, so that nobody may wait any more. */
+    private volatile boolean shut;
+
+    /** Where the first held client has connected to. */
+    private volatile InetSocketAddress headDestination;
+
+    /** How many more clients its own address may serve. It is limited once that drains. */
+    private int entitled = UNLIMITED;
+
+    /** Whether its address drains, and nobody waits here. */
+    private volatile boolean drained;
 
     /** Whether it holds a client. It is then among the paused acceptors, or its turn is on the way. */
     private volatile boolean waiting;
@@ -103,19 +122,44 @@ final class Acceptor implements AcceptListener, Door {
     }
 
     private void resume() {
-        socket.accepting(!yielding && !waiting);
+        socket.accepting(!yielding && !waiting && !closed);
+    }
+
+    /** Whoever connects from now on gets nothing from its own address. {@code inherited}: nor does anybody else. */
+    void drain(boolean inherited) {
+        entitled = Math.min(entitled, inherited ? 0 : socket.queued(BACKLOG));
+        drained = !waiting;
+    }
+
+    boolean drained() {
+        return drained;
+    }
+
+    boolean waiting() {
+        return waiting;
+    }
+
+    @Override
+    protected void onDeadline() {
+        drained = !waiting;
+        owner.onAcceptorDrained();
     }
 
     /** A connection lives on without the socket that accepted it. */
     @Override
     public void shut() {
+        shut = true;
         close();
     }
 
+    /** Held clients need no socket, and go on waiting unless the node stops or has a successor. */
     @Override
     public void close() {
-        closed = true;
-        if (socket != null) {
+        if (socket != null && !closed) {
+            closed = true;
+            if (waiting && !shut) {
+                worker.submit(() -> socket.accepting(!yielding)).syncUninterruptibly();
+            }
             socket.close();
         }
         if (waiting) {
@@ -123,79 +167,111 @@ final class Acceptor implements AcceptListener, Door {
         }
     }
 
-    /** A successor inherits the backlog but not the held clients, so those are served here, even above the limit. */
+    /** Those that a successor has not taken are served here, even above the limit. */
     private void releaseHeld() {
-        ListenerAddress address = owner.address();
-        Listener listener = address.listener();
-        listener.pausedAcceptors().remove(this);
-        waiting = false;
-        while (!held.isEmpty()) {
-            if (yielding) {
-                listener.enter();
-                listener.serve(address, worker, held.remove());
-            } else {
-                listener.accept(address, worker, held.remove());
+        if (yielding || shut) {
+            for (TcpSocket client : takeHeld()) {
+                BoundAddress address = owner.address().serving(client.localAddress());
+                if (yielding) {
+                    address.enter();
+                    address.listener().serve(address, worker, client);
+                } else {
+                    address.listener().accept(address, worker, client);
+                }
             }
         }
     }
 
-    /** Threading: any thread. */
-    Listener listener() {
-        return owner.owner();
+    List<TcpSocket> takeHeld() {
+        paused().remove(this);
+        waiting = false;
+        List<TcpSocket> taken = List.copyOf(held);
+        held.clear();
+        return taken;
+    }
+
+    private PausedAcceptors paused() {
+        return owner.owner().admission().paused();
+    }
+
+    /** Who serves the first held client. Threading: any thread. */
+    private BoundAddress headAddress() {
+        return owner.address().serving(headDestination);
+    }
+
+    /** Valid while it waits. Threading: any thread. */
+    Listener awaited() {
+        return headAddress().listener();
     }
 
     @Override
     public void onAccepted(TcpSocket accepted) {
         if (pausedBefore) {
             pausedBefore = false;
-            LOG.info("listener {}: accepting again", listener().name());
+            LOG.info("listener {}: accepting again", owner.owner().name());
         }
-        ListenerAddress address = owner.address();
+        BoundAddress address = owner.address();
+        if (entitled != UNLIMITED) {
+            boolean late = entitled == 0;
+            entitled = Math.max(0, entitled - 1);
+            address = address.serving(accepted.localAddress());
+            if (late && address == owner.address()) {
+                accepted.reset();
+                return;
+            }
+        }
         Listener listener = address.listener();
-        if (closed || !address.waitsWhenFull()) {
+        if (shut || !address.waitsWhenFull()) {
             listener.accept(address, worker, accepted);
         } else if (waiting) {
             held.add(accepted);
-        } else if (listener.tryEnter()) {
+        } else if (address.tryEnter()) {
             listener.serve(address, worker, accepted);
         } else {
             listener.pauses().increment();
-            socket.accepting(false);
+            // A socket that closes takes its whole backlog, which the kernel would reset.
+            socket.accepting(closed);
             held.add(accepted);
-            waiting = true;
-            listener.pausedAcceptors().add(this);
+            awaitTurn();
+        }
+    }
+
+    private void awaitTurn() {
+        waiting = !held.isEmpty();
+        if (waiting) {
+            drained = false;
+            headDestination = held.element().localAddress();
+            paused().add(this);
+        } else if (entitled != UNLIMITED) {
+            worker.setDeadline(this, QUIET_NANOS);
         }
     }
 
     /** Ends the wait of the first held client if there is a slot, or the listener now refuses. Threading: any thread. */
     boolean tryGiveTurn() {
-        ListenerAddress address = owner.address();
-        Listener listener = address.listener();
-        boolean hasSlot = listener.tryEnter();
+        BoundAddress address = headAddress();
+        boolean hasSlot = address.tryEnter();
         if (!hasSlot && address.waitsWhenFull()) {
             return false;
         }
-        worker.tryExecute(() -> takeTurn(listener, hasSlot));
+        worker.tryExecute(() -> takeTurn(address, hasSlot));
         return true;
     }
 
     /** A close or a reload since the turn was given can cancel it. The held clients then keep their order. */
-    private void takeTurn(Listener listener, boolean hasSlot) {
-        ListenerAddress address = owner.address();
-        boolean valid = hasSlot ? address.listener() == listener : !address.waitsWhenFull();
+    private void takeTurn(BoundAddress given, boolean hasSlot) {
+        BoundAddress address = headAddress();
+        boolean valid = hasSlot ? address == given : !address.waitsWhenFull();
         TcpSocket client = valid ? held.poll() : null;
-        waiting = !held.isEmpty();
-        if (waiting) {
-            listener.pausedAcceptors().add(this);
-        }
+        awaitTurn();
         if (client == null) {
             if (hasSlot) {
-                listener.leave();
+                given.leave();
             }
             return;
         }
         if (hasSlot) {
-            listener.serve(address, worker, client);
+            address.listener().serve(address, worker, client);
         } else {
             address.listener().accept(address, worker, client);
         }
@@ -204,10 +280,10 @@ final class Acceptor implements AcceptListener, Door {
 
     @Override
     public void onAcceptFailed(Throwable cause) {
-        listener().failedAccepts().increment();
+        owner.owner().failedAccepts().increment();
         if (!pausedBefore) {
             pausedBefore = true;
-            LOG.warn("listener {}: accepting pauses: {}", listener().name(), cause.getMessage());
+            LOG.warn("listener {}: accepting pauses: {}", owner.owner().name(), cause.getMessage());
         }
         socket.accepting(false);
         worker.loop().schedule(this::resume, PAUSE_MILLIS, TimeUnit.MILLISECONDS);

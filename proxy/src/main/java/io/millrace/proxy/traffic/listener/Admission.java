@@ -40,6 +40,11 @@ public final class Admission {
         return open.get();
     }
 
+    /** Whether no connection is open and no client waits for a slot. */
+    public boolean idle() {
+        return !paused.any() && open.get() == 0;
+    }
+
     /** Lets waiting clients in as far as the limits of a new configuration allow. */
     public void onLimitsChanged() {
         paused.wake();

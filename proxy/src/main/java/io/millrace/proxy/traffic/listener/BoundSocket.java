@@ -9,6 +9,7 @@ import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
+import io.millrace.proxy.net.socket.DetachedSocket;
 import io.millrace.proxy.net.socket.FreeBind;
 import io.millrace.proxy.net.socket.SocketFile;
 import io.millrace.proxy.net.socket.SocketPermissions;
@@ -29,13 +30,16 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One bound address: a socket per worker, among which the kernel spreads the connections, or the clients that send datagrams.
+ * The sockets of a {@link BoundAddress}: one per worker, among which the kernel spreads the connections, or the clients that send datagrams.
  *
- * <p>It belongs to a {@link Listener}, and can be handed to another one by a reload, without a connection lost.
+ * <p>A reload can hand them to the address of another listener, without a connection lost.
  *
  * <p>Threading: opened, handed over and closed by the thread that applies a configuration, while another one may follow the addresses of
  * the machine.
@@ -54,7 +58,7 @@ public final class BoundSocket {
     private final AtomicLong lookedNanos = new AtomicLong(NanoClock.now() - LOOK_NANOS);
     private final List<Door> doors = new ArrayList<>();
     private volatile InetSocketAddress bound;
-    private volatile ListenerAddress owner;
+    private volatile BoundAddress owner;
     private TcpKeepalive keepalive;
 
     /** Null for an IP address, and until a predecessor's Unix socket is taken over. */
@@ -68,12 +72,13 @@ public final class BoundSocket {
     private boolean besidePredecessor;
     private boolean started;
     private boolean closed;
+    private boolean draining;
 
     /** While a successor has copies of the sockets, none is added or closed. */
     private boolean offered;
 
     private BoundSocket(
-            Workers workers, String key, InetSocketAddress configured, ListenerAddress owner, Inheritance inheritance) {
+            Workers workers, String key, InetSocketAddress configured, BoundAddress owner, Inheritance inheritance) {
         this.workers = workers;
         this.key = key;
         this.configured = configured;
@@ -98,7 +103,7 @@ public final class BoundSocket {
             InetSocketAddress address,
             boolean portIsOurs,
             boolean virtual,
-            ListenerAddress owner,
+            BoundAddress owner,
             Inheritance inheritance)
             throws BindException {
         return open(new BoundSocket(workers, key, address, owner, inheritance), portIsOurs, virtual);
@@ -111,7 +116,7 @@ public final class BoundSocket {
             InetSocketAddress address,
             boolean portIsOurs,
             boolean virtual,
-            ListenerAddress owner,
+            BoundAddress owner,
             Inheritance inheritance,
             BiFunction<BoundSocket, Worker, Door> doors)
             throws BindException {
@@ -145,6 +150,26 @@ public final class BoundSocket {
         }
     }
 
+    /**
+     * Takes over a predecessor's sockets that the configuration lacks. They serve the clients that {@code active} finds an
+     * address for, and close once the predecessor has let go and nobody waits.
+     */
+    public static BoundSocket inherit(
+            Workers workers,
+            String key,
+            InetSocketAddress address,
+            Listener listener,
+            Inheritance inheritance,
+            Function<InetSocketAddress, BoundAddress> active) {
+        BoundSocket socket = new BoundSocket(workers, key, address, new BoundAddress(listener), inheritance);
+        inheritance.sockets().take(key).forEach(socket::adopt);
+        socket.owner.drain(active);
+        socket.onAcceptors(acceptor -> acceptor.drain(true));
+        inheritance.onceServing(() -> socket.doors.forEach(Door::start));
+        inheritance.onceReleased(() -> socket.drain(active));
+        return socket;
+    }
+
     /** Fails as {@link #open} or {@link #openQuic} would, but does not listen. */
     public static void check(ListenerConfig listener, InetSocketAddress address, boolean virtual, boolean quic)
             throws BindException {
@@ -173,7 +198,7 @@ public final class BoundSocket {
             String key,
             InetSocketAddress address,
             SocketPermissions permissions,
-            ListenerAddress owner,
+            BoundAddress owner,
             Inheritance inheritance)
             throws IOException {
         BoundSocket socket = new BoundSocket(workers, key, address, owner, inheritance);
@@ -310,9 +335,15 @@ public final class BoundSocket {
         return bound.getPort() == local.getPort() && (wildcard || own.equals(local.getAddress()));
     }
 
+    /** Whether both are the same, or accept connections for a common address. */
+    public boolean sharesClients(BoundSocket other) {
+        return this == other || (!datagrams() && !other.datagrams() && InheritedSockets.overlap(bound, other.bound));
+    }
+
     /** Gives all later connections and flows to {@code next}. Flows of the listener before end. */
-    public void handTo(ListenerAddress next) {
+    public void handTo(BoundAddress next) {
         if (owner != next) {
+            owner.close();
             owner = next;
             doors.forEach(Door::handedOver);
         }
@@ -323,7 +354,7 @@ public final class BoundSocket {
     }
 
     /** Owns the connections that it accepts now. */
-    public ListenerAddress address() {
+    public BoundAddress address() {
         return owner;
     }
 
@@ -387,7 +418,7 @@ public final class BoundSocket {
     /** Sends the sockets of all workers to a successor. One that has lost its file is left out, and bound anew there. */
     public synchronized void offer(TransferSink successor) throws IOException {
         offered = true;
-        if (lostFile()) {
+        if (lostFile() || closed) {
             return;
         }
         for (Door door : file == null ? doors : doors.subList(0, 1)) {
@@ -404,6 +435,7 @@ public final class BoundSocket {
     public synchronized void resume() {
         offered = false;
         doors.forEach(Door::start);
+        closeIfDrained();
     }
 
     @Override
@@ -428,8 +460,64 @@ public final class BoundSocket {
         }
     }
 
+    /**
+     * Closes once the clients that wait have had their turn; at once if there are none.
+     *
+     * @param active finds the address that the active configuration has for a client's destination, or null
+     */
+    public synchronized void drain(Function<InetSocketAddress, BoundAddress> active) {
+        offered = false;
+        draining = true;
+        if (!closed) {
+            owner.drain(active);
+            onAcceptors(acceptor -> acceptor.drain(false));
+            closeIfDrained();
+        }
+    }
+
+    /** Threading: a worker. */
+    void onAcceptorDrained() {
+        ForkJoinPool.commonPool().execute(this::closeIfDrained);
+    }
+
+    private synchronized void closeIfDrained() {
+        if (draining && !closed && !offered && acceptors().allMatch(Acceptor::drained)) {
+            close();
+        }
+    }
+
+    /** Whether it is closed, and holds no client. */
+    public synchronized boolean finished() {
+        return closed && acceptors().noneMatch(Acceptor::waiting);
+    }
+
+    /** Takes away the clients that its acceptors hold. The caller owns their descriptors. */
+    List<DetachedSocket> detachWaiting() {
+        List<DetachedSocket> clients = new ArrayList<>();
+        onAcceptors(acceptor -> acceptor.takeHeld().forEach(client -> clients.add(client.detach())));
+        return clients;
+    }
+
+    /** Takes a client that a predecessor's acceptor has held. */
+    void adoptWaiting(DetachedSocket client) {
+        Acceptor first = acceptors().findFirst().orElseThrow();
+        first.worker()
+                .submit(() -> first.onAccepted(Sockets.adopt(first.worker(), client)))
+                .syncUninterruptibly();
+    }
+
+    private Stream<Acceptor> acceptors() {
+        return doors.stream().filter(Acceptor.class::isInstance).map(Acceptor.class::cast);
+    }
+
+    private void onAcceptors(Consumer<Acceptor> action) {
+        acceptors()
+                .forEach(each -> each.worker().submit(() -> action.accept(each)).syncUninterruptibly());
+    }
+
     /** Takes in no new connections and flows; those that are there go on. */
-    public void shut() {
+    public synchronized void shut() {
+        draining = false;
         doors.forEach(Door::shut);
         closeFile();
     }
@@ -445,5 +533,8 @@ public final class BoundSocket {
         closed = true;
         doors.forEach(Door::close);
         closeFile();
+        if (!owner.accepting()) {
+            owner.close();
+        }
     }
 }

@@ -31,8 +31,8 @@ public final class ConnectionLimit implements Step {
 
         @Override
         public void onConnectionEnded(Worker worker, DownstreamConnection connection) {
-            listener.clientCounts().add(group, client, -1);
-            listener.onConnectionEnded(worker, connection);
+            listener.admission().clients().add(group, client, -1);
+            address.onConnectionEnded(worker, connection);
         }
     }
 
@@ -44,7 +44,7 @@ public final class ConnectionLimit implements Step {
     /** Whether a new connection may stay. It then counts until it ends. */
     boolean admit(Listener listener, DownstreamConnection connection, Client client) {
         if (appliesTo(client)) {
-            if (!listener.clientCounts().tryEnter(config, client.sourceKey(), NanoClock::now)) {
+            if (!listener.admission().clients().tryEnter(config, client.sourceKey(), NanoClock::now)) {
                 return false;
             }
             connection.owner(new Slot(listener, connection.owner().address(), config.group(), client.sourceKey()));
@@ -55,7 +55,7 @@ public final class ConnectionLimit implements Step {
     /** Counts a connection from another process, even above the limit. */
     void adopt(Listener listener, DownstreamConnection connection, Client client) {
         if (appliesTo(client)) {
-            listener.clientCounts().add(config.group(), client.sourceKey(), 1);
+            listener.admission().clients().add(config.group(), client.sourceKey(), 1);
             connection.owner(new Slot(listener, connection.owner().address(), config.group(), client.sourceKey()));
         }
     }

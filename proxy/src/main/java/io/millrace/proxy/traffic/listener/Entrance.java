@@ -50,6 +50,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
     /** The heap of an entrance with its steps and its client. */
     private static final int OBJECT_BYTES = 768;
 
+    private final BoundAddress address;
     private final Listener listener;
     private final TcpSocket bottom;
     private final Protocols protocols;
@@ -84,14 +85,15 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
      * @param steps in their order, each for this connection alone
      */
     Entrance(
-            Listener listener,
+            BoundAddress address,
             Protocols protocols,
             Worker worker,
             TcpSocket socket,
             int bufferBytes,
             List<Step> steps) {
-        super(listener, worker);
-        this.listener = listener;
+        super(address, worker);
+        this.address = address;
+        this.listener = address.listener();
         this.protocols = protocols;
         this.bottom = socket;
         this.socket = socket;
@@ -190,9 +192,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
 
     private void handOver() {
         // The rules may have changed since the steps were chosen.
-        Rejection rejection = owner().address() instanceof ListenerAddress address
-                ? address.settings().entrance().rejectionOrNull(client)
-                : null;
+        Rejection rejection = address.entrance().rejectionOrNull(client);
         if (rejection != null) {
             refuse(rejection);
             return;

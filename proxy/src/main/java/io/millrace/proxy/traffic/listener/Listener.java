@@ -4,7 +4,6 @@ import io.millrace.proxy.backend.pool.PoolRoute;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.net.bandwidth.BandwidthGroup;
 import io.millrace.proxy.net.bandwidth.ThrottledSocket;
-import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.LogBudget;
 import io.millrace.proxy.net.loop.Worker;
@@ -20,7 +19,6 @@ import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.Client;
-import io.millrace.proxy.traffic.client.ClientGate;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
 import io.millrace.proxy.traffic.http.HttpCounters;
@@ -38,26 +36,25 @@ import io.millrace.proxy.traffic.l4.TcpSettings;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;
 import io.millrace.proxy.traffic.tap.Capture;
 import io.millrace.proxy.traffic.tap.TapPoint;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A listener as it runs: admits connections and counts them. It outlives reloads under its name; what it does with a
+ * A listener as it runs: starts the connections of its {@link BoundAddress}es, and keeps their metrics. It outlives reloads under its name; what it does with a
  * connection is looked up in the running configuration each time.
  *
  * <p>Threading: any worker.
  */
-public final class Listener implements ConnectionOwner, ClientGate {
+public final class Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
@@ -66,7 +63,6 @@ public final class Listener implements ConnectionOwner, ClientGate {
     private final Supplier<Map<String, ListenerSettings>> running;
     private final Admission process;
     private final List<HttpWorker> httpWorkers;
-    private final AtomicInteger open = new AtomicInteger();
     private final LongAdder forwardedOpen = new LongAdder();
     private final LongAdder forwardedAddresses = new LongAdder();
     private final LongAdder accepted = new LongAdder();
@@ -87,6 +83,9 @@ public final class Listener implements ConnectionOwner, ClientGate {
     private final LogBudget faultLog = new LogBudget();
     private volatile Latest latest = new Latest(null, null);
     private volatile BandwidthGroup bandwidthGroup;
+
+    /** Those whose connections count for it: its own, and those of listeners that it has replaced. */
+    private volatile BoundAddress[] counted = {};
 
     /** What was found last, and where. */
     private record Latest(Map<String, ListenerSettings> running, ListenerSettings settings) {}
@@ -111,7 +110,6 @@ public final class Listener implements ConnectionOwner, ClientGate {
         this.bans = protocol == Protocol.UDP ? udp.counters().bans() : httpCounters.bans();
     }
 
-    @Override
     public String name() {
         return name;
     }
@@ -121,7 +119,20 @@ public final class Listener implements ConnectionOwner, ClientGate {
     }
 
     public int open() {
-        return open.get();
+        int sum = 0;
+        for (BoundAddress address : counted) {
+            sum += address.open();
+        }
+        return sum;
+    }
+
+    public List<BoundAddress> counted() {
+        return List.of(counted);
+    }
+
+    synchronized void count(BoundAddress added) {
+        counted = Stream.concat(Stream.of(counted).filter(each -> each != added && !each.finished()), Stream.of(added))
+                .toArray(BoundAddress[]::new);
     }
 
     /** Open connections and UDP flows, including forwarded ones. */
@@ -272,11 +283,6 @@ public final class Listener implements ConnectionOwner, ClientGate {
         }
     }
 
-    @Override
-    public boolean stillAdmits(Worker worker, Client client) {
-        return stillAdmits(worker, client, entrance());
-    }
-
     boolean stillAdmits(Worker worker, Client client, EntranceSettings entrance) {
         Rejection rejection = entrance.rejectionOrNull(client);
         if (rejection != null && entranceLog.tryTake(worker.coarseNanos())) {
@@ -285,36 +291,21 @@ public final class Listener implements ConnectionOwner, ClientGate {
         return rejection == null;
     }
 
-    @Override
-    public boolean deniesBehind(Client proxy, InetAddress realClient) {
-        return entrance().deniesBehind(proxy, realClient);
-    }
-
-    /** The stand-in for a listener that an upgrade has removed has no settings. */
-    private EntranceSettings entrance() {
-        ListenerSettings settings = settings();
-        return settings == null ? EntranceSettings.NONE : settings.entrance();
-    }
-
     /** Admits a connection, or turns it away. Ownership: takes the socket, which has not begun. */
-    void accept(ListenerAddress address, Worker worker, TcpSocket client) {
-        if (tryEnter()) {
+    void accept(BoundAddress address, Worker worker, TcpSocket client) {
+        if (address.tryEnter()) {
             serve(address, worker, client);
         } else {
             turnAway(worker, client, address.settings());
         }
     }
 
-    ClientCounts clientCounts() {
-        return process.clients();
-    }
-
-    PausedAcceptors pausedAcceptors() {
-        return process.paused();
+    Admission admission() {
+        return process;
     }
 
     /** Serves a connection whose slot is taken. Ownership: takes the socket, which has not begun. */
-    void serve(ListenerAddress address, Worker worker, TcpSocket client) {
+    void serve(BoundAddress address, Worker worker, TcpSocket client) {
         ListenerSettings settings = address.settings();
         TcpSocket socket = inBandwidthGroup(worker, client);
         accepted.increment();
@@ -323,13 +314,15 @@ public final class Listener implements ConnectionOwner, ClientGate {
         try {
             connection = arrival(address, worker, socket, settings);
         } catch (RuntimeException | Error e) {
-            leave();
+            address.leave();
             fail(worker, socket, e);
             return;
         }
-        connection.owner(address);
         worker.connections().add(connection);
         begin(worker, socket, connection);
+        if (!address.accepting() && socket.open()) {
+            connection.drainNewClient();
+        }
     }
 
     /** Puts a client's socket, which has not begun, under the listener's bandwidth limit if it has one. */
@@ -338,17 +331,17 @@ public final class Listener implements ConnectionOwner, ClientGate {
     }
 
     /** Counts a connection from another process. No limit refuses it. */
-    public void adopt(Worker worker, DownstreamConnection connection, Client client) {
-        ListenerSettings settings = settings();
-        if (settings != null && settings.entrance().limit() != null) {
-            settings.entrance().limit().adopt(this, connection, client);
+    public void adopt(BoundAddress address, Worker worker, DownstreamConnection connection, Client client) {
+        ConnectionLimit limit = address.entrance().limit();
+        if (limit != null) {
+            limit.adopt(this, connection, client);
         }
-        enter();
+        address.enter();
         worker.connections().addMoved(connection);
     }
 
     /** Serves an idle HTTP/1 connection from another process. Ownership: takes the socket, which has not begun. */
-    public void adoptIdle(ListenerAddress address, Worker worker, TcpSocket client, IdleHttp idle) {
+    public void adoptIdle(BoundAddress address, Worker worker, TcpSocket client, IdleHttp idle) {
         TcpSocket socket = inBandwidthGroup(worker, client);
         HttpWorker http = httpWorkers.get(worker.index());
         Accepted from = idle.accepted();
@@ -357,7 +350,7 @@ public final class Listener implements ConnectionOwner, ClientGate {
         socket.bound(settings().bufferBytes());
         if (socket.begin(false)) {
             Client known = Client.of(socket).restored(from.client());
-            adopt(worker, connection, known);
+            adopt(address, worker, connection, known);
             connection.takeOver(known);
             connection.recheckAdmission();
         }
@@ -455,40 +448,21 @@ public final class Listener implements ConnectionOwner, ClientGate {
     /** Whether half of the listener's or the node's slots are taken. Rounding down protects a single slot too. */
     boolean halfFull() {
         int limit = settings().maxConnections();
-        return (limit > 0 && open.get() >= limit / 2) || process.open() >= process.limit() / 2;
-    }
-
-    /** Takes a slot, even above the limits. */
-    void enter() {
-        open.incrementAndGet();
-        process.enter();
-    }
-
-    void leave() {
-        open.decrementAndGet();
-        process.leave();
-    }
-
-    /** Takes a slot if the listener and the node have one. Threading: any thread. */
-    boolean tryEnter() {
-        ListenerSettings settings = settings();
-        int limit = settings.maxConnections() == 0 ? Integer.MAX_VALUE : settings.maxConnections();
-        if (!Admission.tryEnter(open, limit)) {
-            return false;
-        }
-        if (!process.tryEnter()) {
-            open.decrementAndGet();
-            return false;
-        }
-        return true;
+        return (limit > 0 && open() >= limit / 2) || process.open() >= process.limit() / 2;
     }
 
     private DownstreamConnection arrival(
-            ListenerAddress address, Worker worker, TcpSocket socket, ListenerSettings settings) {
+            BoundAddress address, Worker worker, TcpSocket socket, ListenerSettings settings) {
         List<Step> steps = settings.entrance().newSteps();
         return steps.isEmpty()
                 ? newConnection(address, worker, socket, null)
-                : new Entrance(this, address::newConnection, worker, socket, settings.bufferBytes(), steps);
+                : new Entrance(
+                        address,
+                        (on, taken, route) -> newConnection(address, on, taken, route),
+                        worker,
+                        socket,
+                        settings.bufferBytes(),
+                        steps);
     }
 
     /**
@@ -498,33 +472,32 @@ public final class Listener implements ConnectionOwner, ClientGate {
      *
      * @param routeOrNull the route of a connection that carries bytes, where it is settled already
      */
-    ProtocolConnection newConnection(ListenerAddress address, Worker worker, TcpSocket socket, PoolRoute routeOrNull) {
+    ProtocolConnection newConnection(BoundAddress address, Worker worker, TcpSocket socket, PoolRoute routeOrNull) {
         ListenerSettings settings = address.settings();
         if (settings instanceof ListenerSettings.Tcp tcp) {
             TcpSettings settled = routeOrNull == null ? tcp.tcp() : tcp.tcp().with(routeOrNull);
-            return new TcpDownstream(this, address, worker, socket, settled, connectionFailures, outcomes);
+            return new TcpDownstream(address, address, worker, socket, settled, connectionFailures, outcomes);
         }
         if (routeOrNull != null) {
             TcpSettings passthrough = new TcpSettings(routeOrNull, settings.bufferBytes(), settings.accessLog());
-            return new TcpDownstream(this, address, worker, socket, passthrough, connectionFailures, outcomes);
+            return new TcpDownstream(address, address, worker, socket, passthrough, connectionFailures, outcomes);
         }
         HttpWorker http = httpWorkers.get(worker.index());
         return Alpn.choseHttp2(socket)
-                ? new Http2Downstream(this, http, socket, httpCounters, address.httpSettings)
-                : new Http1Downstream(this, http, socket, httpCounters, address.httpSettings);
+                ? new Http2Downstream(address, http, socket, httpCounters, address.httpSettings)
+                : new Http1Downstream(address, http, socket, httpCounters, address.httpSettings);
     }
 
-    ProtocolConnection newHttp3Connection(ListenerAddress address, Worker worker, QuicConnection quic) {
-        return new Http3Downstream(this, httpWorkers.get(worker.index()), quic, httpCounters, address.httpSettings);
+    ProtocolConnection newHttp3Connection(BoundAddress address, Worker worker, QuicConnection quic) {
+        return new Http3Downstream(address, httpWorkers.get(worker.index()), quic, httpCounters, address.httpSettings);
     }
 
     /** Counts a connection that found no slot. */
     void countRefused(Worker worker, Supplier<InetSocketAddress> client, AccessRecord.Spoken spoken, int status) {
         refused.increment();
         int limit = settings().maxConnections();
-        Cause cause = limit > 0 && limit - open.get() <= process.limit() - process.open()
-                ? Cause.LISTENER_FULL
-                : Cause.NODE_FULL;
+        Cause cause =
+                limit > 0 && limit - open() <= process.limit() - process.open() ? Cause.LISTENER_FULL : Cause.NODE_FULL;
         outcomes.add(cause);
         if (TapPoint.of(worker).active()) {
             tapRefused(worker, client.get(), spoken, new Capture.Result(cause, null), status, 0);
@@ -533,7 +506,7 @@ public final class Listener implements ConnectionOwner, ClientGate {
             LOG.warn(
                     "listener {}: connection turned away, {} open here, {} in all (limits: {}, {})",
                     name,
-                    open.get(),
+                    open(),
                     process.open(),
                     settings().maxConnections(),
                     process.limit());
@@ -550,11 +523,5 @@ public final class Listener implements ConnectionOwner, ClientGate {
         } else {
             socket.reset();
         }
-    }
-
-    @Override
-    public void onConnectionEnded(Worker worker, DownstreamConnection connection) {
-        worker.connections().remove(connection);
-        leave();
     }
 }

@@ -32,7 +32,11 @@ final class PausedAcceptors {
     }
 
     synchronized boolean includes(Listener listener) {
-        return queue.stream().anyMatch(acceptor -> acceptor.listener() == listener);
+        return queue.stream().anyMatch(acceptor -> acceptor.awaited() == listener);
+    }
+
+    boolean any() {
+        return any;
     }
 
     /** To be called after a slot was freed or a limit changed. Takes no lock if nobody waits. */

@@ -87,17 +87,17 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
     @Override
     public void onOpened(QuicConnection connection) {
         socket.onOpened();
-        ListenerAddress address = owner.address();
+        BoundAddress address = owner.address();
         Listener listener = address.listener();
         if (shut || socket.retired()) {
             connection.refuse();
-        } else if (listener.tryEnter()) {
+        } else if (address.tryEnter()) {
             QuicEntrance entrance = new QuicEntrance(address, worker, connection, tls());
             worker.connections().add(entrance);
             entrance.begin();
         } else if (address.waitsWhenFull()) {
             // The failed attempt held the listener's slot for a moment, which can hide it from a waiting TCP client.
-            listener.pausedAcceptors().wake();
+            listener.admission().paused().wake();
             connection.close();
         } else {
             listener.countRefused(worker, connection::remoteAddress, Spoken.UDP, 0);

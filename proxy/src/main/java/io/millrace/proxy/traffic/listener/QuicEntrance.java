@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** A QUIC connection during its handshake. It holds a connection slot, and a place among the listener's handshakes. */
 @NullMarked
 final class QuicEntrance extends DownstreamConnection implements QuicConnection.Handler, HandshakeQueue.Waiting {
-    private final ListenerAddress address;
+    private final BoundAddress address;
     private final Listener listener;
     private final QuicConnection quic;
     private final ServerTls tls;
@@ -33,7 +33,7 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
     private boolean draining;
     private boolean over;
 
-    QuicEntrance(ListenerAddress address, Worker worker, QuicConnection quic, ServerTls tls) {
+    QuicEntrance(BoundAddress address, Worker worker, QuicConnection quic, ServerTls tls) {
         super(address, worker);
         this.address = address;
         this.listener = address.listener();

@@ -39,7 +39,7 @@ public final class QuicSocket {
             InetSocketAddress address,
             boolean portIsOurs,
             boolean virtual,
-            ListenerAddress listener,
+            BoundAddress listener,
             Inheritance inheritance,
             QuicRouter router)
             throws BindException {

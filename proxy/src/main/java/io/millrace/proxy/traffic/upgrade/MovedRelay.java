@@ -37,6 +37,7 @@ import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
 import io.millrace.proxy.traffic.l4.MovableConnection;
 import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.l4.RoutedRelay;
+import io.millrace.proxy.traffic.listener.BoundAddress;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.log.TrafficDebug;
@@ -67,6 +68,7 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
     public record RelayBinding(
             Listener listener, Tally route, @Nullable Pool pool, Endpoint endpoint) {}
 
+    private final BoundAddress address;
     private final RelayBinding binding;
     private final Accepted accepted;
     private final RelayTarget target;
@@ -83,17 +85,18 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
     /** Dropped by {@link #begin}, with its buffered bytes. */
     private @Nullable RelayState unbegun;
 
-    /** Ownership: takes the descriptors. */
-    public MovedRelay(Worker worker, RelayBinding binding, Relayed moved) {
-        super(binding.listener(), worker, moved.accepted().ageNanos());
+    /** Ownership: takes the client's {@code adopted} socket and the backend's descriptor. */
+    public MovedRelay(Worker worker, BoundAddress address, TcpSocket adopted, RelayBinding binding, Relayed moved) {
+        super(address, worker, moved.accepted().ageNanos());
         RelayState state = moved.state();
+        this.address = address;
         this.binding = binding;
         this.accepted = moved.accepted();
         this.target = moved.target();
         this.tunnel = moved.tunnel();
         this.unbegun = state;
         this.course = state.course();
-        this.down = binding.listener().inBandwidthGroup(worker, Sockets.adopt(worker, state.client()));
+        this.down = binding.listener().inBandwidthGroup(worker, adopted);
         this.up = Sockets.adopt(worker, state.backend());
         this.client = Client.of(down).restored(accepted.client());
         this.relay = new Relay(worker, down, up, state.idleNanos(), course, this::relayEnded);
@@ -108,7 +111,7 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
             up.reset();
             return false;
         }
-        binding.listener().adopt(worker, this, client);
+        binding.listener().adopt(address, worker, this, client);
         count();
         relay.resume(Objects.requireNonNull(unbegun));
         unbegun = null;

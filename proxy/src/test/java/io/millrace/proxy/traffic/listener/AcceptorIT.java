@@ -36,6 +36,8 @@ class AcceptorIT {
     private final Admission node = new Admission(10);
     private final Listener web = new Listener("web", Protocol.TCP, () -> running, node, List.of());
     private final Listener api = new Listener("api", Protocol.TCP, () -> running, node, List.of());
+    private final BoundAddress ofWeb = new BoundAddress(web);
+    private final BoundAddress ofApi = new BoundAddress(api);
     private final Workers workers = new Workers(1, Transport.NIO, 1, 4);
     private final Worker worker = workers.all().get(0);
     private BoundSocket socket;
@@ -47,11 +49,13 @@ class AcceptorIT {
 
     @BeforeEach
     void listen() throws IOException, BindException {
-        socket = BoundSocket.open(workers, "web", ANY_PORT, false, false, new ListenerAddress(web), Inheritance.none());
+        socket = BoundSocket.open(workers, "web", ANY_PORT, false, false, ofWeb, Inheritance.none());
         acceptor = new Acceptor(socket, worker);
         acceptor.bind(ANY_PORT);
-        web.enter();
-        api.enter();
+        ofWeb.countFor(web);
+        ofApi.countFor(api);
+        ofWeb.enter();
+        ofApi.enter();
     }
 
     @AfterEach
@@ -70,7 +74,7 @@ class AcceptorIT {
         MemorySocket late = arrive();
         assertThat(List.of(held, late)).allMatch(MemorySocket::open);
 
-        socket.handTo(new ListenerAddress(api));
+        socket.handTo(ofApi);
         assertServedInOrderByApi(held, late);
     }
 
@@ -79,8 +83,8 @@ class AcceptorIT {
         MemorySocket first = arrive();
         MemorySocket second = arrive();
         onWorker(() -> {
-            web.leave();
-            socket.handTo(new ListenerAddress(api));
+            ofWeb.leave();
+            socket.handTo(ofApi);
         });
         awaitQueuedTasks();
         assertThat(List.of(first, second)).allMatch(MemorySocket::open);
@@ -100,7 +104,7 @@ class AcceptorIT {
     private void assertServedInOrderByApi(MemorySocket first, MemorySocket second) {
         List<Boolean> openAfterOneTurn = new CopyOnWriteArrayList<>();
         onWorker(() -> {
-            api.leave();
+            ofApi.leave();
             worker.execute(() -> openAfterOneTurn.addAll(List.of(first.open(), second.open())));
         });
         awaitQueuedTasks();

@@ -34,6 +34,7 @@ class EntranceTest {
 
     private final Admission process = new Admission(SPARE);
     private final Listener listener = new Listener("front", Protocol.TCP, Map::of, process, List.of());
+    private final BoundAddress address = new BoundAddress(listener);
     private final Workers workers = new Workers(1, Transport.NIO, 1, 4);
     private final Worker worker = workers.all().get(0);
     private final MemorySocket socket = new MemorySocket();
@@ -99,9 +100,9 @@ class EntranceTest {
 
     @Test
     void whoIsBeingLetInWhenItsListenerEndsIsServedForTheLastTime() {
-        Finishing protocol = new Finishing(listener, worker);
+        Finishing protocol = new Finishing(address, worker);
         Entrance entrance =
-                new Entrance(listener, (on, taken, route) -> protocol, worker, socket, 65536, List.of(first));
+                new Entrance(address, (on, taken, route) -> protocol, worker, socket, 65536, List.of(first));
         onLoop(() -> {
             worker.connections().add(entrance);
             entrance.begin();
@@ -154,11 +155,11 @@ class EntranceTest {
     }
 
     private ProtocolConnection broken(Worker on, TcpSocket taken, PoolRoute routeOrNull) {
-        return new Broken(listener, on);
+        return new Broken(address, on);
     }
 
     private Entrance entrance(Step... steps) {
-        return new Entrance(listener, this::broken, worker, socket, 65536, List.of(steps));
+        return new Entrance(address, this::broken, worker, socket, 65536, List.of(steps));
     }
 
     private long failures(EntranceFailure failure) {
@@ -181,8 +182,8 @@ class EntranceTest {
     private static final class Finishing extends ProtocolConnection {
         private final List<String> seen = new ArrayList<>();
 
-        Finishing(Listener listener, Worker worker) {
-            super(listener, worker);
+        Finishing(BoundAddress address, Worker worker) {
+            super(address, worker);
         }
 
         @Override
@@ -213,8 +214,8 @@ class EntranceTest {
 
     /** A protocol that fails before it has made itself the handler of its socket. */
     private static final class Broken extends ProtocolConnection {
-        Broken(Listener listener, Worker worker) {
-            super(listener, worker);
+        Broken(BoundAddress address, Worker worker) {
+            super(address, worker);
         }
 
         @Override

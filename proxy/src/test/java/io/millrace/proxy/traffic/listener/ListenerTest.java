@@ -63,6 +63,8 @@ class ListenerTest {
     /** Without a pool, and without a worker for HTTP, what takes over such a connection fails. */
     private MemorySocket[] acceptMoreThanTheLimit(boolean refusedByTheLoop) {
         MemorySocket[] sockets = new MemorySocket[2 * LIMIT];
+        BoundAddress address = new BoundAddress(listener);
+        address.countFor(listener);
         try (Workers workers = new Workers(1, Transport.NIO, 1, 4)) {
             Worker worker = workers.all().get(0);
             worker.submit(() -> {
@@ -71,7 +73,7 @@ class ListenerTest {
                             if (refusedByTheLoop) {
                                 sockets[i].failToBegin();
                             }
-                            listener.accept(new ListenerAddress(listener), worker, sockets[i]);
+                            listener.accept(address, worker, sockets[i]);
                         }
                         assertThat(worker.connections().size()).isZero();
                     })

@@ -85,8 +85,14 @@ class PassthroughStepTest {
     }
 
     private void open(MemorySocket socket, Step step, byte[] said) {
+        BoundAddress address = new BoundAddress(listener);
         Entrance entrance = new Entrance(
-                listener, new ListenerAddress(listener)::newConnection, worker, socket, 65536, List.of(step));
+                address,
+                (on, taken, route) -> listener.newConnection(address, on, taken, route),
+                worker,
+                socket,
+                65536,
+                List.of(step));
         entrances.add(entrance);
         onLoop(() -> {
             entrance.begin();

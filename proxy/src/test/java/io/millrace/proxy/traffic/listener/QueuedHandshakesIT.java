@@ -90,7 +90,8 @@ final class QueuedHandshakesIT {
         AtomicInteger queued = new AtomicInteger();
         Await.until("a QUIC client waits", () -> {
             workers.onEach(worker -> worker.connections()
-                    .forEach(each -> queued.set(((Listener) each.owner().listener())
+                    .forEach(each -> queued.set(((BoundAddress) each.owner().address())
+                            .listener()
                             .tlsCounters()
                             .queuedQuic()
                             .get())));
