@@ -5,6 +5,7 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -31,8 +32,13 @@ public record StateMessage<T>(TransferMessage.Kind kind, Class<T> type) {
     }
 
     public TransferMessage of(T state) {
+        return of(state, List.of());
+    }
+
+    public TransferMessage of(T state, List<Integer> descriptors) {
         // The mapper closes the stream, which ends the compression.
-        return TransferMessage.of(kind, out -> JsonMappers.SHARED.writeValue(new DeflaterOutputStream(out), state));
+        return TransferMessage.of(
+                kind, descriptors, out -> JsonMappers.SHARED.writeValue(new DeflaterOutputStream(out), state));
     }
 
     /** Hands the states that the predecessor has offered to {@code reader}. A second call finds none. */

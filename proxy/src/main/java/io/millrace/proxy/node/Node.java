@@ -222,7 +222,7 @@ public final class Node {
                 node.admission.limit(),
                 node.descriptorLimit,
                 node.freeDescriptors);
-        LifecycleLog.started(config, node.listeners.sockets());
+        LifecycleLog.started(config, node.listeners.activeSockets());
         return node;
     }
 

@@ -29,7 +29,6 @@ import io.millrace.proxy.traffic.listener.BoundSocket;
 import io.millrace.proxy.traffic.listener.FlowTransfer;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
-import io.millrace.proxy.traffic.listener.WaitingClientTransfer;
 import java.io.DataInput;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -165,7 +164,10 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         return sockets().stream()
                 .filter(socket -> socket.datagrams() == key.datagrams())
                 .map(BoundSocket::bound)
-                .anyMatch(own -> InheritedSockets.overlap(own, key.address()));
+                .anyMatch(own -> own.getPort() == key.address().getPort()
+                        && (own.equals(key.address())
+                                || own.getAddress().isAnyLocalAddress()
+                                || key.address().getAddress().isAnyLocalAddress()));
     }
 
     private static void checkAddress(BindKey key, ListenerConfig config, VirtualAddresses ha) throws BindException {
@@ -264,6 +266,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         return new Prepared<>(
                 nextListeners,
                 () -> {
+                    lost.forEach(BoundAddress::drain);
                     commit(nextListeners, nextBindings);
                     // The drain comes last, when no socket accepts for a lost address any more.
                     drainLost(lost, quicChange.commit(next));
@@ -343,12 +346,11 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         bindings = nextBindings;
         before.forEach((key, binding) -> {
             Binding next = nextBindings.get(key);
-            if (next == null) {
-                drain(binding.socket());
-            } else if (!next.socket().equals(binding.socket())) {
-                binding.socket().close();
+            if (next == null || !next.socket().equals(binding.socket())) {
+                draining.add(binding.socket());
             }
         });
+        drainSockets();
         if (inheritance.waiting()) {
             streamSockets().forEach(this::inheritOverlapping);
         }
@@ -363,10 +365,10 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 .toList();
         added.forEach(binding -> binding.owner().countFor(binding.owner().listener()));
         Set<Listener> replaced = new HashSet<>(listeners.values());
-        for (Binding old : bindings.values()) {
-            Listener listener = old.owner().listener();
+        for (BoundSocket old : sockets()) {
+            Listener listener = old.owner();
             for (Binding heir : replaced.contains(listener) ? List.<Binding>of() : added) {
-                if (heir.socket().sharesClients(old.socket()) && replaced.add(listener)) {
+                if (heir.socket().sharesClients(old) && replaced.add(listener)) {
                     listener.counted()
                             .forEach(address -> address.countFor(heir.owner().listener()));
                 }
@@ -374,10 +376,15 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         }
     }
 
-    private void drain(BoundSocket socket) {
-        socket.drain(this::covering);
-        draining.add(socket);
+    private void drainSockets() {
+        draining.forEach(socket -> socket.drain(this::covering));
         draining.removeIf(BoundSocket::finished);
+        Set<BoundAddress> withSocket =
+                draining.stream().map(BoundSocket::address).collect(Collectors.toSet());
+        listeners.values().stream()
+                .flatMap(listener -> listener.counted().stream())
+                .filter(address -> !address.accepting() && !withSocket.contains(address))
+                .forEach(BoundAddress::close);
     }
 
     /** The predecessor would reset the clients that wait at these sockets, or serve them under its old rules. */
@@ -467,10 +474,14 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         return listeners;
     }
 
-    List<BoundSocket> sockets() {
-        draining.removeIf(BoundSocket::finished);
-        return Stream.of(bindings.values().stream().map(Binding::socket), quic.sockets(), draining.stream())
-                .flatMap(sockets -> sockets)
+    /** Those of the active configuration. */
+    List<BoundSocket> activeSockets() {
+        return Stream.concat(bindings.values().stream().map(Binding::socket), quic.sockets())
+                .toList();
+    }
+
+    private List<BoundSocket> sockets() {
+        return Stream.concat(activeSockets().stream(), draining.stream().filter(socket -> !socket.finished()))
                 .toList();
     }
 
@@ -523,7 +534,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             taken.add(body.readUTF());
         }
         moving = sockets().stream()
-                .filter(socket -> taken.contains(socket.key()))
+                .filter(socket -> taken.contains(socket.key()) && !socket.lostFile())
                 .toList();
         return true;
     }
@@ -551,10 +562,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         moving.forEach(BoundSocket::leaveFile);
         // QUIC connections send through their sockets until they have drained.
         for (BoundSocket socket : sockets()) {
-            if (!socket.quic() && moving.contains(socket)) {
+            if (!socket.quic()) {
                 socket.close();
-            } else if (!socket.quic()) {
-                socket.drain(_ -> null);
             } else if (!moving.contains(socket)) {
                 socket.shut();
             }
@@ -570,7 +579,6 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 connection.abort();
             }
         }));
-        sockets().stream().filter(socket -> !socket.datagrams()).forEach(BoundSocket::shut);
         quic.close();
     }
 

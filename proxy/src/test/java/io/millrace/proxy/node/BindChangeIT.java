@@ -12,11 +12,13 @@ import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.UnixPeer;
 import io.millrace.proxy.traffic.listener.Listener;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -49,6 +52,7 @@ class BindChangeIT {
 
     private final List<RawClient> clients = new ArrayList<>();
     private int port;
+    private String keys = "";
 
     record Change(String from, String to, String name, int workers, int waiting) {
         static Change of(Random random) {
@@ -94,11 +98,12 @@ class BindChangeIT {
     }
 
     private Config file(int workers, String name, String host, String body) {
-        return TestNode.config(workers, """
+        return TestNode.config(
+                workers, """
                 listeners:
-                  - { name: %s, bind: "%s:%d", protocol: http, max-connections: 1, when-full: wait,
+                  - { name: %s, bind: "%s", protocol: http, %s max-connections: 1, when-full: wait,
                       respond: { body: %s } }
-                """.formatted(name, host, port, body));
+                """.formatted(name, host.startsWith("unix:") ? host : host + ":" + port, keys, body));
     }
 
     private static Listener listener(Node node) {
@@ -218,6 +223,59 @@ class BindChangeIT {
 
         assertServed(waiting, "old");
         assertThatThrownBy(late::response).isInstanceOf(SocketException.class);
+    }
+
+    @Test
+    void aClientOfARemovedAddressIsServedOnce() throws Exception {
+        keys = "access: { deny: [ 192.0.2.1 ] },";
+        Node node = nodes.start(file(1, "web", LOOPBACK, "old"));
+        RawClient holder = occupy(node);
+        RawClient client = connect(LOOPBACK).send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+        Await.until("a paused listener", listener(node)::paused);
+        node.reload(file(1, "web", OTHER, "new"));
+
+        holder.close();
+
+        assertThat(client.response().closes()).isTrue();
+    }
+
+    @Test
+    void afterTwoChangesAClientGetsTheLastRulesOfItsAddress() throws Exception {
+        Node node = nodes.start(file(1, "web", LOOPBACK, "first"));
+        RawClient holder = occupy(node);
+        List<RawClient> waiting = queue(node, 2);
+        node.reload(file(1, "web", ANY, "second"));
+        waiting.add(send(LOOPBACK));
+
+        node.reload(file(1, "web", OTHER, "third"));
+        holder.close();
+
+        assertServed(waiting, "second");
+        awaitClosed();
+    }
+
+    @Test
+    @NotOn(
+            value = {Transport.NIO, Transport.IO_URING},
+            because = "Unix sockets need epoll")
+    void aUnixSocketCanBeBoundAgainWhileItsClientsWait(@TempDir Path directory) throws Exception {
+        Path path = directory.resolve("web.sock");
+        Node node = nodes.start(file(2, "web", "unix:" + path, "old"));
+        try (Background background = new Background()) {
+            Future<String> waiting;
+            try (UnixPeer holder = UnixPeer.connect(path)) {
+                holder.send("GET / HTTP/1.1\r\n");
+                Await.until("a full listener", () -> listener(node).open() == 1);
+                waiting = background.start(() -> UnixPeer.get(path));
+                Await.until("a paused listener", listener(node)::paused);
+
+                node.reload(file(2, "web", OTHER, "new"));
+                assertThat(path).doesNotExist();
+                node.reload(file(2, "web", "unix:" + path, "back"));
+            }
+            assertThat(waiting.get()).isEqualTo("back");
+        }
+        assertThat(UnixPeer.get(path)).isEqualTo("back");
     }
 
     @Test

@@ -38,7 +38,7 @@ class NodeListenersIT {
             ConnectionOwner address = listeners.streamSockets().get(0).address();
             List<String> ownersAtTheDrain = new CopyOnWriteArrayList<>();
             Runnable recordOwners = () -> listeners
-                    .sockets()
+                    .activeSockets()
                     .forEach(socket -> ownersAtTheDrain.add(
                             (socket.quic() ? "quic " : "tcp ") + socket.owner().name()));
             node.node()

@@ -182,6 +182,17 @@ public final class SocketFile {
         return socket;
     }
 
+    /** Removes the file, so that no further client connects and the path can be bound again. */
+    public void unlink() {
+        try {
+            if (reachable()) {
+                Files.delete(path);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot remove the socket file {}: {}", path, e.getMessage());
+        }
+    }
+
     /**
      * Closes the socket, after all workers have left it. Does nothing the second time.
      *

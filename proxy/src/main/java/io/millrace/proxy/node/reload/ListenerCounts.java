@@ -37,7 +37,7 @@ record ListenerCounts(OutcomeSnapshot outcomes, OutcomeSnapshot bans, long begun
     }
 
     private static OutcomeSnapshot outcomes(Listener listener) {
-        long open = listener.protocol().speaksHttp() ? 0 : listener.open() + listener.flows();
+        long open = listener.protocol().speaksHttp() ? 0 : listener.ownOpen() + listener.flows();
         return listener.outcomes().snapshot().plus(new OutcomeSnapshot(Map.of(OPEN, open)));
     }
 

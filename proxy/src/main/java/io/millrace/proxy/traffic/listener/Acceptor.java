@@ -52,7 +52,9 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
     /** Where the first held client has connected to. */
     private volatile InetSocketAddress headDestination;
 
-    /** How many more clients its own address may serve. It is limited once that drains. */
+    private boolean draining;
+
+    /** How many more clients it may serve without an address in the active configuration. */
     private int entitled = UNLIMITED;
 
     /** Whether its address drains, and nobody waits here. */
@@ -122,12 +124,14 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
     }
 
     private void resume() {
-        socket.accepting(!yielding && !waiting && !closed);
+        // A socket that closes takes its whole backlog, which the kernel would reset.
+        socket.accepting(!yielding && (closed || !waiting));
     }
 
-    /** Whoever connects from now on gets nothing from its own address. {@code inherited}: nor does anybody else. */
-    void drain(boolean inherited) {
-        entitled = Math.min(entitled, inherited ? 0 : socket.queued(BACKLOG));
+    /** Unless the socket is {@code covered}, the address that it had serves only those who are in the backlog now. */
+    void drain(boolean covered, int mostEntitled) {
+        draining = true;
+        entitled = covered ? UNLIMITED : Math.min(Math.min(entitled, mostEntitled), socket.queued(BACKLOG));
         drained = !waiting;
     }
 
@@ -158,7 +162,7 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
         if (socket != null && !closed) {
             closed = true;
             if (waiting && !shut) {
-                worker.submit(() -> socket.accepting(!yielding)).syncUninterruptibly();
+                worker.submit(this::resume).syncUninterruptibly();
             }
             socket.close();
         }
@@ -171,7 +175,7 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
     private void releaseHeld() {
         if (yielding || shut) {
             for (TcpSocket client : takeHeld()) {
-                BoundAddress address = owner.address().serving(client.localAddress());
+                BoundAddress address = owner.serving(client.localAddress());
                 if (yielding) {
                     address.enter();
                     address.listener().serve(address, worker, client);
@@ -196,7 +200,7 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
 
     /** Who serves the first held client. Threading: any thread. */
     private BoundAddress headAddress() {
-        return owner.address().serving(headDestination);
+        return owner.serving(headDestination);
     }
 
     /** Valid while it waits. Threading: any thread. */
@@ -211,14 +215,14 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
             LOG.info("listener {}: accepting again", owner.owner().name());
         }
         BoundAddress address = owner.address();
-        if (entitled != UNLIMITED) {
-            boolean late = entitled == 0;
-            entitled = Math.max(0, entitled - 1);
-            address = address.serving(accepted.localAddress());
-            if (late && address == owner.address()) {
+        if (draining) {
+            if (entitled == 0 && owner.coveringOrNull(accepted.localAddress()) == null) {
                 accepted.reset();
                 return;
             }
+            entitled -= entitled == 0 || entitled == UNLIMITED ? 0 : 1;
+            address = owner.serving(accepted.localAddress());
+            awaitQuiet(QUIET_NANOS);
         }
         Listener listener = address.listener();
         if (shut || !address.waitsWhenFull()) {
@@ -229,10 +233,9 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
             listener.serve(address, worker, accepted);
         } else {
             listener.pauses().increment();
-            // A socket that closes takes its whole backlog, which the kernel would reset.
-            socket.accepting(closed);
             held.add(accepted);
             awaitTurn();
+            resume();
         }
     }
 
@@ -242,8 +245,13 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
             drained = false;
             headDestination = held.element().localAddress();
             paused().add(this);
-        } else if (entitled != UNLIMITED) {
-            worker.setDeadline(this, QUIET_NANOS);
+        }
+        awaitQuiet(QUIET_NANOS);
+    }
+
+    private void awaitQuiet(long nanos) {
+        if (draining && !drained) {
+            worker.setDeadline(this, nanos);
         }
     }
 
@@ -286,6 +294,7 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
             LOG.warn("listener {}: accepting pauses: {}", owner.owner().name(), cause.getMessage());
         }
         socket.accepting(false);
+        awaitQuiet(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS) + QUIET_NANOS);
         worker.loop().schedule(this::resume, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

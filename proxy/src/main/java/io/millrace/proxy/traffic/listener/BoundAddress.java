@@ -10,11 +10,8 @@ import io.millrace.proxy.traffic.client.ClientGate;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.l4.TcpDownstream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +40,6 @@ public final class BoundAddress implements ConnectionOwner, ClientGate, TcpDowns
     private final AtomicInteger open = new AtomicInteger();
     private volatile State state = State.ACCEPTING;
     private volatile @Nullable ListenerSettings frozen;
-    private volatile Function<InetSocketAddress, @Nullable BoundAddress> successors = _ -> null;
 
     /** The listener whose {@code max-connections} its count is part of. */
     private volatile Listener countedBy;
@@ -77,13 +73,12 @@ public final class BoundAddress implements ConnectionOwner, ClientGate, TcpDowns
         frozen = null;
     }
 
-    /** {@code active} finds the address that the active configuration has for a waiting client's destination. */
-    void drain(Function<InetSocketAddress, @Nullable BoundAddress> active) {
-        successors = active;
+    /** The configuration no longer has it. */
+    public void drain() {
         state = State.DRAINING;
     }
 
-    /** Its socket has closed, or belongs to another listener now. */
+    /** No socket accepts for it any more. */
     public void close() {
         state = State.CLOSED;
     }
@@ -94,11 +89,6 @@ public final class BoundAddress implements ConnectionOwner, ClientGate, TcpDowns
 
     boolean finished() {
         return state == State.CLOSED && open.get() == 0;
-    }
-
-    /** Who serves a client that has connected to {@code local} on its socket. */
-    BoundAddress serving(InetSocketAddress local) {
-        return Objects.requireNonNullElse(successors.apply(local), this);
     }
 
     // ---- its count

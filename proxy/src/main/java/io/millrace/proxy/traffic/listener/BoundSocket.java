@@ -26,6 +26,7 @@ import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,7 +73,9 @@ public final class BoundSocket {
     private boolean besidePredecessor;
     private boolean started;
     private boolean closed;
-    private boolean draining;
+
+    /** Null unless it drains. Finds the address that the active configuration has for a destination, or null. */
+    private volatile Function<InetSocketAddress, BoundAddress> active;
 
     /** While a successor has copies of the sockets, none is added or closed. */
     private boolean offered;
@@ -163,10 +166,12 @@ public final class BoundSocket {
             Function<InetSocketAddress, BoundAddress> active) {
         BoundSocket socket = new BoundSocket(workers, key, address, new BoundAddress(listener), inheritance);
         inheritance.sockets().take(key).forEach(socket::adopt);
-        socket.owner.drain(active);
-        socket.onAcceptors(acceptor -> acceptor.drain(true));
+        socket.owner.freeze();
+        socket.owner.drain();
+        socket.offered = true;
+        socket.drain(active, 0);
         inheritance.onceServing(() -> socket.doors.forEach(Door::start));
-        inheritance.onceReleased(() -> socket.drain(active));
+        inheritance.onceReleased(socket::resume);
         return socket;
     }
 
@@ -343,7 +348,6 @@ public final class BoundSocket {
     /** Gives all later connections and flows to {@code next}. Flows of the listener before end. */
     public void handTo(BoundAddress next) {
         if (owner != next) {
-            owner.close();
             owner = next;
             doors.forEach(Door::handedOver);
         }
@@ -461,18 +465,37 @@ public final class BoundSocket {
     }
 
     /**
-     * Closes once the clients that wait have had their turn; at once if there are none.
-     *
-     * @param active finds the address that the active configuration has for a client's destination, or null
+     * Closes once the clients that wait have had their turn; at once if there are none. Call it again for each later
+     * configuration. While one of its addresses covers this whole socket, the socket accepts for that address.
      */
-    public synchronized void drain(Function<InetSocketAddress, BoundAddress> active) {
-        offered = false;
-        draining = true;
+    public void drain(Function<InetSocketAddress, BoundAddress> activeAddresses) {
+        drain(activeAddresses, Acceptor.BACKLOG);
+    }
+
+    private synchronized void drain(Function<InetSocketAddress, BoundAddress> activeAddresses, int mostEntitled) {
+        active = activeAddresses;
+        BoundAddress cover = datagrams() ? null : active.apply(bound);
+        if (cover != null) {
+            handTo(cover);
+        }
         if (!closed) {
-            owner.drain(active);
-            onAcceptors(acceptor -> acceptor.drain(false));
+            onAcceptors(acceptor -> acceptor.drain(cover != null, mostEntitled));
             closeIfDrained();
         }
+        if (!closed && !offered && file != null) {
+            file.unlink();
+        }
+    }
+
+    /** The address of the active configuration for a client of a draining socket; else null. Threading: any thread. */
+    BoundAddress coveringOrNull(InetSocketAddress destination) {
+        Function<InetSocketAddress, BoundAddress> finder = active;
+        return finder == null ? null : finder.apply(UnixAddress.isUnix(bound) ? bound : destination);
+    }
+
+    /** Who serves a client that has connected to {@code destination}. Threading: any thread. */
+    BoundAddress serving(InetSocketAddress destination) {
+        return Objects.requireNonNullElse(coveringOrNull(destination), owner);
     }
 
     /** Threading: a worker. */
@@ -481,7 +504,7 @@ public final class BoundSocket {
     }
 
     private synchronized void closeIfDrained() {
-        if (draining && !closed && !offered && acceptors().allMatch(Acceptor::drained)) {
+        if (active != null && !closed && !offered && acceptors().allMatch(Acceptor::drained)) {
             close();
         }
     }
@@ -492,14 +515,14 @@ public final class BoundSocket {
     }
 
     /** Takes away the clients that its acceptors hold. The caller owns their descriptors. */
-    List<DetachedSocket> detachWaiting() {
+    public List<DetachedSocket> detachWaiting() {
         List<DetachedSocket> clients = new ArrayList<>();
         onAcceptors(acceptor -> acceptor.takeHeld().forEach(client -> clients.add(client.detach())));
         return clients;
     }
 
     /** Takes a client that a predecessor's acceptor has held. */
-    void adoptWaiting(DetachedSocket client) {
+    public void adoptWaiting(DetachedSocket client) {
         Acceptor first = acceptors().findFirst().orElseThrow();
         first.worker()
                 .submit(() -> first.onAccepted(Sockets.adopt(first.worker(), client)))
@@ -517,7 +540,6 @@ public final class BoundSocket {
 
     /** Takes in no new connections and flows; those that are there go on. */
     public synchronized void shut() {
-        draining = false;
         doors.forEach(Door::shut);
         closeFile();
     }
@@ -533,8 +555,5 @@ public final class BoundSocket {
         closed = true;
         doors.forEach(Door::close);
         closeFile();
-        if (!owner.accepting()) {
-            owner.close();
-        }
     }
 }

@@ -210,7 +210,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
             }
             throw fault;
         }
-        if (draining) {
+        if (draining || !address.accepting()) {
             protocol.drainNewClient();
         }
     }

@@ -126,6 +126,14 @@ public final class Listener {
         return sum;
     }
 
+    /** As {@link #open}, without the connections whose outcomes count at a listener that it has replaced. */
+    public int ownOpen() {
+        return Stream.of(counted)
+                .filter(each -> each.listener() == this)
+                .mapToInt(BoundAddress::open)
+                .sum();
+    }
+
     public List<BoundAddress> counted() {
         return List.of(counted);
     }

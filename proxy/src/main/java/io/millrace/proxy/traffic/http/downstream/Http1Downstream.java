@@ -345,7 +345,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
         worker.connections().add(next);
         next.takeOver(client);
         if (draining) {
-            next.drain();
+            next.drainNewClient();
         }
         try {
             socket.handler().onData(first);

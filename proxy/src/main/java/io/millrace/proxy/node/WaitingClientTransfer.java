@@ -1,0 +1,80 @@
+package io.millrace.proxy.node;
+
+import io.millrace.proxy.control.StateMessage;
+import io.millrace.proxy.net.socket.DetachedSocket;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
+import io.millrace.proxy.traffic.listener.BoundSocket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Passes the clients that acceptors hold to the successor of an upgrade. They then get its rules, as those in the
+ * backlog do. Threading: as {@link io.millrace.proxy.net.transfer.UpgradePart}.
+ */
+@NullMarked
+final class WaitingClientTransfer {
+
+    /** It comes with the client's descriptor. {@code socket} is the key of the listening socket. */
+    record Client(String socket, String host, int port) {}
+
+    record Wanted() {}
+
+    private static final StateMessage<Client> CLIENT = new StateMessage<>("waiting-client/1", Client.class);
+
+    /** A successor that does not send this would close the clients, so they are served here. */
+    private static final StateMessage<Wanted> WANTED = new StateMessage<>("waiting-clients-wanted/1", Wanted.class);
+
+    private boolean wanted;
+
+    /** An upgrade begins. */
+    void reset() {
+        wanted = false;
+    }
+
+    void reply(TransferSink predecessor) throws IOException {
+        predecessor.send(WANTED.of(new Wanted()));
+    }
+
+    /** Takes the clients from sockets that have paused. Follow it with {@link #send}. */
+    List<TransferMessage> detach(List<BoundSocket> moving) {
+        List<TransferMessage> messages = new ArrayList<>();
+        for (BoundSocket socket : wanted ? moving : List.<BoundSocket>of()) {
+            for (DetachedSocket held : socket.detachWaiting()) {
+                InetSocketAddress from = held.remote();
+                Client client = new Client(socket.key(), from.getAddress().getHostAddress(), from.getPort());
+                messages.add(CLIENT.of(client, List.of(held.descriptor())));
+            }
+        }
+        return messages;
+    }
+
+    void send(List<TransferMessage> clients, TransferSink successor) throws IOException {
+        try {
+            for (TransferMessage client : clients) {
+                successor.send(client);
+            }
+        } finally {
+            clients.forEach(TransferMessage::discard);
+        }
+    }
+
+    boolean receive(TransferMessage message, Supplier<List<BoundSocket>> sockets) {
+        return WANTED.receive(message, _ -> wanted = true)
+                || CLIENT.receive(message, client -> adopt(client, message, sockets.get()));
+    }
+
+    private static void adopt(Client client, TransferMessage message, List<BoundSocket> sockets) {
+        InetSocketAddress from = new InetSocketAddress(InetAddress.ofLiteral(client.host()), client.port());
+        sockets.stream()
+                .filter(socket -> socket.key().equals(client.socket()))
+                .findFirst()
+                .ifPresent(socket -> socket.adoptWaiting(
+                        new DetachedSocket(message.takeDescriptors().getFirst(), from, new byte[0], new byte[0])));
+    }
+}
