@@ -158,12 +158,16 @@ final class ActiveConfig {
         }
         watch(next, pools, reload);
         snapshot = new ListenerSetup(next, pools, material.tls(), told, compilers, reload).snapshot();
-        pools.activate(NanoClock.now());
         if (reload) {
             node.decisions().overrides().onSwitched();
         }
         sources = new Contributions(change.file(), next);
-        change.commit();
+        try {
+            change.commit();
+        } finally {
+            // Only now does each lost address know which one has its routes.
+            pools.activate(NanoClock.now());
+        }
         if (bindsLast) {
             change.add(listeners);
             change.commit();

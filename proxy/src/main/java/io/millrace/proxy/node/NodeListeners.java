@@ -29,7 +29,7 @@ import io.millrace.proxy.traffic.listener.BoundSocket;
 import io.millrace.proxy.traffic.listener.FlowTransfer;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
-import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -93,7 +93,6 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     private final Workers workers;
     private final Inheritance inheritance;
     private final FlowTransfer flows;
-    private final WaitingClientTransfer waiting = new WaitingClientTransfer();
     private final NodeQuic quic;
     private final List<HttpWorker> httpWorkers;
     private final Admission admission;
@@ -107,6 +106,9 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     /** In an upgrade, the sockets that the successor takes. The others serve until the release. */
     private List<BoundSocket> moving = List.of();
+
+    /** Whether it also takes their held clients. The previous release does not, so they are served here. */
+    private boolean successorTakesClients;
 
     NodeListeners(
             Workers workers,
@@ -333,7 +335,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     private void commit(Map<String, Listener> nextListeners, Map<BindKey, Binding> nextBindings) {
         listeners = nextListeners;
-        passCounts(nextBindings.values());
+        findHeirs(nextBindings.values());
         listeners.values().forEach(Listener::rememberSettings);
         joinBandwidthGroups(nextBindings.values());
         for (Binding binding : nextBindings.values()) {
@@ -357,22 +359,26 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         admission.onLimitsChanged();
     }
 
-    /** The connections of a removed listener count for the one that takes over an address of it. */
-    private void passCounts(Collection<Binding> next) {
+    /** Links each lost address to the one that gets its clients. That one's listener counts those of a removed one. */
+    private void findHeirs(Collection<Binding> next) {
         Set<BoundAddress> known = bindings.values().stream().map(Binding::owner).collect(Collectors.toSet());
-        List<Binding> added = next.stream()
-                .filter(binding -> !known.contains(binding.owner()))
-                .toList();
-        added.forEach(binding -> binding.owner().countFor(binding.owner().listener()));
-        Set<Listener> replaced = new HashSet<>(listeners.values());
-        for (BoundSocket old : sockets()) {
-            Listener listener = old.owner();
-            for (Binding heir : replaced.contains(listener) ? List.<Binding>of() : added) {
-                if (heir.socket().sharesClients(old) && replaced.add(listener)) {
-                    listener.counted()
-                            .forEach(address -> address.countFor(heir.owner().listener()));
-                }
-            }
+        next.stream()
+                .map(Binding::owner)
+                .filter(address -> !known.contains(address))
+                .forEach(address -> address.countFor(address.listener()));
+        Set<Listener> counted = new HashSet<>(listeners.values());
+        for (BoundSocket old :
+                sockets().stream().filter(each -> !each.address().accepting()).toList()) {
+            next.stream()
+                    .filter(binding -> binding.socket().sharesClients(old))
+                    .map(Binding::owner)
+                    .findFirst()
+                    .ifPresent(heir -> {
+                        old.address().heir(heir);
+                        if (counted.add(old.owner())) {
+                            old.owner().counted().forEach(address -> address.countFor(heir.listener()));
+                        }
+                    });
         }
     }
 
@@ -503,7 +509,6 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     @Override
     public void offer(TransferSink successor) throws IOException {
-        waiting.reset();
         moving = sockets();
         for (BoundSocket socket : moving) {
             socket.offer(successor);
@@ -513,26 +518,27 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     @Override
     public void reply(TransferSink predecessor) throws IOException {
-        waiting.reply(predecessor);
         List<BoundSocket> taken = sockets();
         predecessor.send(TransferMessage.of(TAKEN, out -> {
             out.writeInt(taken.size());
             for (BoundSocket socket : taken) {
                 out.writeUTF(socket.key());
             }
+            out.writeBoolean(true);
         }));
     }
 
     @Override
     public boolean receive(TransferMessage message) throws IOException {
         if (!message.kind().equals(TAKEN)) {
-            return flows.receive(message) || waiting.receive(message, this::sockets);
+            return flows.receive(message) || WaitingClientTransfer.receive(message, this::sockets);
         }
-        DataInput body = message.body();
+        DataInputStream body = message.body();
         Set<String> taken = new HashSet<>();
         for (int left = body.readInt(); left > 0; left--) {
             taken.add(body.readUTF());
         }
+        successorTakesClients = body.available() > 0 && body.readBoolean();
         moving = sockets().stream()
                 .filter(socket -> taken.contains(socket.key()) && !socket.lostFile())
                 .toList();
@@ -558,7 +564,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
 
     @Override
     public void release(TransferSink successor) throws IOException {
-        List<TransferMessage> clients = waiting.detach(moving);
+        List<TransferMessage> clients = WaitingClientTransfer.detach(successorTakesClients ? moving : List.of());
         moving.forEach(BoundSocket::leaveFile);
         // QUIC connections send through their sockets until they have drained.
         for (BoundSocket socket : sockets()) {
@@ -568,7 +574,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 socket.shut();
             }
         }
-        waiting.send(clients, successor);
+        WaitingClientTransfer.send(clients, successor);
     }
 
     /** QUIC connections got their datagrams through the successor, so they are lost. */

@@ -23,28 +23,14 @@ final class WaitingClientTransfer {
     /** It comes with the client's descriptor. {@code socket} is the key of the listening socket. */
     record Client(String socket, String host, int port) {}
 
-    record Wanted() {}
-
     private static final StateMessage<Client> CLIENT = new StateMessage<>("waiting-client/1", Client.class);
 
-    /** A successor that does not send this would close the clients, so they are served here. */
-    private static final StateMessage<Wanted> WANTED = new StateMessage<>("waiting-clients-wanted/1", Wanted.class);
-
-    private boolean wanted;
-
-    /** An upgrade begins. */
-    void reset() {
-        wanted = false;
-    }
-
-    void reply(TransferSink predecessor) throws IOException {
-        predecessor.send(WANTED.of(new Wanted()));
-    }
+    private WaitingClientTransfer() {}
 
     /** Takes the clients from sockets that have paused. Follow it with {@link #send}. */
-    List<TransferMessage> detach(List<BoundSocket> moving) {
+    static List<TransferMessage> detach(List<BoundSocket> moving) {
         List<TransferMessage> messages = new ArrayList<>();
-        for (BoundSocket socket : wanted ? moving : List.<BoundSocket>of()) {
+        for (BoundSocket socket : moving) {
             for (DetachedSocket held : socket.detachWaiting()) {
                 InetSocketAddress from = held.remote();
                 Client client = new Client(socket.key(), from.getAddress().getHostAddress(), from.getPort());
@@ -54,7 +40,7 @@ final class WaitingClientTransfer {
         return messages;
     }
 
-    void send(List<TransferMessage> clients, TransferSink successor) throws IOException {
+    static void send(List<TransferMessage> clients, TransferSink successor) throws IOException {
         try {
             for (TransferMessage client : clients) {
                 successor.send(client);
@@ -64,9 +50,8 @@ final class WaitingClientTransfer {
         }
     }
 
-    boolean receive(TransferMessage message, Supplier<List<BoundSocket>> sockets) {
-        return WANTED.receive(message, _ -> wanted = true)
-                || CLIENT.receive(message, client -> adopt(client, message, sockets.get()));
+    static boolean receive(TransferMessage message, Supplier<List<BoundSocket>> sockets) {
+        return CLIENT.receive(message, client -> adopt(client, message, sockets.get()));
     }
 
     private static void adopt(Client client, TransferMessage message, List<BoundSocket> sockets) {

@@ -8,6 +8,7 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
+import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.SwitchableCheck;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.WireRequest;
@@ -78,6 +79,7 @@ final class WaitingClientsIT {
     private String protocol = "http";
     private String listenerKeys = "";
     private String poolKeys = "";
+    private int port;
     private TestNode node;
 
     @BeforeEach
@@ -118,8 +120,8 @@ final class WaitingClientsIT {
                                 poolKeys,
                                 servers.get(pool.getValue()).address()))
                 .collect(Collectors.joining(", "));
-        return "listeners: [ { name: web, bind: '127.0.0.1:0', protocol: %s, %s %s } ]\npools: [ %s ]\n"
-                .formatted(protocol, listenerKeys, routes, pools);
+        return "listeners: [ { name: web, bind: '127.0.0.1:%d', protocol: %s, %s %s } ]\npools: [ %s ]\n"
+                .formatted(port, protocol, listenerKeys, routes, pools);
     }
 
     private void start() throws Exception {
@@ -262,6 +264,19 @@ final class WaitingClientsIT {
                 Arguments.of(Wait.QUEUE, "tcp", replaced),
                 Arguments.of(Wait.RESTART, "http", replaced),
                 Arguments.of(Wait.RESTART, "tcp", keptAside));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "tcp"})
+    void aClientFollowsItsPoolAlthoughItsListenerIsRenamedAndWidened(String listener) throws Exception {
+        protocol = listener;
+        port = ReservedPort.next();
+        Waiting waiting = begin(Wait.QUEUE);
+
+        String next = file(new Site(Map.of("app", 1), "app", "app"));
+        node.reload(next.replace("name: web, bind: '127.0.0.1", "name: front, bind: '0.0.0.0"));
+
+        assertThat(waiting.client().response().text()).isEqualTo("1");
     }
 
     @Test

@@ -153,9 +153,8 @@ public final class EndpointLimiter {
             return hold(slot, pool.endpoints().get(place));
         }
         // The queue hands out the endpoints of the active configuration, which may not be this client's.
-        boolean leftBehind =
-                pool.ref().replaced() && !pool.ref().equals(current().ref());
-        enqueue(slot, place == ALL_FULL && !leftBehind ? null : preferred);
+        boolean otherFile = !pool.ref().equals(current().ref());
+        enqueue(slot, place == ALL_FULL && !otherFile ? null : preferred);
         if (pool != current) {
             // The caller's version of the pool may lack an endpoint that discovery has just added.
             serveUnpinned();

@@ -6,7 +6,6 @@ import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
-import java.util.function.Supplier;
 
 /**
  * The client's side of one exchange, as the exchange sees it: where the answer goes.
@@ -23,8 +22,8 @@ public interface DownstreamStream {
         return null;
     }
 
-    /** The settings that the client's next request would get; null for a request that no route has chosen a pool for. */
-    default Supplier<HttpSettings> activeSettingsOrNull() {
+    /** Null for a request whose pool no route has chosen. */
+    default ActiveRoutes activeRoutesOrNull() {
         return null;
     }
 

@@ -49,7 +49,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -161,8 +160,8 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
 
     /** The route that the active configuration gives the request; null if there is none, or no reload has come since. */
     RoutePlan routeAfterReloadOrNull() {
-        Supplier<HttpSettings> running = downstream.activeSettingsOrNull();
-        HttpSettings active = running == null ? settings : running.get();
+        ActiveRoutes routes = downstream.activeRoutesOrNull();
+        HttpSettings active = routes == null ? settings : routes.activeSettings();
         if (active == settings) {
             return null;
         }

@@ -18,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -177,16 +176,16 @@ public final class Fetch {
 
     private final class Receiver extends InternalStream {
 
-        private final @Nullable Supplier<HttpSettings> activeSettings;
+        private final @Nullable ActiveRoutes activeRoutes;
 
         Receiver(Request original) {
             super(original);
-            activeSettings = ((Exchange) original.owner()).downstream.activeSettingsOrNull();
+            activeRoutes = ((Exchange) original.owner()).downstream.activeRoutesOrNull();
         }
 
         @Override
-        public @Nullable Supplier<HttpSettings> activeSettingsOrNull() {
-            return activeSettings;
+        public @Nullable ActiveRoutes activeRoutesOrNull() {
+            return activeRoutes;
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ClientGate;
+import io.millrace.proxy.traffic.http.ActiveRoutes;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.l4.TcpDownstream;
 import java.net.InetAddress;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread.
  */
 @NullMarked
-public final class BoundAddress implements ConnectionOwner, ClientGate, TcpDownstream.Router {
+public final class BoundAddress implements ConnectionOwner, ClientGate, ActiveRoutes, TcpDownstream.Router {
 
     /* Connections can outlast CLOSED, and count until they end. */
     private enum State {
@@ -40,6 +41,9 @@ public final class BoundAddress implements ConnectionOwner, ClientGate, TcpDowns
     private final AtomicInteger open = new AtomicInteger();
     private volatile State state = State.ACCEPTING;
     private volatile @Nullable ListenerSettings frozen;
+
+    /** The address that new clients have reached instead, since its listener gave it up; null for none. */
+    private volatile @Nullable BoundAddress heir;
 
     /** The listener whose {@code max-connections} its count is part of. */
     private volatile Listener countedBy;
@@ -76,6 +80,10 @@ public final class BoundAddress implements ConnectionOwner, ClientGate, TcpDowns
     /** The configuration no longer has it. */
     public void drain() {
         state = State.DRAINING;
+    }
+
+    public void heir(BoundAddress next) {
+        heir = next;
     }
 
     /** No socket accepts for it any more. */
@@ -168,9 +176,22 @@ public final class BoundAddress implements ConnectionOwner, ClientGate, TcpDowns
         return entrance().deniesBehind(proxy, realClient);
     }
 
+    private ListenerSettings latestSettings() {
+        BoundAddress latest = this;
+        for (BoundAddress next = heir; next != null; next = next.heir) {
+            latest = next;
+        }
+        return latest.settings();
+    }
+
+    @Override
+    public HttpSettings activeSettings() {
+        return latestSettings() instanceof ListenerSettings.Http http ? http.http() : httpSettings.get();
+    }
+
     @Override
     public List<PoolRef> pools(Client client, @Nullable String serverName) {
-        ListenerSettings settings = settings();
+        ListenerSettings settings = latestSettings();
         ServerNames names = settings.entrance().names();
         if (names != null) {
             ServerNames.Target route =

@@ -3,13 +3,13 @@ package io.millrace.proxy.traffic.http.downstream;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Carrier;
 import io.millrace.proxy.traffic.client.ClientGate;
+import io.millrace.proxy.traffic.http.ActiveRoutes;
 import io.millrace.proxy.traffic.http.DownstreamStream;
 import io.millrace.proxy.traffic.http.Exchange;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.PrivateUpstreams;
 import io.millrace.proxy.traffic.http.RequestSender;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** A client's request in any HTTP version, with its exchange and its minimum body rate. Threading: its worker. */
@@ -42,8 +42,8 @@ abstract class ServerStream<C extends HttpDownstream> implements DownstreamStrea
     abstract void arm(long delayNanos);
 
     @Override
-    public final Supplier<HttpSettings> activeSettingsOrNull() {
-        return connection.running;
+    public final ActiveRoutes activeRoutesOrNull() {
+        return connection.owner().address() instanceof ActiveRoutes routes ? routes : null;
     }
 
     @Override
