@@ -436,7 +436,7 @@ public final class Node {
 
     /** The parts that pass something to a successor, in the order of each step. */
     public List<UpgradePart> upgradeParts() {
-        List<UpgradePart> parts = new ArrayList<>(List.of(listeners.upgradePart(), connections));
+        List<UpgradePart> parts = new ArrayList<>(List.of(listeners, connections));
         parts.addAll(features.parts(UpgradePart.class));
         parts.add(new HealthUpgrade(health, hostNames));
         parts.add(new SecretsUpgrade(this::snapshot, active.cookieSecrets()));

@@ -16,6 +16,8 @@ import io.millrace.proxy.net.socket.SocketFile;
 import io.millrace.proxy.net.socket.SocketPermissions;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.InheritedSockets;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
@@ -27,6 +29,7 @@ import io.millrace.proxy.traffic.listener.BoundSocket;
 import io.millrace.proxy.traffic.listener.FlowTransfer;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The listeners of a node, by name, and their listening sockets. A reload keeps the socket of an unchanged address. */
 @NullMarked
-final class NodeListeners implements NodePart<Map<String, Listener>> {
+final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePart {
 
     /** Identifies a bind across reloads: by its address, or for port 0 by its position in the listener. */
     private record BindKey(
@@ -82,6 +85,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
             ListenerConfig config,
             @Nullable SocketPermissions permissions) {}
 
+    private static final TransferMessage.Kind TAKEN = new TransferMessage.Kind("listening-sockets-taken");
+
     /** For port 0, the system chooses a TCP port whose UDP twin may be in use. */
     private static final int HTTP3_PORT_ATTEMPTS = 3;
 
@@ -89,7 +94,6 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
     private final Inheritance inheritance;
     private final FlowTransfer flows;
     private final NodeQuic quic;
-    private final ListenerUpgrade upgrade;
     private final List<HttpWorker> httpWorkers;
     private final Admission admission;
     private final Supplier<Map<String, ListenerSettings>> settings;
@@ -100,6 +104,12 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
     /** The sockets that the configuration lacks, while clients wait there. */
     private final List<BoundSocket> draining = new CopyOnWriteArrayList<>();
 
+    /** In an upgrade, the sockets that the successor takes. The others serve until the release. */
+    private List<BoundSocket> moving = List.of();
+
+    /** Whether it also takes their held clients. The previous release does not, so they are served here. */
+    private boolean successorTakesClients;
+
     NodeListeners(
             Workers workers,
             Admission admission,
@@ -108,7 +118,6 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
         this.inheritance = inheritance;
         this.flows = new FlowTransfer(workers, this::sockets, inheritance);
         this.quic = new NodeQuic(workers, inheritance);
-        this.upgrade = new ListenerUpgrade(workers, this::sockets, flows, quic);
         this.workers = workers;
         this.httpWorkers = workers.all().stream()
                 .map(worker -> new HttpWorker(worker, HttpUpstreams::new))
@@ -498,8 +507,85 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
                 .toList();
     }
 
-    UpgradePart upgradePart() {
-        return upgrade;
+    @Override
+    public void offer(TransferSink successor) throws IOException {
+        moving = sockets();
+        for (BoundSocket socket : moving) {
+            socket.offer(successor);
+        }
+        quic.offer(successor);
+    }
+
+    @Override
+    public void reply(TransferSink predecessor) throws IOException {
+        List<BoundSocket> taken = sockets();
+        predecessor.send(TransferMessage.of(TAKEN, out -> {
+            out.writeInt(taken.size());
+            for (BoundSocket socket : taken) {
+                out.writeUTF(socket.key());
+            }
+            out.writeBoolean(true);
+        }));
+    }
+
+    @Override
+    public boolean receive(TransferMessage message) throws IOException {
+        if (!message.kind().equals(TAKEN)) {
+            return flows.receive(message) || WaitingClientTransfer.receive(message, this::sockets);
+        }
+        DataInputStream body = message.body();
+        Set<String> taken = new HashSet<>();
+        for (int left = body.readInt(); left > 0; left--) {
+            taken.add(body.readUTF());
+        }
+        successorTakesClients = body.available() > 0 && body.readBoolean();
+        moving = sockets().stream()
+                .filter(socket -> taken.contains(socket.key()) && !socket.lostFile())
+                .toList();
+        return true;
+    }
+
+    @Override
+    public void copy(TransferSink successor) throws IOException {
+        flows.copy(moving, successor);
+    }
+
+    @Override
+    public void pause(TransferSink successor) throws IOException {
+        workers.onEach(worker -> moving.forEach(socket -> socket.pause(worker)));
+        flows.pause(moving, successor);
+    }
+
+    @Override
+    public void resume() {
+        flows.resume();
+        sockets().forEach(BoundSocket::resume);
+    }
+
+    @Override
+    public void release(TransferSink successor) throws IOException {
+        List<TransferMessage> clients = WaitingClientTransfer.detach(successorTakesClients ? moving : List.of());
+        moving.forEach(BoundSocket::leaveFile);
+        // QUIC connections send through their sockets until they have drained.
+        for (BoundSocket socket : sockets()) {
+            if (!socket.quic()) {
+                socket.close();
+            } else if (!moving.contains(socket)) {
+                socket.shut();
+            }
+        }
+        WaitingClientTransfer.send(clients, successor);
+    }
+
+    /** QUIC connections got their datagrams through the successor, so they are lost. */
+    @Override
+    public void onSuccessorExit() {
+        workers.onEach(worker -> worker.connections().forEach(connection -> {
+            if (connection.overQuic()) {
+                connection.abort();
+            }
+        }));
+        quic.close();
     }
 
     /** Stops accepting, and asks every connection to close after its current work. */

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 /**
  * One version of a {@link LivePool}: its endpoints, which of them gets the next pick, and its timeouts.
  *
- * <p>Threading: immutable but for the routing, which any thread may replace, and for each worker's turns.
+ * <p>Threading: immutable but for the routing, which any thread may replace, and for what belongs to each worker: its turns.
  */
 public final class Pool {
 
@@ -136,7 +136,7 @@ public final class Pool {
                 && config.tiers().equals(other.config.tiers());
     }
 
-    /** Directs later picks, and makes this the current version of its {@link #ref}. Threading: one at a time. */
+    /** Directs all picks that follow, and makes this the current version of its {@link #ref}. Threading: any thread, one at a time. */
     public void route(Routing routing) {
         lanes = Lanes.of(routing, algorithm, lanes);
         counters.outcomes().touch();

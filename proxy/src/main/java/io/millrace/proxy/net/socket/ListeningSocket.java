@@ -41,7 +41,7 @@ public abstract class ListeningSocket {
     /** Accepts, or leaves connections in the kernel's backlog. */
     public abstract void accepting(boolean wanted);
 
-    /** The length of the backlog; {@code otherwise} where the transport cannot ask. Threading: the worker. */
+    /** How many clients wait in the kernel's backlog; {@code otherwise} where the transport cannot ask. Threading: the worker. */
     public int queued(int otherwise) {
         return otherwise;
     }

@@ -158,7 +158,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         return settings;
     }
 
-    /** The request's route in the active configuration; null for none, and if no reload has come since. */
+    /** The route that the active configuration gives the request; null if there is none, or no reload has come since. */
     RoutePlan routeAfterReloadOrNull() {
         ActiveRoutes routes = downstream.activeRoutesOrNull();
         HttpSettings active = routes == null ? settings : routes.activeSettings();

@@ -154,8 +154,8 @@ public final class BoundSocket {
     }
 
     /**
-     * Takes over a predecessor's sockets that the configuration lacks. They serve the clients that {@code active}
-     * finds an address for, and close once the predecessor has let go and nobody waits.
+     * Takes over a predecessor's sockets that the configuration lacks. They serve the clients that {@code active} finds an
+     * address for, and close once the predecessor has let go and nobody waits.
      */
     public static BoundSocket inherit(
             Workers workers,

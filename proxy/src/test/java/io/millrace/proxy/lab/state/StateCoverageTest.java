@@ -34,7 +34,7 @@ class StateCoverageTest {
             Map.entry("NodeGtm", "dns-address"),
             Map.entry("NodeKubernetes", "ingress"),
             Map.entry("NodeLinks", "link"),
-            Map.entry("ListenerUpgrade", "socket"),
+            Map.entry("NodeListeners", "socket"),
             Map.entry("OtlpPart", "metric"),
             Map.entry("OverloadPart", "learned-limit"),
             Map.entry("RateLimits", "rate"),
