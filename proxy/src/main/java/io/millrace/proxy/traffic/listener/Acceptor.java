@@ -222,7 +222,6 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
             }
             entitled -= entitled == 0 || entitled == UNLIMITED ? 0 : 1;
             address = owner.serving(accepted.localAddress());
-            awaitQuiet(QUIET_NANOS);
         }
         Listener listener = address.listener();
         if (shut || !address.waitsWhenFull()) {
