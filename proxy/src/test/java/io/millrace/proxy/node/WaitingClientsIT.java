@@ -54,7 +54,7 @@ final class WaitingClientsIT {
     }
 
     /** Each pool has one server. A TCP listener has only the pool for {@code /orders}. */
-    private record Site(Map<String, Integer> servers, String orders, String rest) {
+    record Site(Map<String, Integer> servers, String orders, String rest) {
         static Site of(Random random) {
             List<Integer> free = new ArrayList<>(List.of(0, 1, 2));
             Collections.shuffle(free, random);

@@ -11,6 +11,7 @@ import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.PrivateUpstreams;
 import io.millrace.proxy.traffic.http.RequestSender;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A client's request in any HTTP version, with its exchange and its minimum body rate. Threading: its worker. */
 @NullMarked
@@ -42,7 +43,7 @@ abstract class ServerStream<C extends HttpDownstream> implements DownstreamStrea
     abstract void arm(long delayNanos);
 
     @Override
-    public final ActiveRoutes activeRoutesOrNull() {
+    public final @Nullable ActiveRoutes activeRoutesOrNull() {
         return connection.owner().address() instanceof ActiveRoutes routes ? routes : null;
     }
 
