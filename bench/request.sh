@@ -11,8 +11,8 @@ set -euo pipefail
 home=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 # shellcheck source=bench/jvm.sh
 source "$home/bench/jvm.sh"
-other=${1:-}/proxy/target/millrace-proxy.jar workload=${2:-H2} rounds=${3:-5} warm_up=${4:-20}
-[[ -f $other && $rounds:$warm_up =~ ^[1-9][0-9]*:[1-9][0-9]*$ ]] ||
+other=${1:-} workload=${2:-H2} rounds=${3:-5} warm_up=${4:-20}
+[[ -f $other/proxy/target/millrace-proxy.jar && $rounds:$warm_up =~ ^[1-9][0-9]*:[1-9][0-9]*$ ]] ||
   fail 'usage: bench/request.sh BUILT_TREE [WORKLOAD] [ROUNDS] [WARM_UP_SECONDS]'
 require taskset
 choose_java
@@ -20,17 +20,17 @@ build_classpath "$home"
 work=$(mktemp -d)
 trap 'clean_up "$work"' EXIT
 
-# Runs the benchmark on the jar $1, with the compiler options of bin/millrace.
+# Runs the tree $1's own build of the benchmark, with the compiler options of bin/millrace.
 measure() {
   exec "$java" "${jvm_options[@]}" -XX:+UseParallelGC -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000 \
     -XX:LoopUnrollLimit=0 -XX:-RangeCheckElimination -Djmh.ignoreLock=true \
-    -cp "$1:$classpath" org.openjdk.jmh.Main listener.RequestBenchmark -p "workload=$workload" -f 0 -foe true \
+    -cp "$1/proxy/target/millrace-proxy.jar:$1/bench/target/classes:$classpath" org.openjdk.jmh.Main listener.RequestBenchmark -p "workload=$workload" -f 0 -foe true \
     -wi "$warm_up" -i 8
 }
 
 for ((round = 1; round <= rounds; round++)); do
   rm -f "$work"/*.log
-  measure "$home/proxy/target/millrace-proxy.jar" >"$work/this.log" 2>&1 &
+  measure "$home" >"$work/this.log" 2>&1 &
   this_pid=$!
   measure "$other" >"$work/other.log" 2>&1 &
   other_pid=$!
