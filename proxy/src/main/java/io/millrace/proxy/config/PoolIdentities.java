@@ -4,15 +4,20 @@ import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.config.value.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,7 +26,8 @@ import org.jspecify.annotations.NullMarked;
  * <p>The servers of a pool are its listed addresses, its host names and its discovery source. Their order, zones and
  * weights do not count, nor do the addresses that a name or a source has at the moment.
  *
- * @param servers a hash for each pool name, in the order of the file. It is stored, so its form must not change
+ * @param servers for each pool name in the order of the file, the hashes of its servers with spaces between them. It is
+ *     stored, so its form must not change
  */
 @NullMarked
 public record PoolIdentities(Map<String, String> servers) {
@@ -48,12 +54,14 @@ public record PoolIdentities(Map<String, String> servers) {
         for (PoolConfig pool : pools) {
             SortedSet<String> listed = new TreeSet<>();
             pool.zones().forEach(zone -> zone.endpoints().forEach(endpoint -> listed.add(text(endpoint))));
-            String all = sources.getOrDefault(pool.name(), "") + "\n" + String.join("\n", listed);
-            servers.put(
-                    pool.name(),
-                    Sha256.hex(all.getBytes(StandardCharsets.UTF_8)).substring(0, 16));
+            Optional.ofNullable(sources.get(pool.name())).ifPresent(listed::add);
+            servers.put(pool.name(), listed.stream().map(PoolIdentities::hash).collect(Collectors.joining(" ")));
         }
         return new PoolIdentities(servers);
+    }
+
+    private static String hash(String server) {
+        return Sha256.hex(server.getBytes(StandardCharsets.UTF_8)).substring(0, 12);
     }
 
     private static String text(EndpointConfig endpoint) {
@@ -70,7 +78,8 @@ public record PoolIdentities(Map<String, String> servers) {
      * The pool of {@code next} that replaces each of these pools under another name.
      *
      * <p>A pool replaces another if it gains exactly the servers that the other gives up, and at least one of the two
-     * names comes or goes. Several pools with the same servers pair up in the order of the files.
+     * names comes or goes. Several pools with the same servers pair up in the order of the files. Any other pool that
+     * goes is replaced by the new pool that has most of its servers, if one has any.
      */
     public Map<String, String> successorsIn(PoolIdentities next) {
         Map<String, Queue<String>> gained = new HashMap<>();
@@ -92,6 +101,36 @@ public record PoolIdentities(Map<String, String> servers) {
                         });
             }
         });
+        addPartial(next, successors);
         return successors;
+    }
+
+    private void addPartial(PoolIdentities next, Map<String, String> successors) {
+        Set<String> taken = new HashSet<>(successors.values());
+        Map<String, List<String>> newPools = new HashMap<>();
+        for (String name : next.names()) {
+            if (!servers.containsKey(name) && !taken.contains(name)) {
+                next.hashes(name)
+                        .forEach(hash -> newPools.computeIfAbsent(hash, _ -> new ArrayList<>())
+                                .add(name));
+            }
+        }
+        for (String name : names()) {
+            if (!next.servers.containsKey(name) && !successors.containsKey(name)) {
+                Map<String, Integer> common = new LinkedHashMap<>();
+                hashes(name)
+                        .flatMap(hash -> newPools.getOrDefault(hash, List.of()).stream())
+                        .filter(other -> !taken.contains(other))
+                        .forEach(other -> common.merge(other, 1, Integer::sum));
+                common.entrySet().stream().max(Map.Entry.comparingByValue()).ifPresent(best -> {
+                    taken.add(best.getKey());
+                    successors.put(name, best.getKey());
+                });
+            }
+        }
+    }
+
+    private Stream<String> hashes(String pool) {
+        return Stream.of(servers.getOrDefault(pool, "").split(" ", -1)).filter(hash -> !hash.isEmpty());
     }
 }

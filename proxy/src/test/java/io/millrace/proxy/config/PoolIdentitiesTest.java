@@ -20,11 +20,12 @@ class PoolIdentitiesTest {
         return PoolIdentities.of(((ConfigReader.Valid) result).config());
     }
 
-    /** Each NAME=N is a pool with the server 192.0.2.N. */
+    /** Each NAME=DIGITS is a pool with the server 192.0.2.N for each digit N. */
     private static PoolIdentities pools(String pools) {
         return read(Arrays.stream(pools.split(" "))
                 .map(pool -> pool.split("="))
-                .map(pool -> "{ name: %s, endpoints: [ '192.0.2.%s:80' ] }".formatted(pool[0], pool[1]))
+                .map(pool -> "{ name: %s, endpoints: [ %s ] }"
+                        .formatted(pool[0], pool[1].replaceAll(".", "'192.0.2.$0:80',")))
                 .collect(Collectors.joining(", ")));
     }
 
@@ -39,6 +40,12 @@ class PoolIdentitiesTest {
             a=1     | a=2 b=1 | {a=b}
             a=2 b=1 | a=1     | {b=a}
             a=1 b=2 | a=2 b=1 | {}
+            a=12    | b=23    | {a=b}
+            a=123   | b=1 c=23 | {a=c}
+            a=12 b=13 | c=13 d=14 | {b=c, a=d}
+            a=12 b=13 | c=14  | {a=c}
+            a=12    | a=1 b=2 | {}
+            a=12 b=3 | b=13   | {}
             """)
     void aPoolReplacesTheOneWhoseServersItGains(String before, String after, String successors) {
         assertThat(pools(before).successorsIn(pools(after))).hasToString(successors);
@@ -49,7 +56,7 @@ class PoolIdentitiesTest {
             endpoints: [ x:80, y:80 ]            | zones: [ { name: z, endpoints: [ y:80, X.:80 ] } ] | true
             endpoints: [ x:80 ]                  | endpoints: [ { address: x:80, weight: 5 } ]        | true
             endpoints: [ x:80 ]                  | endpoints: [ x:81 ]                                | false
-            endpoints: [ x:80, y:80 ]            | endpoints: [ x:80 ]                                | false
+            endpoints: [ x:80, y:80 ]            | endpoints: [ x:80 ]                                | true
             discovery: { srv: _a._tcp.example }  | discovery: { srv: _a._tcp.example }                | true
             discovery: { srv: _a._tcp.example }  | discovery: { srv: _b._tcp.example }                | false
             """)
@@ -62,6 +69,6 @@ class PoolIdentitiesTest {
 
     @Test
     void theStoredHashKeepsItsForm() {
-        assertThat(pools("a=1").servers()).containsEntry("a", "3c30499523784fed");
+        assertThat(pools("a=1").servers()).containsEntry("a", "f51eab617877");
     }
 }

@@ -32,11 +32,12 @@ class RenamedPoolsTest {
     @AutoClose
     private final OverrideNode node = new OverrideNode("n0", clocks, file("app=1"));
 
-    /** Each NAME=N is a pool with the server 192.0.2.N. */
+    /** Each NAME=DIGITS is a pool with the server 192.0.2.N for each digit N. */
     private static Config file(String pools) {
         return OverrideNode.file(Arrays.stream(pools.split(" "))
                 .map(pool -> pool.split("="))
-                .map(pool -> "{ name: %s, endpoints: [ '192.0.2.%s:80' ] }".formatted(pool[0], pool[1]))
+                .map(pool -> "{ name: %s, endpoints: [ %s ] }"
+                        .formatted(pool[0], pool[1].replaceAll(".", "'192.0.2.$0:80',")))
                 .collect(Collectors.joining(", ")));
     }
 
@@ -69,6 +70,7 @@ class RenamedPoolsTest {
     @ParameterizedTest
     @CsvSource({
         "orders=1,                                                  orders",
+        "orders=12; shop=2,                                         shop",
         "orders=2,                                                  ''",
         "app=1 twin=1; twin=1,                                      ''",
         "orders=1; app=1,                                           app",
