@@ -41,7 +41,7 @@ public record MemberPlan(
     }
 
     /** Whether the operator wants it to get new traffic. */
-    boolean open() {
+    public boolean open() {
         return admin == AdminState.READY && weight > 0;
     }
 

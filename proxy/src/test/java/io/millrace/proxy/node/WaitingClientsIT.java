@@ -2,6 +2,7 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.Health;
 import io.millrace.proxy.stats.metrics.Scrape;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,6 +51,7 @@ final class WaitingClientsIT {
         QUEUE,
         RESTART,
         FIRST_CHECK,
+        DOWN,
         RETRY,
         UPLOAD
     }
@@ -175,10 +178,33 @@ final class WaitingClientsIT {
                     return true;
                 });
                 open.add(check);
-                poolKeys =
+                poolKeys +=
                         "health-check: { type: http, port: %d, interval: 1m, timeout: 30s },".formatted(check.port());
                 node.reload(file(FIRST));
                 yield new Waiting(send("/orders"), letGo::countDown);
+            }
+            case DOWN -> {
+                SwitchableCheck check = new SwitchableCheck();
+                open.add(check);
+                check.passes(false);
+                poolKeys = ("health-check: { type: http, port: %d, interval: 100ms, rise: 1, fall: 1 },"
+                                + " failover: { panic-threshold: off }, connect-retry: { window: 1m },"
+                                + " timeouts: { connect-budget: 1m },")
+                        .formatted(check.port());
+                start();
+                Await.until(
+                        "DOWN",
+                        () -> node.node()
+                                        .health()
+                                        .pools()
+                                        .getFirst()
+                                        .members()
+                                        .getFirst()
+                                        .health()
+                                == Health.DOWN);
+                RawClient client = send("/orders");
+                awaitMetric("millrace.pool.connects.waiting", 1);
+                yield new Waiting(client, () -> check.passes(true));
             }
             case RETRY -> {
                 listenerKeys = "retries: { count: 1, statuses: [ 503 ] },";
@@ -209,6 +235,7 @@ final class WaitingClientsIT {
         }
         return sites.stream()
                 .flatMap(site -> Stream.of(Wait.values())
+                        .filter(wait -> wait != Wait.DOWN)
                         .flatMap(wait -> Stream.of("http", "tcp")
                                 .filter(each -> each.equals("http") || (wait != Wait.RETRY && wait != Wait.UPLOAD))
                                 .map(each -> Arguments.of(wait, each, site))));
@@ -225,14 +252,43 @@ final class WaitingClientsIT {
 
         boolean follows = next.orders().equals("app");
         if (wait == Wait.FIRST_CHECK && !follows && !next.ordersServer().equals("0")) {
-            // Nobody may be left to check its server, and the client then fails at once.
-            assertThat(responder(waiting.client())).isIn("0", next.ordersServer(), NOBODY);
+            // A server that has left its pool before it passed a check gets no client. The check may have come first.
+            assertThat(responder(waiting.client())).isIn("0", NOBODY);
         } else if (follows && wait != Wait.RESTART && wait != Wait.QUEUE) {
             assertThat(responder(waiting.client())).isEqualTo(next.ordersServer());
         } else {
             // The old server may have had room, or been back, first.
             assertThat(responder(waiting.client())).isIn("0", next.ordersServer());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FIRST_CHECK, http", "FIRST_CHECK, tcp", "DOWN, http", "DOWN, tcp"})
+    void aClientWhoseRouteAndPoolBothChangeGetsTheHealthOfItsServer(Wait wait, String listener) throws Exception {
+        protocol = listener;
+        Waiting waiting = begin(wait);
+
+        node.reload(withServer(file(new Site(Map.of("app", 0, "orders", 1), "orders", "app")), 2));
+        waiting.end().close();
+
+        assertThat(responder(waiting.client())).isEqualTo("0");
+    }
+
+    @Test
+    void aClientOfAStandbyPoolDoesNotFollowTheHealthOfAnotherShape() throws Exception {
+        poolKeys = "failover: { overprovisioning: off, failback: manual },";
+        Waiting waiting = begin(Wait.FIRST_CHECK);
+
+        node.reload(withServer(file(new Site(Map.of("app", 0, "orders", 1), "orders", "app")), 2));
+        waiting.end().close();
+
+        assertThat(responder(waiting.client())).isEqualTo(NOBODY);
+    }
+
+    /** Adds a server to the pool that has server 0. */
+    private String withServer(String file, int added) {
+        String first = "'" + servers.getFirst().address() + "'";
+        return file.replace(first, first + ", '" + servers.get(added).address() + "'");
     }
 
     private static String responder(RawClient client) throws IOException {
@@ -295,6 +351,19 @@ final class WaitingClientsIT {
         waiting.end().close();
         assertThat(waiting.client().response().status()).isEqualTo(200);
         assertThat(later.response().status()).isEqualTo(200);
+    }
+
+    @Test
+    void aRenameThatAlsoAddsAServerKeepsTheQueueAndTheLimit() throws Exception {
+        Waiting waiting = begin(Wait.QUEUE);
+
+        node.reload(withServer(file(new Site(Map.of("other", 0), "other", "other")), 1));
+
+        assertThat(waiting.client().response().text()).isEqualTo("1");
+        hold();
+        send("/later");
+        awaitMetric("millrace.pool.queue.waiting", 1);
+        assertThat(servers.getFirst().connections()).hasSize(1);
     }
 
     @ParameterizedTest

@@ -98,7 +98,11 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
             }
         }
         Pool successor = own.live().active().get();
-        return successor.hasSameTiers(own) ? successor : own;
+        Pool kept = successor.hasSameTiers(own) ? successor : own;
+        if (kept.ref().replaced()) {
+            kept.inheritHealth(successor);
+        }
+        return kept;
     }
 
     /** What is left of the connect budget. */

@@ -58,6 +58,9 @@ public final class Pool {
     private volatile Routing decision;
     private volatile Runnable onDecision = () -> {};
 
+    /** The lanes of its successor that a replaced version has last taken over. */
+    private Lanes inherited;
+
     /** When a sticky client last found that connects to all endpoints had failed; null for never. */
     private volatile Long allFailedNanos;
 
@@ -145,6 +148,15 @@ public final class Pool {
         onDecision.run();
     }
 
+    /** Brings a replaced version up to date with the health of the endpoints that it shares with {@code successor}. */
+    synchronized void inheritHealth(Pool successor) {
+        Lanes decided = successor.lanes;
+        if (decided != inherited && decision != null) {
+            lanes = Lanes.of(InheritedRouting.of(this, decision, successor, decided), algorithm, lanes);
+            inherited = successor == this ? lanes : decided;
+        }
+    }
+
     /** The latest health decision; null before the first one. */
     public Routing decisionOrNull() {
         return decision;
@@ -160,7 +172,7 @@ public final class Pool {
      * {@link FirstCheckWait}. Call it before the pick: the result may arrive between the two.
      */
     public boolean awaitsChecks() {
-        return lanes.awaitsChecks() && !ref.replaced();
+        return lanes.awaitsChecks();
     }
 
     public LivePool live() {
