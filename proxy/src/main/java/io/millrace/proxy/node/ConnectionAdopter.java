@@ -36,10 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the connections of another process to the workers, under the listeners, pools and endpoints of the same names. A relay
- * whose listener, address, pool or endpoint is gone goes on as it would after a reload that removed them.
+ * Gives the connections of another process to the workers, under the listeners, pools and endpoints of the same names.
+ * A relay whose listener, address, pool or endpoint is gone goes on as it would after a reload that removed them.
  *
- * <p>Threading: one thread at a time, no worker. Limits: one stand-in for each listener and endpoint of the old process.
+ * <p>Threading: one thread at a time, no worker. Limits: one stand-in for each listener and endpoint of the old
+ * process.
  */
 @NullMarked
 final class ConnectionAdopter {

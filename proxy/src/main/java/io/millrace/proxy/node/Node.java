@@ -436,7 +436,7 @@ public final class Node {
 
     /** The parts that pass something to a successor, in the order of each step. */
     public List<UpgradePart> upgradeParts() {
-        List<UpgradePart> parts = new ArrayList<>(List.of(listeners, connections));
+        List<UpgradePart> parts = new ArrayList<>(List.of(listeners.upgrade(), connections));
         parts.addAll(features.parts(UpgradePart.class));
         parts.add(new HealthUpgrade(health, hostNames));
         parts.add(new SecretsUpgrade(this::snapshot, active.cookieSecrets()));
@@ -469,6 +469,10 @@ public final class Node {
     /** A sample of the recent HTTP requests. Threading: any thread but a worker; it waits for them. */
     public List<SampledRequest> recentRequests() {
         return listeners.recentRequests();
+    }
+
+    NodeListeners listeners() {
+        return listeners;
     }
 
     Workers workers() {

@@ -16,22 +16,18 @@ import io.millrace.proxy.net.socket.SocketFile;
 import io.millrace.proxy.net.socket.SocketPermissions;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.InheritedSockets;
-import io.millrace.proxy.net.transfer.TransferMessage;
-import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
 import io.millrace.proxy.traffic.http.upstream.HttpUpstreams;
 import io.millrace.proxy.traffic.listener.Admission;
+import io.millrace.proxy.traffic.listener.BindCheck;
 import io.millrace.proxy.traffic.listener.BindException;
 import io.millrace.proxy.traffic.listener.BoundAddress;
 import io.millrace.proxy.traffic.listener.BoundSocket;
-import io.millrace.proxy.traffic.listener.FlowTransfer;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +41,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -55,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The listeners of a node, by name, and their listening sockets. A reload keeps the socket of an unchanged address. */
 @NullMarked
-final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePart {
+final class NodeListeners implements NodePart<Map<String, Listener>> {
 
     /** Identifies a bind across reloads: by its address, or for port 0 by its position in the listener. */
     private record BindKey(
@@ -85,15 +80,14 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             ListenerConfig config,
             @Nullable SocketPermissions permissions) {}
 
-    private static final TransferMessage.Kind TAKEN = new TransferMessage.Kind("listening-sockets-taken");
-
     /** For port 0, the system chooses a TCP port whose UDP twin may be in use. */
     private static final int HTTP3_PORT_ATTEMPTS = 3;
 
     private final Workers workers;
     private final Inheritance inheritance;
-    private final FlowTransfer flows;
+    private final ListenerUpgrade upgrade;
     private final NodeQuic quic;
+    private final DrainingSockets draining = new DrainingSockets(local -> covering(local, null));
     private final List<HttpWorker> httpWorkers;
     private final Admission admission;
     private final Supplier<Map<String, ListenerSettings>> settings;
@@ -101,23 +95,14 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     private volatile Map<BindKey, Binding> bindings = Map.of();
     private Map<String, BandwidthGroup> bandwidthGroups = Map.of();
 
-    /** The sockets that the configuration lacks, while clients wait there. */
-    private final List<BoundSocket> draining = new CopyOnWriteArrayList<>();
-
-    /** In an upgrade, the sockets that the successor takes. The others serve until the release. */
-    private List<BoundSocket> moving = List.of();
-
-    /** Whether it also takes their held clients. The previous release does not, so they are served here. */
-    private boolean successorTakesClients;
-
     NodeListeners(
             Workers workers,
             Admission admission,
             Supplier<Map<String, ListenerSettings>> settings,
             Inheritance inheritance) {
         this.inheritance = inheritance;
-        this.flows = new FlowTransfer(workers, this::sockets, inheritance);
         this.quic = new NodeQuic(workers, inheritance);
+        this.upgrade = new ListenerUpgrade(workers, this::sockets, this::streamSockets, quic, inheritance);
         this.workers = workers;
         this.httpWorkers = workers.all().stream()
                 .map(worker -> new HttpWorker(worker, HttpUpstreams::new))
@@ -129,14 +114,11 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     /** Fails if an address is in use or not this machine's. No client can connect meanwhile. */
     void checkAddresses(Config first) throws ConfigChangeException {
         SocketPreflight.check(first, workers.all().get(0).transport());
-        try {
-            for (ListenerConfig config : first.listeners()) {
-                for (int index = 0; index < config.binds().size(); index++) {
-                    checkAddress(BindKey.of(config, index), config, first.virtualAddresses());
-                }
+        for (ListenerConfig config : first.listeners()) {
+            String problem = bindProblem(config, first.virtualAddresses());
+            if (problem != null) {
+                throw new ConfigChangeException(problem);
             }
-        } catch (BindException e) {
-            throw new ConfigChangeException(e.getMessage());
         }
     }
 
@@ -145,14 +127,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         try {
             for (int index = 0; index < config.binds().size(); index++) {
                 BindKey key = BindKey.of(config, index);
-                InetAddress address = key.address().getAddress();
-                if (bindings.containsKey(key) || inheritance.sockets().bound(key.text()) != null) {
-                    continue;
-                }
-                if (overlapsOwn(key) || inheritance.sockets().overlaps(key.datagrams(), key.address())) {
-                    // A probe of the port would find this node, so only the address is checked.
-                    BoundSocket.checkLocal(config, key.address(), ha.isVirtual(address));
-                } else {
+                if (!bindings.containsKey(key) && inheritance.sockets().bound(key.text()) == null) {
                     checkAddress(key, config, ha);
                 }
             }
@@ -172,7 +147,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                                 || key.address().getAddress().isAnyLocalAddress()));
     }
 
-    private static void checkAddress(BindKey key, ListenerConfig config, VirtualAddresses ha) throws BindException {
+    private void checkAddress(BindKey key, ListenerConfig config, VirtualAddresses ha) throws BindException {
         InetSocketAddress address = key.address();
         if (UnixAddress.isUnix(address)) {
             try {
@@ -184,9 +159,10 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             }
         }
         boolean virtual = ha.isVirtual(address.getAddress());
-        BoundSocket.check(config, address, virtual, false);
+        boolean portIsOurs = overlapsOwn(key) || inheritance.sockets().overlaps(key.datagrams(), address);
+        BindCheck.check(config, address, portIsOurs, virtual, false);
         if (NodeQuic.serves(config)) {
-            BoundSocket.check(config, address, virtual, true);
+            BindCheck.check(config, address, portIsOurs, virtual, true);
         }
     }
 
@@ -292,8 +268,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
         int port = key.address().getPort();
         boolean portIsOurs = holds(key.datagrams(), port, opened) || (key.datagrams() && quic.holds(port));
         boolean virtual = ha.isVirtual(key.address().getAddress());
-        BoundSocket socket =
-                BoundSocket.open(workers, key.text(), key.address(), portIsOurs, virtual, owner, inheritance);
+        BoundSocket socket = new BoundSocket(workers, key.text(), key.address(), owner, inheritance);
+        socket.bind(portIsOurs, virtual);
         opened.add(socket);
         socket.keepAlive(config.keepalive());
         return socket;
@@ -319,8 +295,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
             if (kept != null) {
                 return new Binding(kept.socket(), owner, config, permissions);
             }
-            BoundSocket socket =
-                    BoundSocket.openUnix(workers, key.text(), key.address(), permissions, owner, inheritance);
+            BoundSocket socket = new BoundSocket(workers, key.text(), key.address(), owner, inheritance);
+            socket.bindUnix(permissions);
             opened.add(socket);
             return new Binding(socket, owner, config, permissions);
         } catch (IOException e) {
@@ -352,9 +328,9 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 draining.add(binding.socket());
             }
         });
-        drainSockets();
+        draining.follow(listeners.values());
         if (inheritance.waiting()) {
-            streamSockets().forEach(this::inheritOverlapping);
+            streamSockets().forEach(own -> draining.inheritOverlapping(own, workers, inheritance));
         }
         admission.onLimitsChanged();
     }
@@ -380,30 +356,6 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                         }
                     });
         }
-    }
-
-    private void drainSockets() {
-        draining.forEach(socket -> socket.drain(this::covering));
-        draining.removeIf(BoundSocket::finished);
-        Set<BoundAddress> withSocket =
-                draining.stream().map(BoundSocket::address).collect(Collectors.toSet());
-        listeners.values().stream()
-                .flatMap(listener -> listener.counted().stream())
-                .filter(address -> !address.accepting() && !withSocket.contains(address))
-                .forEach(BoundAddress::close);
-    }
-
-    /** The predecessor would reset the clients that wait at these sockets, or serve them under its old rules. */
-    private void inheritOverlapping(BoundSocket own) {
-        inheritance
-                .sockets()
-                .untakenAt(own.bound())
-                .forEach((key, address) -> draining.add(
-                        BoundSocket.inherit(workers, key, address, own.owner(), inheritance, this::covering)));
-    }
-
-    private @Nullable BoundAddress covering(InetSocketAddress local) {
-        return covering(local, null);
     }
 
     /** Who has this address now: the {@code preferred} listener, else as the kernel chooses. Threading: any thread. */
@@ -487,8 +439,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     }
 
     private List<BoundSocket> sockets() {
-        return Stream.concat(activeSockets().stream(), draining.stream().filter(socket -> !socket.finished()))
-                .toList();
+        return Stream.concat(activeSockets().stream(), draining.unfinished()).toList();
     }
 
     /** Those that accept TCP or Unix connections. Threading: any thread. */
@@ -507,85 +458,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
                 .toList();
     }
 
-    @Override
-    public void offer(TransferSink successor) throws IOException {
-        moving = sockets();
-        for (BoundSocket socket : moving) {
-            socket.offer(successor);
-        }
-        quic.offer(successor);
-    }
-
-    @Override
-    public void reply(TransferSink predecessor) throws IOException {
-        List<BoundSocket> taken = sockets();
-        predecessor.send(TransferMessage.of(TAKEN, out -> {
-            out.writeInt(taken.size());
-            for (BoundSocket socket : taken) {
-                out.writeUTF(socket.key());
-            }
-            out.writeBoolean(true);
-        }));
-    }
-
-    @Override
-    public boolean receive(TransferMessage message) throws IOException {
-        if (!message.kind().equals(TAKEN)) {
-            return flows.receive(message) || WaitingClientTransfer.receive(message, this::sockets);
-        }
-        DataInputStream body = message.body();
-        Set<String> taken = new HashSet<>();
-        for (int left = body.readInt(); left > 0; left--) {
-            taken.add(body.readUTF());
-        }
-        successorTakesClients = body.available() > 0 && body.readBoolean();
-        moving = sockets().stream()
-                .filter(socket -> taken.contains(socket.key()) && !socket.lostFile())
-                .toList();
-        return true;
-    }
-
-    @Override
-    public void copy(TransferSink successor) throws IOException {
-        flows.copy(moving, successor);
-    }
-
-    @Override
-    public void pause(TransferSink successor) throws IOException {
-        workers.onEach(worker -> moving.forEach(socket -> socket.pause(worker)));
-        flows.pause(moving, successor);
-    }
-
-    @Override
-    public void resume() {
-        flows.resume();
-        sockets().forEach(BoundSocket::resume);
-    }
-
-    @Override
-    public void release(TransferSink successor) throws IOException {
-        List<TransferMessage> clients = WaitingClientTransfer.detach(successorTakesClients ? moving : List.of());
-        moving.forEach(BoundSocket::leaveFile);
-        // QUIC connections send through their sockets until they have drained.
-        for (BoundSocket socket : sockets()) {
-            if (!socket.quic()) {
-                socket.close();
-            } else if (!moving.contains(socket)) {
-                socket.shut();
-            }
-        }
-        WaitingClientTransfer.send(clients, successor);
-    }
-
-    /** QUIC connections got their datagrams through the successor, so they are lost. */
-    @Override
-    public void onSuccessorExit() {
-        workers.onEach(worker -> worker.connections().forEach(connection -> {
-            if (connection.overQuic()) {
-                connection.abort();
-            }
-        }));
-        quic.close();
+    UpgradePart upgrade() {
+        return upgrade;
     }
 
     /** Stops accepting, and asks every connection to close after its current work. */
@@ -599,8 +473,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>>, UpgradePar
     public void close() {
         workers.onEach(worker -> worker.connections().forEach(DownstreamConnection::abort));
         bindings.values().forEach(binding -> binding.socket().close());
-        draining.forEach(BoundSocket::close);
+        draining.unfinished().forEach(BoundSocket::close);
         quic.close();
-        flows.close();
+        upgrade.close();
     }
 }

@@ -63,15 +63,8 @@ final class NodeQuic {
             QuicSocket socket = sockets.get(key);
             boolean serving = socket != null && !socket.retired();
             if (socket == null || !socket.tryKeep()) {
-                socket = QuicSocket.open(
-                        workers,
-                        key,
-                        address,
-                        portIsOurs || holds(address.getPort()),
-                        virtual,
-                        owner,
-                        inheritance,
-                        router());
+                socket = new QuicSocket(workers, key, address, owner, inheritance, router());
+                socket.bind(portIsOurs || holds(address.getPort()), virtual);
                 sockets.put(key, socket);
             }
             if (!serving) {
@@ -86,14 +79,14 @@ final class NodeQuic {
             for (QuicSocket socket : sockets.values()) {
                 BoundAddress owner = owners.get(socket);
                 if (owner != null) {
-                    socket.socket().handTo(owner);
-                    socket.socket().startAccepting();
+                    socket.handTo(owner);
+                    socket.startAccepting();
                 } else if (!socket.retired()) {
-                    reduced.add(socket.socket().address());
+                    reduced.add(socket.address());
                     socket.retire();
                 }
             }
-            sockets.values().removeIf(QuicSocket::closed);
+            sockets.values().removeIf(QuicSocket::finished);
             next.listeners().stream()
                     .filter(listener -> listener.http3() && !serves(listener))
                     .forEach(listener -> LOG.warn(
@@ -118,12 +111,12 @@ final class NodeQuic {
     /** Whether it has a socket on this UDP port. */
     boolean holds(int port) {
         return sockets.values().stream()
-                .anyMatch(each -> !each.closed() && each.socket().bound().getPort() == port);
+                .anyMatch(each -> !each.finished() && each.bound().getPort() == port);
     }
 
     /** Those of the running configuration. */
-    Stream<BoundSocket> sockets() {
-        return sockets.values().stream().filter(each -> !each.retired()).map(QuicSocket::socket);
+    Stream<QuicSocket> sockets() {
+        return sockets.values().stream().filter(each -> !each.retired());
     }
 
     void offer(TransferSink successor) throws IOException {

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,10 +29,10 @@ final class WaitingClientTransfer {
     private WaitingClientTransfer() {}
 
     /** Takes the clients from sockets that have paused. Follow it with {@link #send}. */
-    static List<TransferMessage> detach(List<BoundSocket> moving) {
+    static List<TransferMessage> detach(List<BoundSocket> moving, BiPredicate<BoundSocket, InetSocketAddress> leaves) {
         List<TransferMessage> messages = new ArrayList<>();
         for (BoundSocket socket : moving) {
-            for (DetachedSocket held : socket.detachWaiting()) {
+            for (DetachedSocket held : socket.waiting().detach(destination -> leaves.test(socket, destination))) {
                 InetSocketAddress from = held.remote();
                 Client client = new Client(socket.key(), from.getAddress().getHostAddress(), from.getPort());
                 messages.add(CLIENT.of(client, List.of(held.descriptor())));
@@ -59,7 +60,8 @@ final class WaitingClientTransfer {
         sockets.stream()
                 .filter(socket -> socket.key().equals(client.socket()))
                 .findFirst()
-                .ifPresent(socket -> socket.adoptWaiting(
-                        new DetachedSocket(message.takeDescriptors().getFirst(), from, new byte[0], new byte[0])));
+                .ifPresent(socket -> socket.waiting()
+                        .adopt(new DetachedSocket(
+                                message.takeDescriptors().getFirst(), from, new byte[0], new byte[0])));
     }
 }

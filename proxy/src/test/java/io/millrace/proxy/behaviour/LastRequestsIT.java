@@ -52,8 +52,8 @@ class LastRequestsIT {
 
     @Test
     @NotOn(
-            value = Transport.IO_URING,
-            because = "a listener is closed there when its loop has asked the ring, from which this test keeps it")
+            value = {Transport.NIO, Transport.IO_URING},
+            because = "a listener closes there after its loop has read its sockets, from which this test keeps it")
     void aStopAnswersWhatHasArrivedOnConnectionsAtRest() throws Exception {
         try (RawClient kept = node.connect();
                 RawClient fresh = node.connect()) {
@@ -74,9 +74,6 @@ class LastRequestsIT {
     }
 
     @Test
-    @NotOn(
-            value = {Transport.NIO, Transport.IO_URING},
-            because = "Netty's channels close with what waits in the backlog")
     void aStopAnswersWhoIsConnectedAndNotYetAccepted() throws Exception {
         Held listening = new Held().begun();
         try (RawClient waiting = node.connect()) {

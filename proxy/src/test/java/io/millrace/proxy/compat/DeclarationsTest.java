@@ -75,7 +75,7 @@ class DeclarationsTest {
                 done = UpgradeProtocol.DONE
                 host name = HealthUpgrade.HOST_NAME
                 listening-socket = InheritedSockets.KIND
-                listening-sockets-taken = NodeListeners.TAKEN
+                listening-sockets-taken = ListenerUpgrade.TAKEN
                 node = UpgradeProtocol.GREETING
                 offered = UpgradeProtocol.OFFERED
                 paused = UpgradeProtocol.PAUSED

@@ -53,6 +53,7 @@ class BindChangeIT {
     private final List<RawClient> clients = new ArrayList<>();
     private int port;
     private String keys = "";
+    private int limit = 1;
 
     record Change(String from, String to, String name, int workers, int waiting) {
         static Change of(Random random) {
@@ -75,14 +76,10 @@ class BindChangeIT {
                         new Change(LOOPBACK, ANY, "web", 2, 4),
                         new Change(ANY, LOOPBACK, "renamed", 1, 4),
                         new Change(LOOPBACK, LOOPBACK, "web", 2, 4),
-                        new Change(LOOPBACK, OTHER, "web", 1, 4)),
+                        new Change(LOOPBACK, OTHER, "web", 1, 4),
+                        new Change(ANY, OTHER, "web", 2, 6)),
                 IntStream.range(0, Integer.getInteger("millrace.test.seeds", 2))
                         .mapToObj(seed -> Change.of(new Random(0x9E3779B97F4A7C15L * (seed + 1)))));
-    }
-
-    /** An upgrade cannot serve the clients of an address that the wildcard had and no listener has now. */
-    static Stream<Change> upgrades() {
-        return changes().filter(change -> change.covered() || !change.from().equals(ANY));
     }
 
     @BeforeEach
@@ -101,9 +98,9 @@ class BindChangeIT {
         return TestNode.config(
                 workers, """
                 listeners:
-                  - { name: %s, bind: "%s", protocol: http, %s max-connections: 1, when-full: wait,
+                  - { name: %s, bind: "%s", protocol: http, %s max-connections: %d, when-full: wait,
                       respond: { body: %s } }
-                """.formatted(name, host.startsWith("unix:") ? host : host + ":" + port, keys, body));
+                """.formatted(name, host.startsWith("unix:") ? host : host + ":" + port, keys, limit, body));
     }
 
     private static Listener listener(Node node) {
@@ -188,7 +185,7 @@ class BindChangeIT {
     }
 
     @ParameterizedTest
-    @MethodSource("upgrades")
+    @MethodSource("changes")
     @NotOn(
             value = {Transport.NIO, Transport.IO_URING},
             because = "an upgrade needs epoll")
@@ -206,6 +203,51 @@ class BindChangeIT {
         if (!change.covered()) {
             awaitClosed();
         }
+    }
+
+    @Test
+    @NotOn(
+            value = {Transport.NIO, Transport.IO_URING},
+            because = "an upgrade needs epoll")
+    void anUpgradeThatNarrowsAWildcardSortsItsClientsAndKeepsTheLimit() throws Exception {
+        Node old = nodes.start(file(1, "web", ANY, "old"));
+        RawClient holder = occupy(old);
+        List<RawClient> staying = new ArrayList<>();
+        List<RawClient> moving = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            moving.add(send(OTHER));
+            staying.addAll(queue(old, 1));
+        }
+        Config narrow = file(1, "web", OTHER, "new");
+        InProcessUpgrade failing = nodes.begin(old, narrow);
+        failing.pause();
+        failing.fail();
+        staying.add(send(LOOPBACK));
+
+        InProcessUpgrade upgrade = nodes.begin(old, narrow);
+        upgrade.pause();
+        upgrade.release();
+
+        assertServed(moving, "new");
+        assertThat(old.admission().open()).isEqualTo(1);
+        holder.close();
+        assertServed(staying, "old");
+        awaitClosed();
+    }
+
+    @Test
+    void aReloadThatAlsoRaisesTheLimitServesALargeBacklog() throws Exception {
+        Node node = nodes.start(file(1, "web", LOOPBACK, "old"));
+        occupy(node);
+        List<RawClient> waiting = queue(node, 1000);
+        limit = 2000;
+
+        node.reload(file(1, "web", OTHER, "new"));
+
+        for (RawClient client : waiting) {
+            assertThat(client.response().text()).isEqualTo("old");
+        }
+        awaitClosed();
     }
 
     @Test

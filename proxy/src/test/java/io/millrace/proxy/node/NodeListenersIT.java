@@ -34,7 +34,7 @@ class NodeListenersIT {
         Certificates.PemFiles pem = Certificates.write(directory, "a", Certificates.ecdsa("a.test"));
         int port = ReservedPort.next();
         try (TestNode node = TestNode.start(1, FILE.formatted("web", port, pem.chain(), pem.key()))) {
-            NodeListeners listeners = listenersOf(node.node());
+            NodeListeners listeners = node.node().listeners();
             ConnectionOwner address = listeners.streamSockets().get(0).address();
             List<String> ownersAtTheDrain = new CopyOnWriteArrayList<>();
             Runnable recordOwners = () -> listeners
@@ -50,14 +50,6 @@ class NodeListenersIT {
 
             assertThat(ownersAtTheDrain).containsExactlyInAnyOrder("tcp api", "quic api");
         }
-    }
-
-    private static NodeListeners listenersOf(Node node) {
-        return node.upgradeParts().stream()
-                .filter(NodeListeners.class::isInstance)
-                .map(NodeListeners.class::cast)
-                .findAny()
-                .orElseThrow();
     }
 
     /** A connection without a socket or a slot. The reload waits while {@code onDrain} runs. */

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A listening socket inside a Netty channel. */
 final class ChannelListeningSocket extends ListeningSocket {
@@ -26,10 +27,17 @@ final class ChannelListeningSocket extends ListeningSocket {
     private static final AttributeKey<TcpKeepalive> PER_CONNECTION =
             AttributeKey.valueOf(ChannelListeningSocket.class, "keepalive");
 
-    private final ServerChannel channel;
+    /** NIO accepts in each round. io_uring may first have to complete a cancellation, a poll and the accept. */
+    private static final int ROUNDS_PER_ACCEPT = 4;
 
-    private ChannelListeningSocket(ServerChannel channel) {
+    private final ServerChannel channel;
+    private final Accepting handler;
+    private final int backlog;
+
+    private ChannelListeningSocket(ServerChannel channel, Accepting handler, int backlog) {
         this.channel = channel;
+        this.handler = handler;
+        this.backlog = backlog;
     }
 
     /** Binds, on any thread but the worker's, and waits until that is done. Accepts nothing yet. */
@@ -45,14 +53,15 @@ final class ChannelListeningSocket extends ListeningSocket {
             channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true);
         }
         FreeBind.allow(channel);
-        channel.pipeline().addLast(new Accepting(worker, listener));
+        Accepting handler = new Accepting(worker, listener);
+        channel.pipeline().addLast(handler);
         ChannelFuture registered = worker.loop().register(channel).awaitUninterruptibly();
         ChannelFuture bound = registered.isSuccess() ? channel.bind(address).awaitUninterruptibly() : registered;
         if (!bound.isSuccess()) {
             channel.close().awaitUninterruptibly();
             throw new IOException(bound.cause());
         }
-        return new ChannelListeningSocket(channel);
+        return new ChannelListeningSocket(channel, handler, backlog);
     }
 
     @Override
@@ -76,20 +85,40 @@ final class ChannelListeningSocket extends ListeningSocket {
 
     @Override
     public void close() {
-        channel.close().syncUninterruptibly();
-        EventLoop loop = channel.eventLoop();
-        if (!loop.inEventLoop()) {
-            // NIO keeps the port open until its selector runs again, in the next round.
-            loop.submit(() -> loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS))
-                    .syncUninterruptibly()
-                    .getNow()
-                    .awaitUninterruptibly();
+        if (channel.eventLoop().inEventLoop()) {
+            channel.close().syncUninterruptibly();
+            return;
         }
+        awaitEmptyBacklog();
+        channel.close().syncUninterruptibly();
+        // NIO keeps the port open until its selector runs again.
+        awaitRound();
+    }
+
+    /** Counts rounds, not time, so that neither a slow worker nor a trickle of new clients changes the outcome. */
+    private void awaitEmptyBacklog() {
+        long most = handler.count.get() + backlog;
+        int quietRounds = 0;
+        while (quietRounds < ROUNDS_PER_ACCEPT && channel.config().isAutoRead() && handler.count.get() <= most) {
+            long before = handler.count.get();
+            awaitRound();
+            quietRounds = handler.count.get() == before ? quietRounds + 1 : 0;
+        }
+    }
+
+    /** Returns when the loop has looked at its sockets again. */
+    private void awaitRound() {
+        EventLoop loop = channel.eventLoop();
+        loop.submit(() -> loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS))
+                .syncUninterruptibly()
+                .getNow()
+                .awaitUninterruptibly();
     }
 
     private static final class Accepting extends ChannelInboundHandlerAdapter {
         private final Worker worker;
         private final AcceptListener listener;
+        private final AtomicLong count = new AtomicLong();
 
         Accepting(Worker worker, AcceptListener listener) {
             this.worker = worker;
@@ -98,6 +127,7 @@ final class ChannelListeningSocket extends ListeningSocket {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+            count.incrementAndGet();
             ChannelSocket socket = new ChannelSocket(worker, (SocketChannel) accepted);
             try {
                 TcpKeepalive keepalive = ctx.channel().attr(PER_CONNECTION).get();

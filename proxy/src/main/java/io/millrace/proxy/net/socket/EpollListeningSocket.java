@@ -216,8 +216,15 @@ final class EpollListeningSocket extends ListeningSocket implements RawHandle {
 
     /* Who waits in the backlog has been told that it is connected, and may have asked for something: the kernel would reset it. */
     private void acceptWaiting() {
+        if (accepting) {
+            acceptBacklog();
+        }
+    }
+
+    @Override
+    public void acceptBacklog() {
         int most = backlog;
-        while (accepting && most > 0 && accept()) {
+        while (registration != null && !closed && most > 0 && accept()) {
             most--;
         }
     }

@@ -49,7 +49,12 @@ public abstract class ListeningSocket {
     /** Sets TCP keepalive for the connections that arrive from now on. Not to be called after {@link #close}. */
     public abstract void keepAlive(TcpKeepalive keepalive);
 
-    /** Stops listening and waits until that is done. On epoll an accepting socket first takes those who wait in the backlog; elsewhere they are reset. */
+    /** Accepts those in the backlog now, even if it has paused. For an upgrade. Threading: the worker. */
+    public void acceptBacklog() {
+        throw new UnsupportedOperationException("an upgrade needs the epoll transport");
+    }
+
+    /** Stops listening and waits until that is done. An accepting socket first takes those who wait in the backlog. */
     public abstract void close();
 
     /**

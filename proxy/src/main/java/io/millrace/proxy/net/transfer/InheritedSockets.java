@@ -110,16 +110,12 @@ public final class InheritedSockets {
 
     /** Whether sockets on these IP addresses could accept the same client. */
     public static boolean overlap(InetSocketAddress one, InetSocketAddress other) {
-        return one.getPort() == other.getPort()
-                && !UnixAddress.isUnix(one)
-                && !UnixAddress.isUnix(other)
-                && (includes(one.getAddress(), other.getAddress()) || includes(other.getAddress(), one.getAddress()));
+        return !UnixAddress.isUnix(one) && !UnixAddress.isUnix(other) && (includes(one, other) || includes(other, one));
     }
 
     /** Whether a probe for other programs on {@code address} would find the predecessor. */
     public synchronized boolean overlaps(boolean datagrams, InetSocketAddress address) {
-        return onPort(datagrams, address)
-                .anyMatch(bound -> includes(bound, address.getAddress()) || includes(address.getAddress(), bound));
+        return offered(datagrams).anyMatch(bound -> includes(bound, address) || includes(address, bound));
     }
 
     /**
@@ -127,19 +123,21 @@ public final class InheritedSockets {
      * before this node serves. No other program can hold such an address.
      */
     public synchronized boolean covers(boolean datagrams, InetSocketAddress address) {
-        return onPort(datagrams, address).anyMatch(bound -> includes(bound, address.getAddress()));
+        return offered(datagrams).anyMatch(bound -> includes(bound, address));
     }
 
-    private Stream<InetAddress> onPort(boolean datagrams, InetSocketAddress address) {
+    private Stream<InetSocketAddress> offered(boolean datagrams) {
         return offers.values().stream()
-                .filter(offer -> offer.datagrams() == datagrams && offer.bound().getPort() == address.getPort())
-                .map(offer -> offer.bound().getAddress());
+                .filter(offer -> offer.datagrams() == datagrams)
+                .map(Offer::bound);
     }
 
-    /** [::] includes IPv4. */
-    private static boolean includes(InetAddress wide, InetAddress narrow) {
-        return wide.equals(narrow)
-                || (wide.isAnyLocalAddress() && (wide instanceof Inet6Address || narrow instanceof Inet4Address));
+    /** Whether a socket on the IP address {@code wide} accepts the clients of {@code narrow}. [::] includes IPv4. */
+    public static boolean includes(InetSocketAddress wide, InetSocketAddress narrow) {
+        InetAddress host = wide.getAddress();
+        boolean wildcard = host.isAnyLocalAddress()
+                && (host instanceof Inet6Address || narrow.getAddress() instanceof Inet4Address);
+        return wide.getPort() == narrow.getPort() && (wildcard || host.equals(narrow.getAddress()));
     }
 
     /** Closes the descriptors that were not taken, and forgets the predecessor. */

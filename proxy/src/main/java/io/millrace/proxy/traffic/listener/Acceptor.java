@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * kernel repeats; the connections wait in its backlog.
  *
  * <p>With {@code when-full: wait} it holds the first client that finds no slot, and pauses until {@link
- * PausedAcceptors} gives it one. Limits: it holds one client, or on a Netty channel one batch of accepts.
+ * PausedAcceptors} gives it one. Limits: it holds one client, or on a Netty channel one batch of accepts. When it
+ * gives up its socket, it may hold the whole backlog.
  *
  * <p>While its address drains, it serves the clients that waited before, and those that another address covers.
  *
@@ -37,7 +39,7 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
     static final int BACKLOG = 4096;
     private static final int UNLIMITED = Integer.MAX_VALUE;
 
-    /** A draining socket that has accepted for so long without finding the listener full has an empty backlog. */
+    /** A draining socket that has accepted for so long without finding the listener full closes. */
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final BoundSocket owner;
@@ -100,6 +102,11 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
         socket.accepting(false);
     }
 
+    /** After {@link #pause}: leaves the successor none of the clients that wait now. */
+    void acceptBacklog() {
+        socket.acceptBacklog();
+    }
+
     @Override
     public Worker worker() {
         return worker;
@@ -156,7 +163,7 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
         close();
     }
 
-    /** Held clients need no socket, and go on waiting unless the node stops or has a successor. */
+    /** Held clients need no socket, and go on waiting unless the node stops. */
     @Override
     public void close() {
         if (socket != null && !closed) {
@@ -166,31 +173,33 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
             }
             socket.close();
         }
-        if (waiting) {
-            worker.submit(this::releaseHeld).syncUninterruptibly();
+        if (waiting && shut) {
+            worker.submit(() -> takeHeld(_ -> true).forEach(this::acceptOrRefuse))
+                    .syncUninterruptibly();
         }
     }
 
-    /** Those that a successor has not taken are served here, even above the limit. */
-    private void releaseHeld() {
-        if (yielding || shut) {
-            for (TcpSocket client : takeHeld()) {
-                BoundAddress address = owner.serving(client.localAddress());
-                if (yielding) {
-                    address.enter();
-                    address.listener().serve(address, worker, client);
-                } else {
-                    address.listener().accept(address, worker, client);
-                }
-            }
+    private void acceptOrRefuse(TcpSocket client) {
+        BoundAddress address = owner.serving(client.localAddress());
+        address.listener().accept(address, worker, client);
+    }
+
+    /** Serves the held clients now, even above the limit. */
+    void serveHeld() {
+        for (TcpSocket client : takeHeld(_ -> true)) {
+            BoundAddress address = owner.serving(client.localAddress());
+            address.enter();
+            address.listener().serve(address, worker, client);
         }
     }
 
-    List<TcpSocket> takeHeld() {
+    /** Removes the held clients that have connected to one of the {@code destinations}. The others go on waiting. */
+    List<TcpSocket> takeHeld(Predicate<InetSocketAddress> destinations) {
+        Predicate<TcpSocket> leaves = client -> destinations.test(client.localAddress());
+        List<TcpSocket> taken = held.stream().filter(leaves).toList();
+        held.removeIf(leaves);
         paused().remove(this);
-        waiting = false;
-        List<TcpSocket> taken = List.copyOf(held);
-        held.clear();
+        awaitTurn();
         return taken;
     }
 
@@ -254,7 +263,7 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
         }
     }
 
-    /** Ends the wait of the first held client if there is a slot, or the listener now refuses. Threading: any thread. */
+    /** Ends the first held client's wait if there is a slot, or the listener now refuses. Threading: any thread. */
     boolean tryGiveTurn() {
         BoundAddress address = headAddress();
         boolean hasSlot = address.tryEnter();

@@ -1,39 +1,27 @@
 package io.millrace.proxy.traffic.listener;
 
-import io.millrace.healthcheck.errno.Errno;
 import io.millrace.healthcheck.probe.UnixAddress;
-import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.TcpKeepalive;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
-import io.millrace.proxy.net.socket.DetachedSocket;
 import io.millrace.proxy.net.socket.FreeBind;
 import io.millrace.proxy.net.socket.SocketFile;
 import io.millrace.proxy.net.socket.SocketPermissions;
-import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.InheritedSockets;
 import io.millrace.proxy.net.transfer.TransferSink;
 import java.io.IOException;
-import java.net.Inet4Address;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.StandardProtocolFamily;
-import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: opened, handed over and closed by the thread that applies a configuration, while another one may follow the addresses of
  * the machine.
  */
-public final class BoundSocket {
+public sealed class BoundSocket permits QuicSocket {
 
     /** Between two looks at the addresses of the machine, which ask the kernel about each of its networks. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -58,6 +46,7 @@ public final class BoundSocket {
     private final Inheritance inheritance;
     private final AtomicLong lookedNanos = new AtomicLong(NanoClock.now() - LOOK_NANOS);
     private final List<Door> doors = new ArrayList<>();
+    private final WaitingClients waiting = new WaitingClients(doors);
     private volatile InetSocketAddress bound;
     private volatile BoundAddress owner;
     private TcpKeepalive keepalive;
@@ -66,9 +55,6 @@ public final class BoundSocket {
     private SocketFile file;
 
     private SocketPermissions permissions;
-    /** Null unless it carries QUIC. */
-    private BiFunction<BoundSocket, Worker, Door> quicDoors;
-
     private boolean fileStays;
     private boolean besidePredecessor;
     private boolean started;
@@ -80,7 +66,12 @@ public final class BoundSocket {
     /** While a successor has copies of the sockets, none is added or closed. */
     private boolean offered;
 
-    private BoundSocket(
+    /**
+     * Has no sockets until {@link #bind}, {@link #bindUnix} or {@link #inherit}.
+     *
+     * @param key of its sockets in an upgrade
+     */
+    public BoundSocket(
             Workers workers, String key, InetSocketAddress configured, BoundAddress owner, Inheritance inheritance) {
         this.workers = workers;
         this.key = key;
@@ -91,127 +82,57 @@ public final class BoundSocket {
     }
 
     /**
-     * Binds {@code address} on every worker, unless a predecessor still serves its clients. Connections wait in the kernel until
+     * Binds its address on every worker, unless a predecessor still serves its clients. Connections wait in the kernel until
      * {@link #startAccepting}.
      *
      * <p>Errors: {@link BindException} when it is in use or not ours; nothing stays bound then.
      *
-     * @param key of its sockets in an upgrade
      * @param portIsOurs whether this process listens on the port already, on another address; [::] and 0.0.0.0 overlap
      * @param virtual whether the address may be on another node for now
      */
-    public static BoundSocket open(
-            Workers workers,
-            String key,
-            InetSocketAddress address,
-            boolean portIsOurs,
-            boolean virtual,
-            BoundAddress owner,
-            Inheritance inheritance)
-            throws BindException {
-        return open(new BoundSocket(workers, key, address, owner, inheritance), portIsOurs, virtual);
-    }
-
-    /** As {@link #open}, for the UDP sockets of an HTTP/3 listener. */
-    static BoundSocket openQuic(
-            Workers workers,
-            String key,
-            InetSocketAddress address,
-            boolean portIsOurs,
-            boolean virtual,
-            BoundAddress owner,
-            Inheritance inheritance,
-            BiFunction<BoundSocket, Worker, Door> doors)
-            throws BindException {
-        BoundSocket socket = new BoundSocket(workers, key, address, owner, inheritance);
-        socket.quicDoors = doors;
-        return open(socket, portIsOurs, virtual);
-    }
-
-    private static BoundSocket open(BoundSocket socket, boolean portIsOurs, boolean virtual) throws BindException {
-        InetSocketAddress address = socket.configured;
-        InheritedSockets inherited = socket.inheritance.sockets();
-        InetSocketAddress offeredAt = inherited.bound(socket.key);
+    public void bind(boolean portIsOurs, boolean virtual) throws BindException {
+        InheritedSockets inherited = inheritance.sockets();
+        InetSocketAddress offeredAt = inherited.bound(key);
         if (offeredAt != null) {
-            socket.bound = offeredAt;
-            return socket;
+            bound = offeredAt;
+            return;
         }
         try {
-            boolean local = FreeBind.checkLocal(address.getAddress(), virtual);
-            if (inherited.covers(socket.datagrams(), address)) {
-                return socket;
+            boolean local = FreeBind.checkLocal(configured.getAddress(), virtual);
+            if (inherited.covers(datagrams(), configured)) {
+                return;
             }
-            socket.besidePredecessor = inherited.overlaps(socket.datagrams(), address);
-            if (local && address.getPort() != 0 && !portIsOurs && !socket.besidePredecessor) {
-                requireUnused(address, socket.datagrams());
+            besidePredecessor = inherited.overlaps(datagrams(), configured);
+            if (local && !portIsOurs && !besidePredecessor) {
+                BindCheck.requireUnused(configured, datagrams());
             }
-            socket.bindRemainingWorkers();
-            return socket;
+            bindRemainingWorkers();
         } catch (Exception e) {
-            socket.close();
-            throw new BindException(socket.cannotBind(e));
+            close();
+            throw new BindException(cannotBind(e));
+        }
+    }
+
+    /** As {@link #bind}, for a Unix socket. */
+    public void bindUnix(SocketPermissions first) throws IOException {
+        if (inheritance.sockets().bound(key) == null) {
+            file = SocketFile.listen(configured, first, Acceptor.BACKLOG);
+            bindRemainingWorkers();
         }
     }
 
     /**
-     * Takes over a predecessor's sockets that the configuration lacks. They serve the clients that {@code active} finds an
-     * address for, and close once the predecessor has let go and nobody waits.
+     * Takes over a predecessor's sockets that the configuration lacks. They serve the clients that {@code
+     * activeAddresses} finds an address for, and close once the predecessor has let go and nobody waits.
      */
-    public static BoundSocket inherit(
-            Workers workers,
-            String key,
-            InetSocketAddress address,
-            Listener listener,
-            Inheritance inheritance,
-            Function<InetSocketAddress, BoundAddress> active) {
-        BoundSocket socket = new BoundSocket(workers, key, address, new BoundAddress(listener), inheritance);
-        inheritance.sockets().take(key).forEach(socket::adopt);
-        socket.owner.freeze();
-        socket.owner.drain();
-        socket.offered = true;
-        socket.drain(active, 0);
-        inheritance.onceServing(() -> socket.doors.forEach(Door::start));
-        inheritance.onceReleased(socket::resume);
-        return socket;
-    }
-
-    /** Fails as {@link #open} or {@link #openQuic} would, but does not listen. */
-    public static void check(ListenerConfig listener, InetSocketAddress address, boolean virtual, boolean quic)
-            throws BindException {
-        try {
-            if (FreeBind.checkLocal(address.getAddress(), virtual) && address.getPort() != 0) {
-                requireUnused(address, quic || listener.protocol() == Protocol.UDP);
-            }
-        } catch (IOException | RuntimeException e) {
-            throw new BindException(cannotBind(listener.name(), address, quic, e));
-        }
-    }
-
-    /** As {@link #check}, for a port that this node holds on an overlapping address. */
-    public static void checkLocal(ListenerConfig listener, InetSocketAddress address, boolean virtual)
-            throws BindException {
-        try {
-            FreeBind.checkLocal(address.getAddress(), virtual);
-        } catch (IOException e) {
-            throw new BindException(cannotBind(listener.name(), address, false, e));
-        }
-    }
-
-    /** As {@link #open}, for a Unix socket. */
-    public static BoundSocket openUnix(
-            Workers workers,
-            String key,
-            InetSocketAddress address,
-            SocketPermissions permissions,
-            BoundAddress owner,
-            Inheritance inheritance)
-            throws IOException {
-        BoundSocket socket = new BoundSocket(workers, key, address, owner, inheritance);
-        if (inheritance.sockets().bound(key) == null) {
-            socket.file = SocketFile.listen(address, permissions, Acceptor.BACKLOG);
-            socket.bindRemainingWorkers();
-        }
-        return socket;
+    public void inherit(Function<InetSocketAddress, BoundAddress> activeAddresses) {
+        inheritance.sockets().take(key).forEach(this::adopt);
+        owner.freeze();
+        owner.drain();
+        offered = true;
+        drain(activeAddresses, 0);
+        inheritance.onceServing(() -> doors.forEach(Door::start));
+        inheritance.onceReleased(this::resume);
     }
 
     /** Whether it is a Unix socket whose file was removed or replaced, so that no client can reach it. */
@@ -243,34 +164,12 @@ public final class BoundSocket {
     }
 
     private String cannotBind(Exception cause) {
-        return cannotBind(owner.name(), configured, quic(), cause);
-    }
-
-    private static String cannotBind(String listener, InetSocketAddress configured, boolean quic, Exception cause) {
-        return "listener " + listener + ": cannot bind "
-                + configured.getAddress().getHostAddress() + (quic ? " UDP port " : " port ") + configured.getPort()
-                + (quic ? " for http3: " : ": ") + reason(cause);
+        return BindCheck.message(owner.name(), configured, quic(), cause);
     }
 
     /** Whether it is a wildcard, bound while a predecessor still serves single addresses on the port. */
     boolean besidePredecessor() {
         return besidePredecessor;
-    }
-
-    /** As {@link Sockets#requireUnused}, for datagrams too. */
-    private static void requireUnused(InetSocketAddress address, boolean datagrams) throws IOException {
-        if (datagrams) {
-            try (DatagramChannel probe = DatagramChannel.open(family(address))) {
-                probe.bind(address);
-            }
-        } else {
-            Sockets.requireUnused(address);
-        }
-    }
-
-    private static StandardProtocolFamily family(InetSocketAddress address) {
-        boolean ipv6 = address.getAddress() instanceof Inet6Address;
-        return ipv6 ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
     }
 
     private void bindRemainingWorkers() throws IOException {
@@ -290,24 +189,11 @@ public final class BoundSocket {
 
     /** A predecessor with more workers leaves more doors than there are workers. */
     private Door nextDoor() {
-        Worker worker = workers.all().get(doors.size() % workers.count());
-        if (quic()) {
-            return quicDoors.apply(this, worker);
-        }
-        return datagrams() ? new DatagramDoor(this, worker) : new Acceptor(this, worker);
+        return newDoor(workers.all().get(doors.size() % workers.count()));
     }
 
-    private static String reason(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        String message = String.valueOf(root.getMessage());
-        if (Errno.of(root) == Errno.EADDRNOTAVAIL) {
-            return message + " (expected: an address of this machine or one in ha.addresses;"
-                    + " with transport nio, the sysctl ip_nonlocal_bind)";
-        }
-        return Errno.of(root) == Errno.EADDRINUSE ? "the port is in use by another program" : message;
+    Door newDoor(Worker worker) {
+        return datagrams() ? new DatagramDoor(this, worker) : new Acceptor(this, worker);
     }
 
     /** Whether datagrams come in, rather than connections; the two have ports of their own. */
@@ -316,7 +202,7 @@ public final class BoundSocket {
     }
 
     public boolean quic() {
-        return quicDoors != null;
+        return this instanceof QuicSocket;
     }
 
     /** The address as the configuration names it; its port may be 0. */
@@ -334,10 +220,7 @@ public final class BoundSocket {
         if (UnixAddress.isUnix(configured)) {
             return UnixAddress.isUnix(local) && SocketFile.pathOf(configured).equals(SocketFile.pathOf(local));
         }
-        InetAddress own = configured.getAddress();
-        boolean wildcard =
-                own.isAnyLocalAddress() && (own instanceof Inet6Address || local.getAddress() instanceof Inet4Address);
-        return bound.getPort() == local.getPort() && (wildcard || own.equals(local.getAddress()));
+        return InheritedSockets.includes(new InetSocketAddress(configured.getAddress(), bound.getPort()), local);
     }
 
     /** Whether both are the same, or accept connections for a common address. */
@@ -479,7 +362,7 @@ public final class BoundSocket {
             handTo(cover);
         }
         if (!closed) {
-            onAcceptors(acceptor -> acceptor.drain(cover != null, mostEntitled));
+            waiting.drain(cover != null, mostEntitled);
             closeIfDrained();
         }
         if (!closed && !offered && file != null) {
@@ -504,38 +387,18 @@ public final class BoundSocket {
     }
 
     private synchronized void closeIfDrained() {
-        if (active != null && !closed && !offered && acceptors().allMatch(Acceptor::drained)) {
+        if (active != null && !closed && !offered && waiting.drained()) {
             close();
         }
     }
 
     /** Whether it is closed, and holds no client. */
     public synchronized boolean finished() {
-        return closed && acceptors().noneMatch(Acceptor::waiting);
+        return closed && !waiting.anyHeld();
     }
 
-    /** Takes away the clients that its acceptors hold. The caller owns their descriptors. */
-    public List<DetachedSocket> detachWaiting() {
-        List<DetachedSocket> clients = new ArrayList<>();
-        onAcceptors(acceptor -> acceptor.takeHeld().forEach(client -> clients.add(client.detach())));
-        return clients;
-    }
-
-    /** Takes a client that a predecessor's acceptor has held. */
-    public void adoptWaiting(DetachedSocket client) {
-        Acceptor first = acceptors().findFirst().orElseThrow();
-        first.worker()
-                .submit(() -> first.onAccepted(Sockets.adopt(first.worker(), client)))
-                .syncUninterruptibly();
-    }
-
-    private Stream<Acceptor> acceptors() {
-        return doors.stream().filter(Acceptor.class::isInstance).map(Acceptor.class::cast);
-    }
-
-    private void onAcceptors(Consumer<Acceptor> action) {
-        acceptors()
-                .forEach(each -> each.worker().submit(() -> action.accept(each)).syncUninterruptibly());
+    public WaitingClients waiting() {
+        return waiting;
     }
 
     /** Takes in no new connections and flows; those that are there go on. */

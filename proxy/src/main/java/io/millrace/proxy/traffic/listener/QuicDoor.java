@@ -22,8 +22,8 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
     private final QuicPort quic;
     private volatile boolean shut;
 
-    QuicDoor(BoundSocket owner, Worker worker, QuicSocket socket, QuicRouter router) {
-        super(owner, worker);
+    QuicDoor(QuicSocket socket, Worker worker, QuicRouter router) {
+        super(socket, worker);
         this.socket = socket;
         this.quic = new QuicPort(router, worker, this);
     }

@@ -1,15 +1,14 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.quic.QuicRouter;
 import io.millrace.proxy.net.transfer.Inheritance;
 import java.net.InetSocketAddress;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The UDP sockets of one HTTP/3 bind. Their connections need them, so after a reload has removed the bind they stay
@@ -18,49 +17,32 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread but a worker, except as noted.
  */
 @NullMarked
-public final class QuicSocket {
+public final class QuicSocket extends BoundSocket {
     private final AtomicInteger connections = new AtomicInteger();
 
     /** Done once no old process of an upgrade has connections whose datagrams arrive here. */
     private final CompletableFuture<Void> relayEnded;
 
-    private @Nullable BoundSocket socket;
+    private final QuicRouter router;
     private volatile boolean retired;
-    private boolean closed;
 
-    private QuicSocket(CompletableFuture<Void> relayEnded) {
-        this.relayEnded = relayEnded;
-    }
-
-    /** As {@link BoundSocket#open}. */
-    public static QuicSocket open(
+    public QuicSocket(
             Workers workers,
             String key,
             InetSocketAddress address,
-            boolean portIsOurs,
-            boolean virtual,
-            BoundAddress listener,
+            BoundAddress owner,
             Inheritance inheritance,
-            QuicRouter router)
-            throws BindException {
+            QuicRouter router) {
+        super(workers, key, address, owner, inheritance);
+        this.router = router;
         boolean inherited = inheritance.sockets().bound(key) != null;
-        QuicSocket opened =
-                new QuicSocket(inherited ? router.predecessorsEnded() : CompletableFuture.completedFuture(null));
-        opened.socket = BoundSocket.openQuic(
-                workers,
-                key,
-                address,
-                portIsOurs,
-                virtual,
-                listener,
-                inheritance,
-                (owner, worker) -> new QuicDoor(owner, worker, opened, router));
-        var unused = opened.relayEnded.thenRun(opened::closeIfDone);
-        return opened;
+        relayEnded = inherited ? router.predecessorsEnded() : CompletableFuture.completedFuture(null);
+        var unused = relayEnded.thenRun(this::closeIfDone);
     }
 
-    public BoundSocket socket() {
-        return Objects.requireNonNull(socket);
+    @Override
+    Door newDoor(Worker worker) {
+        return new QuicDoor(this, worker, router);
     }
 
     /** Refuses new connections, and closes after the last one. */
@@ -71,18 +53,14 @@ public final class QuicSocket {
 
     /** Undoes {@link #retire}. Returns false if it is too late. */
     public synchronized boolean tryKeep() {
-        retired = closed;
-        return !closed;
+        retired = finished();
+        return !retired;
     }
 
-    public synchronized boolean closed() {
-        return closed;
-    }
-
+    @Override
     public synchronized void close() {
-        if (!closed) {
-            closed = true;
-            socket().close();
+        if (!finished()) {
+            super.close();
         }
     }
 

@@ -49,7 +49,8 @@ class AcceptorIT {
 
     @BeforeEach
     void listen() throws IOException, BindException {
-        socket = BoundSocket.open(workers, "web", ANY_PORT, false, false, ofWeb, Inheritance.none());
+        socket = new BoundSocket(workers, "web", ANY_PORT, ofWeb, Inheritance.none());
+        socket.bind(false, false);
         acceptor = new Acceptor(socket, worker);
         acceptor.bind(ANY_PORT);
         ofWeb.countFor(web);
