@@ -84,7 +84,8 @@ class OpenConnectionAccessIT {
 
             node.reload("networks: { guests: 127.0.0.1 }\n" + http(limit, rule));
 
-            assertThat(denied.send(GET).ending()).isEqualTo(Ending.FIN);
+            // It sends nothing: io_uring closes a moment later, and the kernel resets a socket with unread bytes.
+            assertThat(denied.ending()).isEqualTo(Ending.FIN);
             assertServedAndKept(other);
         }
     }
