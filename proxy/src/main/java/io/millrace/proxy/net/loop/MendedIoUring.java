@@ -49,6 +49,9 @@ final class MendedIoUring implements IoHandler {
     private final EventExecutor loop;
     private final RingCancellation pending;
 
+    /** A closed channel counts until its last operation has ended. */
+    private int channels;
+
     private MendedIoUring(IoHandler ring, EventExecutor loop) {
         this.ring = ring;
         this.loop = loop;
@@ -96,6 +99,7 @@ final class MendedIoUring implements IoHandler {
     @Override
     public void destroy() {
         pending.cancelAll();
+        pending.awaitResults(() -> channels == 0);
         ring.destroy();
     }
 
@@ -131,6 +135,7 @@ final class MendedIoUring implements IoHandler {
         }
 
         private void onDone(IoRegistration registration, IoUringIoEvent answer) {
+            RingCancellation.closeIfCancelled(handle, answer);
             if (answer.res() > 0) {
                 waitMillis = SHORTEST_WAIT_MILLIS;
             }
@@ -155,11 +160,13 @@ final class MendedIoUring implements IoHandler {
 
         @Override
         public void registered() {
+            channels++;
             handle.registered();
         }
 
         @Override
         public void unregistered() {
+            channels--;
             handle.unregistered();
         }
 
