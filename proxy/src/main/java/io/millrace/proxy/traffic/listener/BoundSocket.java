@@ -82,8 +82,8 @@ public sealed class BoundSocket permits QuicSocket {
     }
 
     /**
-     * Binds its address on every worker, unless a predecessor still serves its clients. Connections wait in the kernel until
-     * {@link #startAccepting}.
+     * Binds its address on every worker, unless a predecessor still serves its clients. Connections wait in the
+     * kernel until {@link #startAccepting}.
      *
      * <p>Errors: {@link BindException} when it is in use or not ours; nothing stays bound then.
      *
