@@ -10,7 +10,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-replicas: 2                    # "auto" or null leaves the number to an autoscaler
+replicas: 2                    # "auto" or null leaves the number to an autoscaler, and turns the warm-up off
 
 userId: 10001                  # also the group; "auto" leaves both to the platform, as OpenShift requires
 hostPorts: {}                  # such as { http: 80, https: 443 }
@@ -40,7 +40,7 @@ service:
 gatewayServices:
   max: 32                      # 0 creates none
   requestAddresses: true       # ask the load balancer for a Gateway's spec.addresses
-  skipAnnotations: []          # further service.annotations that belong to one load balancer
+  skipAnnotations: []          # unknown service.annotations that the copies can do without
 
 # A Secret with the keys tokens, cookie-secrets, ca.crt, tls.crt and tls.key. Default: a generated one.
 existingSecret: ""

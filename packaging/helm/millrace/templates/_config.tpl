@@ -4,6 +4,10 @@ node:
   name: ${POD_NAME}
   shutdown-delay: {{ .Values.shutdown.delaySeconds }}s
   shutdown-grace: {{ .Values.shutdown.graceSeconds }}s
+  {{- if has .Values.replicas (list nil "auto") }}
+  {{- /* An autoscaler would count the CPU time of the warm-up as load, and add pods that warm up too. */}}
+  warm-up: "off"
+  {{- end }}
   cookie-secret-file: /var/run/secrets/millrace/cookie-secrets
 admin:
   bind: "{{ $any }}:9900"

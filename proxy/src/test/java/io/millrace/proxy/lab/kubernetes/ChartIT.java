@@ -174,6 +174,17 @@ class ChartIT {
                 .isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replicas: 2                                             | ''
+            replicas: auto                                          | off
+            replicas: null                                          | off
+            { replicas: auto, config: { node: { warm-up: "on" } } } | on
+            """)
+    void podsOfAnAutoscalerDoNotWarmUpUnlessAsked(String values, String mode) throws Exception {
+        assertThat(config(render(values)).at("/node/warm-up").asString("")).isEqualTo(mode);
+    }
+
     @Test
     void aDigestFollowsTheTag() throws Exception {
         String digest = "sha256:" + "0a".repeat(32);
