@@ -34,7 +34,7 @@ final class GatewayServicesSpec {
             ListType.of(
                     "names", Scalars.text("the name of an annotation", 317, "[A-Za-z0-9./_-]+", text -> text), 0, 64),
             "none",
-            "Further annotations of publish-service that are not copied, because they belong to one load balancer");
+            "Annotations of publish-service that the Service of a Gateway can do without");
     private static final Key<Boolean> REQUEST_ADDRESSES = Key.withDefault(
             "request-addresses",
             Scalars.bool(),

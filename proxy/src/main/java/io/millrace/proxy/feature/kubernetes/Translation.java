@@ -52,7 +52,7 @@ record Translation(
         GatewayTranslation gateways = GatewayTranslation.of(inputs, budget, owners, closed);
         ConfigAssembly assembly = new ConfigAssembly(inputs, budget, owners, closed);
         assembly.addDefaultCertificate();
-        inputs.get(new HealthzRoutes()).forEach(assembly::addRoute);
+        inputs.get(new HealthzRoutes(gateways.checkedListeners())).forEach(assembly::addRoute);
         gateways.contributions().forEach(assembly::add);
         IngressTranslator.translateAll(inputs, budget, closed).forEach(assembly::add);
         return assembly.finish(

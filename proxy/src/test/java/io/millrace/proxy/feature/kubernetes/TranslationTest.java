@@ -11,7 +11,6 @@ import static io.millrace.proxy.feature.kubernetes.Manifests.slice;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.HealthCheckConfig;
-import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.value.IpLiteral;
@@ -77,7 +76,7 @@ class TranslationTest {
                 .apply(CLASS, gateway("edge", HTTP.replace("80", "" + port)), service("app"), route);
 
         assertThat(reserved.config().listeners())
-                .flatMap(ListenerConfig::routes)
+                .flatMap(listener -> reserved.routes(listener.name()))
                 .hasSize(served ? 1 : 0);
         assertThat(reserved.status(route).findValuesAsString("reason"))
                 .startsWith(served ? "Accepted" : "NotAllowedByListeners");

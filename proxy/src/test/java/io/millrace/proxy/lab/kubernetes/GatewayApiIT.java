@@ -123,6 +123,34 @@ class GatewayApiIT {
     }
 
     @Test
+    void anUnknownAnnotationIsNamedUntilTheOperatorDecides() throws Exception {
+        CLUSTER.run();
+        ApiServer api = CLUSTER.get().api();
+        String published = LoadBalancers.SERVICES + "/" + Helm.RELEASE;
+        String patch = "metadata: { annotations: { cloud.test/private: %s, millrace.io/copy-annotations: %s } }";
+        Scenario s = new Scenario(
+                CLUSTER.get(),
+                balancers,
+                GatewayApiFiles.read("conformance/tests/gateway-optional-address-value.yaml"));
+        api.patch(published, patch.formatted("a", "null"));
+        try {
+            s.apply();
+            s.gateway(s.only("Gateway"), "Accepted", "Programmed=False/NoResources");
+            Eventually.eventually(
+                    () -> assertThat(api.get("/api/v1/events").toString()).contains("cloud.test/private"));
+            api.patch(published, patch.formatted("a", "cloud.test/private"));
+            s.allValid();
+            assertThat(api.get(LoadBalancers.SERVICES).findValuesAsString("cloud.test/private"))
+                    .hasSizeGreaterThan(1);
+            Client client = s.client(s.only("Gateway"), 8080, false);
+            client.expect(client.address() + "/healthz -> 200");
+        } finally {
+            api.patch(published, patch.formatted("null", "null"));
+        }
+        s.remove();
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void withAListOfAddressesAGatewayGetsTheOneThatItAsksFor() throws Exception {
         CLUSTER.run();

@@ -1,11 +1,13 @@
 package io.millrace.proxy.feature.kubernetes.gateway;
 
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
+import io.millrace.proxy.feature.kubernetes.model.FileRoutes;
 import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
@@ -14,6 +16,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +25,13 @@ import org.jspecify.annotations.Nullable;
  * What the objects of the Gateway API add to a node.
  *
  * @param listeners those that Gateways open, without routes or certificates
+ * @param checkedListeners the path forms of those that respond to health checks, by their names
  * @param contributions of the classes, our Gateways, and then the routes, oldest first
  */
 @NullMarked
 public record GatewayTranslation(
         List<ListenerConfig> listeners,
+        Map<String, PathForm> checkedListeners,
         List<Contribution> contributions,
         @Nullable ServicePlan services) {
 
@@ -57,6 +62,19 @@ public record GatewayTranslation(
                 .values()
                 .forEach(gateway -> all.add(gateway.contribution(point -> attached.getOrDefault(point, 0))));
         all.addAll(ofRoutes);
-        return new GatewayTranslation(gateways.listeners(), all, gateways.services());
+        return new GatewayTranslation(gateways.listeners(), checkedListeners(gateways), all, gateways.services());
+    }
+
+    private static Map<String, PathForm> checkedListeners(Gateways gateways) {
+        Map<String, PathForm> forms = new HashMap<>();
+        for (Gateways.Placed gateway : gateways.byKey().values()) {
+            gateway.listeners().keySet().stream()
+                    .filter(point -> point.served() != null && point.shared() == null)
+                    .forEach(point -> forms.put(Objects.requireNonNull(point.served()), point.pathForm()));
+        }
+        gateways.listeners().stream()
+                .filter(listener -> !listener.protocol().speaksHttp() || FileRoutes.hasFallback(listener))
+                .forEach(listener -> forms.remove(listener.name()));
+        return forms;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
@@ -8,6 +9,7 @@ import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.FileRoutes;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.Tier;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,10 +17,13 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The {@code /healthz} that cloud load balancers request from an ingress-nginx, by its address. It goes before the catch-all of an
- * Ingress without a host, so that one application cannot take all nodes out of service.
+ * Ingress without a host, so that one application cannot take all nodes out of service. The listeners of
+ * Gateways have it too, because their load balancers inherit the health check.
+ *
+ * @param ofGateways the path form of each HTTP listener that a Gateway has opened, by its name
  */
 @NullMarked
-public record HealthzRoutes() implements Inputs.Query<List<Contribution.RankedRoute>> {
+public record HealthzRoutes(Map<String, PathForm> ofGateways) implements Inputs.Query<List<Contribution.RankedRoute>> {
 
     public static final String NAME = "kubernetes.healthz";
 
@@ -36,21 +41,33 @@ public record HealthzRoutes() implements Inputs.Query<List<Contribution.RankedRo
         boolean hasClass = inputs.object(new ObjectKey(
                         ObjectKind.INGRESS_CLASS, "", inputs.settings().className()))
                 != null;
-        return inputs.ingressListeners().stream()
+        Map<String, PathForm> forms = new HashMap<>(ofGateways);
+        inputs.ingressListeners().stream()
                 .filter(listener -> hasClass && !FileRoutes.hasFallback(listener))
-                .map(listener -> route(inputs, listener.name()))
+                .forEach(listener -> forms.put(
+                        listener.name(),
+                        Objects.requireNonNull(
+                                inputs.settings().ingress().listeners().get(listener.name()))));
+        return forms.entrySet().stream()
+                .map(each -> route(inputs, each.getKey(), each.getValue()))
                 .toList();
     }
 
-    private static Contribution.RankedRoute route(Inputs inputs, String listener) {
-        PathForm form =
-                Objects.requireNonNull(inputs.settings().ingress().listeners().get(listener));
+    private static Contribution.RankedRoute route(Inputs inputs, String listener, PathForm form) {
         Tier tier = Tier.ofIngress("", 0);
-        try {
-            return new Contribution.RankedRoute(
-                    listener, Fragments.route(KEYS, form), tier, tier.rank(HostConflicts.rankBelow(PATH)), "");
-        } catch (Fragments.InvalidException bug) {
-            throw new IllegalStateException(bug);
+        return new Contribution.RankedRoute(
+                listener, inputs.get(new Route(form)), tier, tier.rank(HostConflicts.rankBelow(PATH)), "");
+    }
+
+    /** All listeners with one path form share it. */
+    private record Route(PathForm form) implements Inputs.Query<RouteConfig> {
+        @Override
+        public RouteConfig compute(Inputs inputs) {
+            try {
+                return Fragments.route(KEYS, form);
+            } catch (Fragments.InvalidException bug) {
+                throw new IllegalStateException(bug);
+            }
         }
     }
 }

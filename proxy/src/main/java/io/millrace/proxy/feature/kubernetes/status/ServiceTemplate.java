@@ -1,16 +1,13 @@
 package io.millrace.proxy.feature.kubernetes.status;
 
-import com.google.re2j.Pattern;
 import io.millrace.proxy.config.value.JsonMappers;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
-import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import io.millrace.proxy.feature.kubernetes.model.PublishedAddresses;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -19,46 +16,26 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the Service of a Gateway from {@code publish-service}. The Gateway supplies only its name, ports and address. */
 @NullMarked
-record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
+record ServiceTemplate(JsonNode published, InheritedAnnotations annotations) {
 
     /** The label of the Services, and of the pods that listen on private ports. Pods of older releases lack it. */
     private static final String LABEL = "millrace.io/gateway-services";
 
     private static final String VERSION = "v1";
 
-    /** The copied annotations, as words {@code NAME=HASH}. All others belong to the cloud or the operator. */
-    private static final String COPIED = "millrace.io/copied.v1";
+    private static final String CLASS = "loadBalancerClass";
+    private static final String RANGES = "loadBalancerSourceRanges";
 
     private static final List<String> FIELDS = List.of(
             "type",
-            "loadBalancerClass",
-            "loadBalancerSourceRanges",
+            CLASS,
+            RANGES,
             "allocateLoadBalancerNodePorts",
             "ipFamilies",
             "ipFamilyPolicy",
             "externalTrafficPolicy",
             "internalTrafficPolicy",
             "selector");
-
-    /** Annotations of deployment tools, and results that controllers record. */
-    private static final Pattern BOOKKEEPING = Pattern.compile(
-            "external-dns|helm\\.sh/|^kubectl\\.|argoproj\\.io/|fluxcd\\.io/|k14s\\.io/|cattle\\.io/|^millrace\\.io/"
-                    + "|[/.]status$|neg-status|allocated-from|forwarding-rule|/(firewall-rule|backend-service|healthcheck$|neg$)");
-
-    /** Clouds have no common names, but end those for one address, DNS name or load balancer alike. */
-    private static final Pattern IDENTITY = Pattern.compile(
-            "(?i)((^|[-./_]|balancer)([ev]?ips?|ipv[46]|(uu)?ids?|address(es)?|(host)?names?|domains?|fqdn|rdns)|eip-allocations|sharing-key|viphost)(-ipv6)?$");
-
-    /** These end like an identity, but say who can connect or where the load balancer is. */
-    private static final Pattern GUARD = Pattern.compile(
-            "(?i)subnet|network|vpc|vswitch|security|firewall|acl|source|allowed|list|internal|cert|policy|pool|disable|use-private");
-
-    static boolean isInherited(String annotation) {
-        return !BOOKKEEPING.matcher(annotation).find()
-                && (!IDENTITY.matcher(annotation).find()
-                        || GUARD.matcher(annotation.substring(annotation.indexOf('/') + 1))
-                                .find());
-    }
 
     /** Returns the Service as it should be. It keeps what others have set in {@code current}, such as node ports. */
     ObjectNode over(
@@ -80,14 +57,10 @@ record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
                 .put("kind", "Service")
                 .put("name", parent.name())
                 .put("uid", published.at("/metadata/uid").asString(""));
-        copyAnnotations(metadata.withObject("/annotations").put(GatewayService.OWNER, owner.text()));
+        annotations.copyTo(metadata.withObject("/annotations").put(GatewayService.OWNER, owner.text()));
 
         ObjectNode spec = service.withObject("/spec").remove(FIELDS);
-        spec.setAll(((ObjectNode) published.path("spec").deepCopy()).retain(FIELDS));
-        if (spec.path("type").asString("").equals("ClusterIP")) {
-            // It is valid there only with externalIPs.
-            spec.remove("externalTrafficPolicy");
-        }
+        spec.setAll(inheritedFields(current.path("spec")));
         if (address != null) {
             spec.put("loadBalancerIP", address);
         } else if (!PublishedAddresses.of(current)
@@ -106,6 +79,32 @@ record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
         return service;
     }
 
+    private ObjectNode inheritedFields(JsonNode current) {
+        ObjectNode fields = ((ObjectNode) published.path("spec").deepCopy()).retain(FIELDS);
+        // An unknown annotation may be all that keeps the published load balancer private.
+        boolean mayLackGuard = annotations.problem() != null;
+        if (fields.path("type").asString("").equals("ClusterIP")) {
+            // It is valid there only with externalIPs.
+            fields.remove("externalTrafficPolicy");
+        } else if (isLoadBalancer(fields) && isLoadBalancer(current)) {
+            // The class of a load balancer cannot change, and a webhook may have set it.
+            fields.remove(CLASS);
+            if (current.has(CLASS)) {
+                fields.set(CLASS, current.path(CLASS));
+            }
+            if (mayLackGuard && fields.path(RANGES).isEmpty() && current.has(RANGES)) {
+                fields.set(RANGES, current.path(RANGES));
+            }
+        } else if (isLoadBalancer(fields) && mayLackGuard) {
+            return ((ObjectNode) current.deepCopy()).retain(FIELDS);
+        }
+        return fields;
+    }
+
+    private static boolean isLoadBalancer(JsonNode spec) {
+        return spec.path("type").asString("").equals("LoadBalancer");
+    }
+
     /** Annotations can refer to a port by its name. */
     private String portName(int port) {
         return published
@@ -115,26 +114,5 @@ record ServiceTemplate(JsonNode published, List<String> skipAnnotations) {
                 .map(each -> each.path("name").asString(""))
                 .findFirst()
                 .orElse("gateway-" + port);
-    }
-
-    /** A value is copied again only when it changes, so that two controllers never take turns to overwrite it. */
-    private void copyAnnotations(ObjectNode annotations) {
-        Map<String, Map.Entry<String, JsonNode>> byWord = new TreeMap<>();
-        published
-                .at("/metadata/annotations")
-                .propertyStream()
-                .filter(each -> isInherited(each.getKey()) && !skipAnnotations.contains(each.getKey()))
-                .forEach(each -> byWord.put(
-                        each.getKey() + "=" + ObjectNames.hash(each.getValue().asString("")), each));
-        List<String> before = List.of(annotations.path(COPIED).asString("").split(" ", -1));
-        before.stream()
-                .filter(word -> !byWord.containsKey(word))
-                .forEach(word -> annotations.remove(word.split("=", -1)[0]));
-        byWord.forEach((word, each) -> {
-            if (!before.contains(word) || !annotations.has(each.getKey())) {
-                annotations.set(each.getKey(), each.getValue());
-            }
-        });
-        annotations.put(COPIED, String.join(" ", byWord.keySet()));
     }
 }

@@ -204,7 +204,16 @@ final class ServiceWriter {
                     && (ports.isEmpty() || existing.size() >= plan.settings().max())) {
                 return false;
             }
-            JsonNode next = new ServiceTemplate(published, plan.settings().skipAnnotations())
+            var annotations = new InheritedAnnotations(
+                    published.at("/metadata/annotations"), plan.settings().skipAnnotations());
+            String unknown = annotations.problem();
+            if (unknown != null && current.isMissingNode()) {
+                refusals.put(owner, "it gets no Service of its own, because " + unknown);
+                return true;
+            } else if (unknown != null) {
+                refusals.put(owner, "its Service may lack a setting or share a load balancer, because " + unknown);
+            }
+            JsonNode next = new ServiceTemplate(published, annotations)
                     .over(
                             current,
                             owner,

@@ -10,6 +10,7 @@ import io.millrace.proxy.feature.kubernetes.TestCluster;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
+import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,9 +36,12 @@ class GatewayServicesTest {
     private static final String PASSTHROUGH = "{ name: tls, port: 443, protocol: TLS, tls: { mode: Passthrough } }";
     private static final String FIRST = gateway("first", HTTP);
     private static final String SECOND = gateway("second", HTTP);
+    private static final String BETA = "service.beta.kubernetes.io/";
+    private static final String INTERNAL = "networking.gke.io/load-balancer-type";
     private static final String PUBLISHED = """
             { kind: Service, metadata: { namespace: system, name: edge, uid: u1,
-                annotations: { cloud.test/internal: "true", external-dns.alpha.kubernetes.io/hostname: a.test } },
+                annotations: { networking.gke.io/load-balancer-type: Internal,
+                  external-dns.alpha.kubernetes.io/hostname: a.test } },
               spec: { type: LoadBalancer, loadBalancerSourceRanges: [ 10.0.0.0/8 ], loadBalancerIP: 192.0.2.1,
                 clusterIPs: [ 10.96.0.9 ], selector: { app: edge }, ports: [ { port: 80, nodePort: 30080 }, { port: 443 } ] },
               status: { loadBalancer: { ingress: [ { ip: 192.0.2.1 } ] } } }
@@ -144,32 +148,160 @@ class GatewayServicesTest {
                 "listeners", "infrastructure: { annotations: { tenant: x }, labels: { tenant: x } }, listeners"));
         ObjectNode service = serviceOf("second");
         assertThat(service.toString())
-                .contains("10.0.0.0/8", "cloud.test/internal", "LoadBalancer")
+                .contains("10.0.0.0/8", INTERNAL, "LoadBalancer")
                 .doesNotContain("tenant", "a.test", "192.0.2.1", "30080", "10.96.0.9");
         assertThat(service.at("/metadata/ownerReferences/0/uid").asString()).isEqualTo("u1");
         assertThat(service.at("/spec/selector").propertyNames()).containsExactly("app", "millrace.io/gateway-services");
         service.withObject("/metadata/annotations").put("cloud.test/id", "7");
         service.withObject("/spec/ports/0").put("nodePort", 30081);
-        apply(PUBLISHED.replace("10.0.0.0/8", "10.1.0.0/16").replace("/internal", "/private"));
+        apply(PUBLISHED.replace("10.0.0.0/8", "10.1.0.0/16").replace(INTERNAL, "metallb.io/address-pool"));
         assertThat(serviceOf("second").toString())
-                .contains("10.1.0.0/16", "/private", "cloud.test/id", "30081")
-                .doesNotContain("/internal");
+                .contains("10.1.0.0/16", "address-pool", "cloud.test/id", "30081")
+                .doesNotContain(INTERNAL);
+    }
+
+    /** {@code ~} stands for the prefix of most clouds. */
+    private static String publishedWith(String annotations) {
+        return PUBLISHED.replace("annotations: {", "annotations: { " + annotations.replace("~", BETA) + ",");
+    }
+
+    private JsonNode annotationsOf(String gateway) {
+        return serviceOf(gateway).at("/metadata/annotations");
+    }
+
+    private String message(String gateway) {
+        return cluster.status(gateway).at("/conditions/1/message").asString();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "~vultr-loadbalancer-label",
+                "service.kubernetes.io/ibm-load-balancer-cloud-provider-vpc-lb-name",
+                "kube-vip.io/hwaddr",
+                "kube-vip.io/requestedIP",
+                "~alibaba-cloud-loadbalancer-id",
+                "metallb.io/loadBalancerIPs",
+                "load-balancer.hetzner.cloud/name",
+                "~aws-load-balancer-scheme-of-tomorrow",
+                "cloud.test/external-dns.alpha.kubernetes.io"
+            })
+    void anUnknownAnnotationIsNamedAndThereIsNoServiceUntilTheOperatorSkipsIt(String annotation) {
+        String name = annotation.replace("~", BETA);
+        apply(publishedWith(name + ": secret"), SECOND);
+        assertThat(writes).isEmpty();
+        assertThat(state(SECOND)).isEqualTo("NoResources []");
+        assertThat(message(SECOND)).contains(name, "skipAnnotations").doesNotContain("secret");
+        assertThat(state(FIRST)).isEqualTo("Programmed [192.0.2.1]");
+
+        configure("gateway-services: { skip-annotations: [ " + name + " ] }");
+        apply();
+        assertThat(annotationsOf("second").has(name)).isFalse();
+        assertThat(state(SECOND)).isEqualTo("Pending []");
     }
 
     @Test
-    void annotationsThatNameOneLoadBalancerAreNotInherited() {
-        assertThat("""
-                metallb.io/loadBalancerIPs metallb.io/allow-shared-ip lbipam.cilium.io/ips meta.helm.sh/release-name
-                ~aws-load-balancer-name ~aws-load-balancer-eip-allocations ~azure-load-balancer-ipv4 ~azure-pip-name-ipv6
-                ~azure-dns-label-name kubernetes.digitalocean.com/load-balancer-id load-balancer.hetzner.cloud/hostname
-                networking.gke.io/load-balancer-ip-addresses""".replace("~", "service.beta.kubernetes.io/").split("\\s+", -1))
-                .noneMatch(ServiceTemplate::isInherited);
-        assertThat("""
-                metallb.io/address-pool networking.gke.io/load-balancer-type ~aws-load-balancer-scheme
-                ~aws-load-balancer-proxy-protocol ~azure-load-balancer-internal ~azure-allowed-ip-ranges
-                ~alibaba-cloud-loadbalancer-acl-id ~alibaba-cloud-loadbalancer-acl-status ~linode-loadbalancer-firewall-id
-                ~load-balancer-source-ranges""".replace("~", "service.beta.kubernetes.io/").split("\\s+", -1))
-                .allMatch(ServiceTemplate::isInherited);
+    void theOperatorCanListUnknownAnnotationsToCopy() {
+        apply(publishedWith("a.test/x: y, b.test/x: z, millrace.io/copy-annotations: 'a.test/x, b.test/x'"), SECOND);
+        assertThat(annotationsOf("second").propertyNames())
+                .contains("a.test/x", "b.test/x")
+                .doesNotContain("millrace.io/copy-annotations");
+        assertThat(cluster.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            ~aws-load-balancer-access-log-enabled, true
+            ~aws-load-balancer-access-log-s3-bucket-name, true
+            ~do-loadbalancer-sticky-sessions-type, true
+            ~do-loadbalancer-sticky-sessions-cookie-name, true
+            ~aws-load-balancer-scheme, true
+            ~azure-load-balancer-internal, true
+            ~load-balancer-source-ranges, true
+            metallb.io/address-pool, true
+            ~aws-load-balancer-name, false
+            ~aws-load-balancer-eip-allocations, false
+            ~azure-pip-name-ipv6, false
+            kubernetes.digitalocean.com/load-balancer-id, false
+            metallb.io/ip-allocated-from-pool, false
+            service.kubernetes.io/firewall-rule-for-hc, false
+            meta.helm.sh/release-name, false
+            argocd.argoproj.io/tracking-id, false
+            """)
+    void aKnownAnnotationNeedsNoDecision(String annotation, boolean isCopied) {
+        apply(publishedWith(annotation + ": x"), SECOND);
+        assertThat(annotationsOf("second").has(annotation.replace("~", BETA))).isEqualTo(isCopied);
+        assertThat(cluster.warnings()).isEmpty();
+    }
+
+    @Test
+    void aServiceKeepsTheUnknownAnnotationThatAnOlderReleaseCopiedUntilTheOperatorSkipsIt() {
+        apply(SECOND);
+        assignAddress("second");
+        addPod("second");
+        String copied = "millrace.io/copied.v1";
+        serviceOf("second")
+                .withObject("/metadata/annotations")
+                .put("cloud.test/private", "x")
+                .put(
+                        copied,
+                        "cloud.test/private=" + ObjectNames.hash("x") + " "
+                                + annotationsOf("second").get(copied).asString());
+        String published = publishedWith("cloud.test/private: x, cloud.test/id: y");
+        apply(serviceOf("second").toString(), published);
+        assertThat(writes).containsExactly("POST");
+        assertThat(state(SECOND)).isEqualTo("Programmed [192.0.2.2]");
+        assertThat(message(SECOND)).contains("cloud.test/id, cloud.test/private");
+
+        apply(published.replace("10.0.0.0/8", "10.1.0.0/16"), gateway("second", HTTP + "," + OTHER));
+        assertThat(serviceOf("second").toString()).contains("cloud.test/private", "10.1.0.0/16", "8080");
+
+        configure("gateway-services: { skip-annotations: [ cloud.test/private ] }");
+        apply();
+        assertThat(serviceOf("second").toString()).doesNotContain("cloud.test");
+    }
+
+    @Test
+    void aServiceLosesNoGuardThatAnUnknownAnnotationMayHaveReplaced() {
+        apply(SECOND);
+        String published = PUBLISHED.replace(INTERNAL, "cloud.test/private").replace("10.0.0.0/8", "");
+        apply(published);
+        assertThat(serviceOf("second").toString())
+                .contains(INTERNAL, "10.0.0.0/8")
+                .doesNotContain("cloud.test");
+
+        apply(published.replace("annotations: {", "annotations: { millrace.io/copy-annotations: cloud.test/private,"));
+        assertThat(serviceOf("second").toString())
+                .contains("cloud.test/private")
+                .doesNotContain(INTERNAL, "10.0.0.0/8");
+    }
+
+    @Test
+    void aServiceBecomesNoLoadBalancerBesideAnUnknownAnnotation() {
+        apply(PUBLISHED.replace("type: LoadBalancer", "type: ClusterIP"), SECOND);
+        apply(publishedWith("cloud.test/private: x"));
+        assertThat(serviceOf("second").at("/spec/type").asString()).isEqualTo("ClusterIP");
+        apply(PUBLISHED);
+        assertThat(serviceOf("second").at("/spec/type").asString()).isEqualTo("LoadBalancer");
+    }
+
+    @Test
+    void aLoadBalancerKeepsTheClassThatAWebhookHasSet() {
+        apply(SECOND);
+        serviceOf("second").withObject("/spec").put("loadBalancerClass", "cloud.test/nlb");
+        apply(PUBLISHED.replace("10.0.0.0/8", "10.1.0.0/16"));
+        assertThat(serviceOf("second").toString()).contains("cloud.test/nlb", "10.1.0.0/16");
+        apply(PUBLISHED.replace("type: LoadBalancer", "type: NodePort"));
+        assertThat(serviceOf("second").toString()).doesNotContain("cloud.test/nlb");
+    }
+
+    @Test
+    void theHttpPortsOfAGatewayRespondToHealthChecksAsTheIngressListenerDoes() {
+        apply(Manifests.INGRESS_CLASS, gateway("second", HTTP + "," + PASSTHROUGH));
+        assertThat(cluster.listener("gateway.shop.second_80").routes())
+                .hasSize(1)
+                .isEqualTo(cluster.listener("web").routes());
+        assertThat(cluster.listener("gateway.shop.second_443").routes()).isEmpty();
     }
 
     @Test
@@ -286,7 +418,7 @@ class GatewayServicesTest {
                 """);
         ListenerConfig opened = cluster.listener("gateway.shop.second_80");
         assertThat(opened.policies()).isEqualTo(cluster.listener("web").policies());
-        assertThat(opened.routes()).isNotEmpty().isEqualTo(cluster.routes("web"));
+        assertThat(cluster.routes(opened.name())).isNotEmpty().isEqualTo(cluster.routes("web"));
         assertThat(writes).containsExactly("POST");
         assertThat(cluster.warnings()).anyMatch(text -> text.matches("Gateway shop/third: .*bypass.*"));
     }
