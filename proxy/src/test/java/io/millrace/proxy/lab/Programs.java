@@ -17,7 +17,7 @@ public final class Programs {
 
     private Programs() {}
 
-    static String nginx() {
+    public static String nginx() {
         return find("nginx", "nginx-light");
     }
 

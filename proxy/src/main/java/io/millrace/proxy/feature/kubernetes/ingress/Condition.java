@@ -24,11 +24,17 @@ record Condition(String key, Object value, boolean negated) {
         void add(Map<String, Object> match) throws InvalidException;
     }
 
+    static final String SCHEME_HEADER = "x-forwarded-proto";
+
     private static final String PATH = "path-regex";
     private static final Pattern METHODS = Pattern.compile("\\^?\\(?(?:\\?:)?([A-Z|]+)\\)?\\$?");
 
     static Condition ofPath(String regex) {
         return new Condition(PATH, regex, false);
+    }
+
+    static Condition ofHeader(String name, String regex, boolean negated) {
+        return new Condition("headers", Map.of(name, Map.of("regex", regex)), negated);
     }
 
     /** Reads the arguments of nginx's {@code if}. */
@@ -60,9 +66,7 @@ record Condition(String key, Object value, boolean negated) {
         } else if (name.matches("\\$(request_uri|args|query_string)")) {
             return new Condition(
                     "raw", Map.of(name.endsWith("uri") ? "target" : "query", Map.of("regex", regex)), negated);
-        } else if (name.matches("\\$(scheme|pass_access_scheme|http_x_forwarded_proto)")
-                && isEquality
-                && text.matches("https?")) {
+        } else if (name.matches("\\$(scheme|pass_access_scheme)") && isEquality && text.matches("https?")) {
             return new Condition("scheme", text, negated);
         } else if (name.equals("$remote_addr") && isEquality && text.matches("[0-9.]+")) {
             return new Condition("source", text, negated);
@@ -76,11 +80,9 @@ record Condition(String key, Object value, boolean negated) {
                             .distinct()
                             .toList(),
                     negated);
-        } else if (name.matches("\\$http_(?!x_forwarded|forwarded)\\w+") && !new KnownPath("", true).mayMatch(regex)) {
-            return new Condition(
-                    "headers",
-                    Map.of(name.substring("$http_".length()).replace('_', '-'), Map.of("regex", regex)),
-                    negated);
+        } else if (name.matches("\\$http_(?!x_forwarded(?!_proto$)|forwarded)\\w+")
+                && !new KnownPath("", true).mayMatch(regex)) {
+            return ofHeader(name.substring("$http_".length()).replace('_', '-'), regex, negated);
         }
         throw unsupported();
     }
@@ -90,7 +92,7 @@ record Condition(String key, Object value, boolean negated) {
     }
 
     static String regex(String pcre, boolean ignoreCase) throws InvalidException {
-        String regex = Pcre.convert(pcre, ignoreCase);
+        String regex = Pcre.convert(RegexBytes.escape(pcre, ignoreCase), ignoreCase);
         if (regex == null) {
             throw new InvalidException(
                     "the expression is not valid (expected: RE2 syntax, without lookaround or backreferences)");
@@ -104,6 +106,10 @@ record Condition(String key, Object value, boolean negated) {
             return;
         }
         String header = ((Map<?, ?>) value).keySet().iterator().next().toString();
+        if (header.equals(SCHEME_HEADER)) {
+            // The scheme is no secret, and a redirect to HTTPS may depend on it.
+            return;
+        }
         if (ForwardedPolicy.needsTrust(HeaderName.of(header).kind())
                 || listeners.stream().anyMatch(each -> WithheldHeaders.isWithheld(each, header))) {
             throw new InvalidException("a snippet tests the header " + header

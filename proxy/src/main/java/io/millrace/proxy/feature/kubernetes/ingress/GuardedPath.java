@@ -5,6 +5,7 @@ import static io.millrace.proxy.feature.kubernetes.ingress.PathRoutes.merged;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.ingress.HeaderInheritance.Handler;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ final class GuardedPath {
 
     /** The header edits for a snippet's own response, which nginx sends before any login. */
     Map<String, Object> responseHeaders(List<HeaderEdit> edits) throws InvalidException {
-        Map<String, Object> keys = new HashMap<>(headers.keys(edits, true));
+        Map<String, Object> keys = new HashMap<>(headers.keys(edits, Handler.LOCAL, true));
         keys.remove("request-headers");
         return keys;
     }
@@ -84,7 +85,8 @@ final class GuardedPath {
         if (rewrite != null && !(rewrite.isEmpty() && requests.keys().isEmpty())) {
             common.put("rewrite", merged(rewrite, requests.keys()));
         }
-        Map<String, Object> withLogin = merged(common, headers.keys(requests.headers(), false));
+        Handler handler = rewrite == null ? Handler.LOCAL : proxy.handler();
+        Map<String, Object> withLogin = merged(common, headers.keys(requests.headers(), handler, false));
         if (auth.containsKey("forward")) {
             withLogin.put(
                     "auth", Map.of("forward", merged(auth.get("forward"), headers.loginKeys(requests.headers()))));
@@ -94,7 +96,7 @@ final class GuardedPath {
         List<Map<String, Object>> routes = new ArrayList<>();
         if (eitherAdmits) {
             Map<String, Object> bySource =
-                    merged(merged(common, sources.access()), headers.keys(requests.headers(), true));
+                    merged(merged(common, sources.access()), headers.keys(requests.headers(), handler, true));
             sources.split(
                     requests.match(),
                     allowed -> add(listener, allowed, bySource, routes),

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -29,16 +28,22 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
         /** Of the client's request, so a login service sees it too. */
         INPUT,
         REQUEST,
+        GRPC_REQUEST,
         HIDE,
+        GRPC_HIDE,
+        /** Exempts a header from those that are hidden. */
+        PASS,
+        GRPC_PASS,
         REDIRECT,
         COOKIE_DOMAIN,
         COOKIE_PATH,
         COOKIE_FLAGS,
         SET,
+        EXPIRES,
         ADD;
 
         boolean isOfRequest() {
-            return this == INPUT || this == REQUEST;
+            return this == INPUT || this == REQUEST || this == GRPC_REQUEST;
         }
     }
 
@@ -89,11 +94,9 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
         return new HeaderEdit(kind, name, to, regex, List.of());
     }
 
-    /** The edits of an inner block with those of its outer one. As in nginx, one {@code add_header} hides all outer ones. */
-    static List<HeaderEdit> inherit(List<HeaderEdit> outer, List<HeaderEdit> inner) {
-        boolean adds = inner.stream().anyMatch(edit -> edit.kind == Kind.ADD);
-        return Stream.concat(outer.stream().filter(edit -> !adds || edit.kind != Kind.ADD), inner.stream())
-                .toList();
+    /** Changes nothing, but hides the edits of its kind in outer blocks. */
+    static HeaderEdit off(Kind kind) {
+        return new HeaderEdit(kind, "", "", "off", List.of());
     }
 
     /** The keys of a route. */
@@ -127,8 +130,15 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
         return (EditableHeaders.isFixed(name)
                         && !(kind.isOfRequest() && name.equalsIgnoreCase("Upgrade") && value.isEmpty()))
                 || (kind.isOfRequest()
-                        && name.matches("(?i)x-forwarded-(?:for|host|proto|port|scheme)")
+                        && name.matches("(?i)x-forwarded-(?:for|host|port|scheme)")
                         && value.matches("(?i)\\$(?:http|proxy_add)_" + name.replace('-', '_')));
+    }
+
+    /** Whether it gives the backend the scheme that the client reports. */
+    boolean passesScheme() {
+        return kind.isOfRequest()
+                && name.equalsIgnoreCase(Condition.SCHEME_HEADER)
+                && value.equalsIgnoreCase("$http_x_forwarded_proto");
     }
 
     boolean covers(String header) {
@@ -138,7 +148,7 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
     }
 
     private Map<String, Object> operation(String text) {
-        if (kind == Kind.ADD && !name.equalsIgnoreCase("Content-Type")) {
+        if (kind == Kind.ADD && !name.matches("(?i)content-type|etag|last-modified")) {
             return Map.of("add", Map.of(name, text));
         }
         return text.isEmpty() ? Map.of("remove", List.of(name)) : Map.of("set", Map.of(name, text));

@@ -279,7 +279,8 @@ public final class IngressTranslator {
         List<Object> identity = List.of(keys, form, place);
         RouteConfig route = built.get(identity);
         if (route == null) {
-            var named = PathRoutes.merged(keys, Map.of("name", ObjectNames.of(ingress.key(), built.size())));
+            var named = PathRoutes.merged(
+                    RegexBytes.forForm(keys, form), Map.of("name", ObjectNames.of(ingress.key(), built.size())));
             route = counted ? memory.route(named, form) : Fragments.route(named, form);
             built.put(identity, route);
         }

@@ -5,6 +5,7 @@ import io.millrace.proxy.config.spec.Fragments;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.config.value.EditableHeaders;
 import io.millrace.proxy.feature.kubernetes.ingress.HeaderEdit.Kind;
+import io.millrace.proxy.feature.kubernetes.ingress.HeaderInheritance.Handler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,8 +29,12 @@ final class PathHeaders {
     PathHeaders(HostShare.Claim claim, List<String> warnings) {
         entry = claim.main();
         annotations = claim.annotations();
-        authHeaders.putAll(claim.ofHost().authHeaders());
-        authHeaders.putAll(annotations.snippet(Snippet.OF_PATH).authHeaders());
+        Map<String, String> ofPath = annotations.snippet(Snippet.OF_PATH).authHeaders();
+        // One auth_request_set of the path hides those of the host, whose variables are then empty.
+        claim.ofHost()
+                .authHeaders()
+                .forEach((variable, name) -> authHeaders.put(variable, ofPath.isEmpty() ? name : ""));
+        authHeaders.putAll(ofPath);
         // Forward authentication passes the service's cookies on by itself.
         authHeaders.replaceAll(
                 (variable, name) -> annotations.has("auth-url") && !name.equals("set-cookie") ? name : "");
@@ -106,8 +111,11 @@ final class PathHeaders {
     }
 
     /** The keys of a route. If it skips the login, the client must not supply what the login service would. */
-    Map<String, Object> keys(List<HeaderEdit> ofSnippets, boolean skipsLogin) throws InvalidException {
+    Map<String, Object> keys(List<HeaderEdit> inherited, Handler handler, boolean skipsLogin) throws InvalidException {
+        List<HeaderEdit> ofSnippets = HeaderInheritance.effective(inherited, handler);
         List<HeaderEdit> all = new ArrayList<>(edits);
+        // The annotations for responses change only those of an HTTP backend.
+        all.removeIf(edit -> !edit.kind().isOfRequest() && handler != Handler.PROXY);
         if (skipsLogin) {
             copied.forEach(name -> all.add(new HeaderEdit(Kind.REQUEST, name, "")));
         }

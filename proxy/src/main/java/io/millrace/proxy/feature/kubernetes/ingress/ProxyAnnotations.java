@@ -45,6 +45,10 @@ record ProxyAnnotations(Annotations annotations) {
         return !annotations.isTrue("ssl-passthrough") ? protocol : protocol.startsWith("grpc") ? "grpcs" : "https";
     }
 
+    HeaderInheritance.Handler handler() throws InvalidException {
+        return protocol().startsWith("grpc") ? HeaderInheritance.Handler.GRPC : HeaderInheritance.Handler.PROXY;
+    }
+
     /** Further keys of the pool, for the requests of an https listener. */
     Map<String, Object> securePoolKeys() throws InvalidException {
         return protocol().equals("auto_http") ? PathRoutes.merged(TLS, Map.of("upstream-protocol", "h1")) : Map.of();

@@ -31,10 +31,16 @@ record Snippet(
 
     sealed interface Step {}
 
-    record If(Condition condition, Snippet body) implements Step {}
+    /** Without {@code isBlock}, it stands for a rewrite that redirects, which stays in the block that it is in. */
+    record If(Condition condition, Snippet body, boolean isBlock) implements Step {}
 
-    /** {@code regex} supplies the groups of a redirect, and is empty if there are none. */
-    record Return(int status, String text, String regex) implements Step {}
+    /**
+     * A response of the snippet itself.
+     *
+     * @param regex supplies the groups of a redirect; empty if there are none
+     * @param extensions those that the enclosing blocks name
+     */
+    record Return(int status, String text, String regex, List<String> extensions) implements Step {}
 
     /** A rewrite that the client does not see. Its flag is {@code last}, {@code break} or empty. */
     record Rewrite(String regex, String target, String flag) implements Step {}

@@ -32,20 +32,8 @@ final class SnippetCases {
      */
     record Case(Map<String, Object> match, @Nullable Claim claim, Map<String, Object> keys, List<HeaderEdit> headers) {}
 
-    /** The block that a request is in, with the edits of that block and of the last {@code if} that held. */
-    private record State(
-            Snippet block, List<HeaderEdit> ofBlock, List<HeaderEdit> ofIf, Snippet.@Nullable Rewrite rewrite) {
-        State enter(Snippet inner) {
-            return new State(inner, HeaderEdit.inherit(ofBlock, inner.headers()), List.of(), rewrite);
-        }
-
-        List<HeaderEdit> headers() {
-            return HeaderEdit.inherit(ofBlock, ofIf);
-        }
-    }
-
     private interface Next {
-        void add(Map<String, Object> match, State state) throws InvalidException;
+        void add(Map<String, Object> match, BlockSettings state) throws InvalidException;
     }
 
     private static final int MAX_CASES = 256;
@@ -71,11 +59,12 @@ final class SnippetCases {
         return all.cases;
     }
 
-    private State start(Snippet.@Nullable Rewrite rewrite) {
-        return new State(ofHost, ofHost.headers(), List.of(), rewrite);
+    private BlockSettings start(Snippet.@Nullable Rewrite rewrite) {
+        return new BlockSettings(ofHost, "text/html", List.of(), List.of(), rewrite).enter(ofHost);
     }
 
-    private void run(Map<String, Object> match, List<Step> script, State state, Next next) throws InvalidException {
+    private void run(Map<String, Object> match, List<Step> script, BlockSettings state, Next next)
+            throws InvalidException {
         // A rewrite is not applied to its own result.
         List<Step> steps = state.rewrite() == null
                 ? script
@@ -87,15 +76,15 @@ final class SnippetCases {
         List<Step> later = steps.subList(1, steps.size());
         Branch skip = rest -> run(rest, later, state, next);
         if (steps.get(0) instanceof Snippet.Return response) {
-            respond(match, action(response, state), state);
+            addReturn(match, response, state);
         } else if (steps.get(0) instanceof Snippet.If test) {
             test.condition().requireForwardedBy(inputs.ingressListeners());
-            var inside = new State(state.block(), state.ofBlock(), test.body().headers(), state.rewrite());
+            BlockSettings inside = test.isBlock() ? state.with(test.body().headers(), state.rewrite()) : state;
             List<Step> all =
                     Stream.concat(test.body().steps().stream(), later.stream()).toList();
             split(match, test.condition(), state, held -> run(held, all, inside, next), skip);
         } else if (steps.get(0) instanceof Snippet.Rewrite rewrite) {
-            var after = new State(state.block(), state.ofBlock(), state.ofIf(), rewrite);
+            BlockSettings after = state.with(state.ofIf(), rewrite);
             split(
                     match,
                     Condition.ofPath(rewrite.regex()),
@@ -105,7 +94,8 @@ final class SnippetCases {
         }
     }
 
-    private void split(Map<String, Object> match, Condition condition, State state, Branch ifTrue, Branch ifFalse)
+    private void split(
+            Map<String, Object> match, Condition condition, BlockSettings state, Branch ifTrue, Branch ifFalse)
             throws InvalidException {
         if (++depth > MAX_DEPTH || cases.size() > MAX_CASES) {
             throw new InvalidException(
@@ -125,12 +115,12 @@ final class SnippetCases {
     }
 
     /** Chooses between the host's locations and the path of an Ingress. */
-    private void search(Map<String, Object> match, State before) throws InvalidException {
-        State state = start(before.rewrite());
+    private void search(Map<String, Object> match, BlockSettings before) throws InvalidException {
+        BlockSettings state = start(before.rewrite());
         Claim target = state.rewrite() == null ? claim : RewriteTarget.of(inputs, claim, state.rewrite());
         IngressPath path = target.main().path();
         Snippet own = target.annotations().snippet(Snippet.OF_PATH);
-        State inside = state.enter(own);
+        BlockSettings inside = state.enter(target.annotations());
         Branch steps = rest -> run(rest, own.steps(), inside, (left, end) -> finish(left, target, inside, end));
         Branch toPath = rest -> first(
                 rest, only(own.locations(), "="), inside, left -> inexact(left, own.locations(), false, inside, steps));
@@ -163,7 +153,11 @@ final class SnippetCases {
 
     /** The longest prefix wins if it has {@code ^~}, and otherwise only if no expression matches. */
     private void inexact(
-            Map<String, Object> match, List<Location> locations, boolean pathIsRegex, State state, Branch toPath)
+            Map<String, Object> match,
+            List<Location> locations,
+            boolean pathIsRegex,
+            BlockSettings state,
+            Branch toPath)
             throws InvalidException {
         List<Location> regexes = only(locations, "~");
         List<Location> prefixes = locations.stream()
@@ -194,7 +188,7 @@ final class SnippetCases {
                 .toList();
     }
 
-    private void first(Map<String, Object> match, List<Location> locations, State state, Branch otherwise)
+    private void first(Map<String, Object> match, List<Location> locations, BlockSettings state, Branch otherwise)
             throws InvalidException {
         if (locations.isEmpty()) {
             otherwise.add(match);
@@ -209,18 +203,19 @@ final class SnippetCases {
     }
 
     /** A location has no backend. nginx would look for a file, and find none. */
-    private void enter(Map<String, Object> match, Location location, State outer) throws InvalidException {
+    private void enter(Map<String, Object> match, Location location, BlockSettings outer) throws InvalidException {
         Snippet body = location.body();
-        var access = accessOfBlocks.computeIfAbsent(
-                body.access().isEmpty() ? outer.block() : body, block -> new SourceRules(block.access()).access());
+        BlockSettings inside = outer.enter(body);
+        var access = accessOfBlocks.computeIfAbsent(inside.guard(), block -> new SourceRules(block.access()).access());
         var keys = PathRoutes.merged(access, Map.of("respond", Map.of("status", 404)));
-        run(match, body.steps(), outer.enter(body), (rest, end) -> respond(rest, keys, end));
+        run(match, body.steps(), inside, (rest, end) -> respond(rest, keys, end));
     }
 
-    private void finish(Map<String, Object> match, Claim target, State atEntry, State state) throws InvalidException {
+    private void finish(Map<String, Object> match, Claim target, BlockSettings atEntry, BlockSettings state)
+            throws InvalidException {
         Snippet.Rewrite rewrite = state.rewrite();
         if (rewrite == null) {
-            cases.add(new Case(match, target, Map.of(), state.headers()));
+            forward(match, target, Map.of(), state);
             return;
         }
         boolean isNew = atEntry.rewrite() == null;
@@ -231,25 +226,72 @@ final class SnippetCases {
             search(match, state);
         } else {
             String regex = UrlAnnotations.spanning(rewrite.regex(), rewrite.target());
-            cases.add(new Case(match, target, Map.of("regex", regex, "to", rewrite.target()), state.headers()));
+            forward(match, target, Map.of("regex", regex, "to", rewrite.target()), state);
         }
     }
 
-    private Map<String, Object> action(Snippet.Return response, State state) throws InvalidException {
+    /** If the client reports no scheme to pass on, the backend gets the listener's, as in ingress-nginx. */
+    private void forward(Map<String, Object> match, Claim target, Map<String, Object> rewrite, BlockSettings state)
+            throws InvalidException {
+        List<HeaderEdit> all = state.headers();
+        List<HeaderEdit> others =
+                all.stream().filter(edit -> !edit.passesScheme()).toList();
+        Branch withOthers = rest -> cases.add(new Case(rest, target, rewrite, others));
+        if (others.equals(all)) {
+            withOthers.add(match);
+        } else {
+            Condition.ofHeader(Condition.SCHEME_HEADER, ".", false)
+                    .split(match, found -> cases.add(new Case(found, target, rewrite, all)), withOthers);
+        }
+    }
+
+    private void addReturn(Map<String, Object> match, Snippet.Return response, BlockSettings state)
+            throws InvalidException {
+        Snippet.Rewrite rewrite = state.rewrite();
+        if (rewrite != null) {
+            String type = ContentTypes.ofPath(rewrite.target().split("\\?", 2)[0], state.defaultType());
+            respond(match, action(response, type), state);
+            return;
+        }
+        List<String> extensions = response.extensions().isEmpty()
+                ? ContentTypes.namedIn(claim.main().path().text())
+                : response.extensions();
+        byExtension(match, response, extensions, state);
+    }
+
+    private void byExtension(
+            Map<String, Object> match, Snippet.Return response, List<String> extensions, BlockSettings state)
+            throws InvalidException {
+        Map<String, Object> usual = action(response, state.defaultType());
+        if (extensions.isEmpty()) {
+            respond(match, usual, state);
+            return;
+        }
+        Map<String, Object> own = action(response, ContentTypes.ofPath("a." + extensions.get(0), ""));
+        Branch others = rest -> byExtension(rest, response, extensions.subList(1, extensions.size()), state);
+        if (own.equals(usual)) {
+            others.add(match);
+        } else {
+            Condition test = Condition.ofPath(ContentTypes.regex(extensions.get(0)));
+            split(match, test, state, found -> respond(found, own, state), others);
+        }
+    }
+
+    private Map<String, Object> action(Snippet.Return response, String type) throws InvalidException {
         var variables = new Variables(claim.main());
         if (List.of(301, 302, 303, 307, 308).contains(response.status())) {
             return UrlAnnotations.redirect(response.status(), response.text(), response.regex(), variables);
         }
         // With 444, nginx closes the connection.
         Map<String, Object> keys = new HashMap<>(Map.of("status", response.status() == 444 ? 403 : response.status()));
-        if (!response.text().isEmpty() && response.status() != 204) {
+        if (response.text().isEmpty() ? response.status() == 200 : response.status() != 204) {
             keys.put("body", variables.template(response.text(), false));
-            keys.put("content-type", state.block().settings().getOrDefault("default-type", "text/html"));
+            keys.put("content-type", type);
         }
         return Map.of("respond", keys);
     }
 
-    private void respond(Map<String, Object> match, Map<String, Object> keys, State state) {
+    private void respond(Map<String, Object> match, Map<String, Object> keys, BlockSettings state) {
         cases.add(new Case(match, null, keys, state.headers()));
     }
 }

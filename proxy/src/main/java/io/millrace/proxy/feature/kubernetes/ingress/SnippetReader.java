@@ -29,10 +29,9 @@ final class SnippetReader {
 
     /** Whole directives that ask for what Millrace does anyway. */
     private static final Pattern DEFAULTS = Pattern.compile("""
-            (?x) (proxy_ssl_verify | grpc_ssl_verify | proxy_redirect | proxy_cookie_(path|domain|flags) | proxy_intercept_errors
-              | modsecurity | autoindex | expires | server_tokens | gzip | proxy_cache) \\s off
-            | proxy_pass_request_(headers|body) \\s on | proxy_redirect \\s default | satisfy \\s all
-            | (proxy_http_version | (proxy|grpc)_pass_header) \\s .*""");
+            (?x) (proxy_ssl_verify | grpc_ssl_verify | proxy_intercept_errors | modsecurity | autoindex | server_tokens
+              | gzip | proxy_cache) \\s off
+            | proxy_pass_request_(headers|body) \\s on | satisfy \\s all | proxy_http_version \\s .*""");
 
     /** The names of those that tune nginx, its cache or its logs. */
     private static final Pattern TUNING = Pattern.compile("""
@@ -56,8 +55,23 @@ final class SnippetReader {
     private static final Pattern TIME = Pattern.compile("\\+?([0-9]{1,8})([smhdwMy]?)");
     private static final long[] UNIT_SECONDS = {1, 60, 3600, 86_400, 604_800, 2_592_000, 31_536_000};
 
-    /** Where a directive stands. {@code regex} supplies the groups there. */
-    private record Context(boolean inLocation, boolean inIf, String regex) {}
+    /** The directives that only override those of an outer block. */
+    private static final Map<String, Kind> ENDINGS = Map.of(
+            "expires off", Kind.EXPIRES,
+            "proxy_redirect off", Kind.REDIRECT,
+            "proxy_redirect default", Kind.REDIRECT,
+            "proxy_cookie_domain off", Kind.COOKIE_DOMAIN,
+            "proxy_cookie_path off", Kind.COOKIE_PATH,
+            "proxy_cookie_flags off", Kind.COOKIE_FLAGS);
+
+    /** Where a directive stands. {@code regex} supplies the groups there, and its blocks name the extensions. */
+    private record Context(boolean inLocation, boolean inIf, String regex, List<String> extensions) {
+        Context enter(Directive block, String groups) {
+            boolean isIf = block.name().equals("if");
+            List<String> named = ContentTypes.namedIn(String.join(" ", block.args()));
+            return new Context(inLocation || !isIf, isIf, groups, named.isEmpty() ? extensions : named);
+        }
+    }
 
     private final String annotation;
     private final Set<String> ignored = new LinkedHashSet<>();
@@ -73,7 +87,8 @@ final class SnippetReader {
         var reader = new SnippetReader(annotation);
         try {
             require(text.length() <= MAX_LENGTH, "it is longer than " + MAX_LENGTH + " characters");
-            Snippet snippet = reader.block(NginxParser.parseText("line", text), new Context(false, false, ""));
+            Snippet snippet =
+                    reader.block(NginxParser.parseText("line", text), new Context(false, false, "", List.of()));
             if (!reader.ignored.isEmpty()) {
                 warnings.add("in the annotation " + annotation + ", these directives are ignored: "
                         + reader.ignored.stream().limit(12).collect(Collectors.joining(", ")));
@@ -104,9 +119,11 @@ final class SnippetReader {
                     "a semicolon is missing");
             String whole = each.name() + " " + String.join(" ", each.args());
             boolean isKnown = DEFAULTS.matcher(whole).matches()
+                    || addEnding(whole, block.headers())
                     || (annotation.equals(Snippet.OF_LOGIN)
                             ? LOGIN_HEADERS.matcher(whole).matches()
-                                    || each.name().matches("auth_request_set|grpc_set_header")
+                                    || each.name()
+                                            .matches("auth_request_set|grpc_set_header|(?:proxy|grpc)_pass_header")
                                     || (each.name().equals("proxy_set_header")
                                             && !EditableHeaders.describesRequest(each.arg(0))
                                             && addHeaders(each, block.headers()))
@@ -119,6 +136,14 @@ final class SnippetReader {
             }
         }
         return block;
+    }
+
+    private boolean addEnding(String directive, List<HeaderEdit> edits) {
+        Kind kind = ENDINGS.get(directive);
+        if (kind != null && !annotation.equals(Snippet.OF_LOGIN)) {
+            edits.add(HeaderEdit.off(kind));
+        }
+        return kind != null;
     }
 
     private boolean addRule(Directive directive, Snippet block, Context context) throws InvalidException {
@@ -137,7 +162,7 @@ final class SnippetReader {
             }
             case "internal" -> {
                 require(context.inLocation() || annotation.equals(Snippet.OF_PATH), "it is outside a location");
-                block.steps().add(0, new Snippet.Return(404, "", ""));
+                block.steps().add(0, new Snippet.Return(404, "", "", List.of()));
             }
             case "return" -> {
                 String first = arguments(directive, 1, 2).get(0);
@@ -145,17 +170,20 @@ final class SnippetReader {
                 require(isUrl || first.matches("[2-5][0-9][0-9]"), "it has no status or URL");
                 block.steps()
                         .add(new Snippet.Return(
-                                isUrl ? 302 : Integer.parseInt(first), directive.arg(isUrl ? 0 : 1), context.regex()));
+                                isUrl ? 302 : Integer.parseInt(first),
+                                directive.arg(isUrl ? 0 : 1),
+                                context.regex(),
+                                context.extensions()));
             }
             case "rewrite" -> block.steps().add(rewrite(directive, context));
             case "if" -> {
                 Condition condition = Condition.of(directive.args());
-                var inner = new Context(context.inLocation(), true, condition.pathRegex());
-                block.steps().add(new Snippet.If(condition, block(directive.children(), inner)));
+                Context inner = context.enter(directive, condition.pathRegex());
+                block.steps().add(new Snippet.If(condition, block(directive.children(), inner), true));
             }
             case "location" -> {
                 require(!context.inLocation(), "it is inside a location");
-                block.locations().add(location(directive));
+                block.locations().add(location(directive, context));
             }
             case "auth_request_set" -> {
                 String whole = String.join(" ", directive.args()).toLowerCase(Locale.ROOT);
@@ -181,8 +209,8 @@ final class SnippetReader {
             Snippet body = Snippet.blank();
             body.steps()
                     .add(new Snippet.Return(
-                            flag.equals("permanent") ? 301 : 302, UrlAnnotations.withQuery(target), regex));
-            return new Snippet.If(Condition.ofPath(regex), body);
+                            flag.equals("permanent") ? 301 : 302, UrlAnnotations.withQuery(target), regex, List.of()));
+            return new Snippet.If(Condition.ofPath(regex), body, false);
         }
         require(!context.inLocation(), "inside a location, it can only redirect");
         String path = UrlAnnotations.asPath(target);
@@ -190,7 +218,7 @@ final class SnippetReader {
         return new Snippet.Rewrite(regex, path, flag);
     }
 
-    private Snippet.Location location(Directive directive) throws InvalidException {
+    private Snippet.Location location(Directive directive, Context context) throws InvalidException {
         List<String> words = arguments(directive, 1, 2);
         String modifier = words.size() == 2 ? words.get(0) : words.get(0).replaceFirst("(?s)(=|~\\*?|\\^~|).*", "$1");
         String text = words.size() == 2 ? words.get(1) : words.get(0).substring(modifier.length());
@@ -199,15 +227,18 @@ final class SnippetReader {
         String regex = Condition.regex(
                 isRegex ? text : "^" + Pcre.quote(text) + (modifier.equals("=") ? "$" : ""), modifier.equals("~*"));
         return new Snippet.Location(
-                modifier, text, regex, block(directive.children(), new Context(true, false, isRegex ? regex : "")));
+                modifier, text, regex, block(directive.children(), context.enter(directive, isRegex ? regex : "")));
     }
 
     private boolean addHeaders(Directive directive, List<HeaderEdit> edits) throws InvalidException {
         String first = directive.arg(0);
+        boolean isGrpc = directive.name().startsWith("grpc");
         switch (directive.name()) {
             case "proxy_set_header", "grpc_set_header" -> {
                 var edit = new HeaderEdit(
-                        Kind.REQUEST, first, arguments(directive, 2, 2).get(1));
+                        isGrpc ? Kind.GRPC_REQUEST : Kind.REQUEST,
+                        first,
+                        arguments(directive, 2, 2).get(1));
                 if (annotation.equals(Snippet.OF_HOST)) {
                     // Every location of ingress-nginx sets headers, and so inherits none.
                     ignored.add(directive.name());
@@ -216,7 +247,15 @@ final class SnippetReader {
                 }
             }
             case "proxy_hide_header", "grpc_hide_header" ->
-                edits.add(new HeaderEdit(Kind.HIDE, arguments(directive, 1, 1).get(0), ""));
+                edits.add(new HeaderEdit(
+                        isGrpc ? Kind.GRPC_HIDE : Kind.HIDE,
+                        arguments(directive, 1, 1).get(0),
+                        ""));
+            case "proxy_pass_header", "grpc_pass_header" ->
+                edits.add(new HeaderEdit(
+                        isGrpc ? Kind.GRPC_PASS : Kind.PASS,
+                        arguments(directive, 1, 1).get(0),
+                        ""));
             case "add_header" ->
                 edits.add(new HeaderEdit(
                         Kind.ADD,
@@ -240,7 +279,7 @@ final class SnippetReader {
                 String value = first.matches("-.*|epoch")
                         ? "no-cache"
                         : "max-age=" + seconds(first.equals("max") ? "10y" : first);
-                edits.add(new HeaderEdit(Kind.SET, "Cache-Control", value, "", SUCCESSES));
+                edits.add(new HeaderEdit(Kind.EXPIRES, "Cache-Control", value, "", SUCCESSES));
             }
             case "proxy_cookie_flags" -> {
                 List<String> flags =

@@ -49,7 +49,10 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
 
     /** For a URL or a host, in which the client must not choose more than the host that it asked for. */
     String url(String text, boolean hasGroups) throws InvalidException {
-        return template(text.replaceAll("\\$(?:best_)?http_host\\b", "\\$host"), hasGroups);
+        return template(
+                text.replaceAll("\\$(?:best_)?http_host\\b", "\\$host")
+                        .replaceFirst("(?i)^\\$\\{?http_x_forwarded_proto}?(?=:)", "\\$scheme"),
+                hasGroups);
     }
 
     String template(String text, boolean hasGroups) throws InvalidException {
@@ -69,7 +72,8 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
             return copied.isEmpty() ? "" : "%{backend_header." + copied + "}";
         }
         return switch (name) {
-            case "scheme", "pass_access_scheme", "http_x_forwarded_proto" -> "%{scheme}";
+            case "scheme", "pass_access_scheme" -> "%{scheme}";
+            case "http_x_forwarded_proto" -> "%{header.x-forwarded-proto}";
             case "host", "server_name" -> "%{host}";
             case "http_host", "best_http_host" -> "%{header.host}";
             case "http_upgrade" -> "%{header.upgrade}";

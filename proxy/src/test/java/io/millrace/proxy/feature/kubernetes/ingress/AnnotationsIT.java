@@ -165,6 +165,47 @@ class AnnotationsIT extends IngressFixture {
                 """);
     }
 
+    /** {@link SnippetComparisonIT} compares the snippets without annotations with nginx. */
+    @Test
+    @ExpectedLog("kubernetes: ")
+    void anInnerBlockReplacesTheSettingsOfAnOuterOne() throws Exception {
+        check("""
+                server-snippet=expires 1y;proxy_hide_header Set-Cookie;; \
+                configuration-snippet=expires off;proxy_pass_header Set-Cookie;
+                  / -> <Set-Cookie:, !Cache-Control
+                server-snippet=proxy_redirect http://inner/ /host/;proxy_cookie_path /in /host;; \
+                proxy-redirect-from=off; proxy-cookie-path=/a /b
+                  / -> <Location: http://inner/x, !host
+                proxy-redirect-from=http://inner/; proxy-redirect-to=/app/; \
+                configuration-snippet=return 301 http://inner/own;
+                  / -> <Location: http://inner/own
+                configuration-snippet=if ($http_x_forwarded_proto = "http") { return 301 https://$host;}\
+                proxy_set_header X-Forwarded-Proto $http_x_forwarded_proto;
+                  / X-Forwarded-Proto: https -> 200, >X-Forwarded-Proto: https
+                  / X-Forwarded-Proto: http -> 301
+                  / -> 200, >X-Forwarded-Proto: http
+                server-snippet=default_type a/b;location = /robots.txt { return 200 a;}location /f { return 200 a;}
+                  /robots.txt -> <Content-Type: text/plain
+                  /f -> <Content-Type: a/b
+                configuration-snippet=return 200 a; @ Exact /a.json echo
+                  /a.json -> <Content-Type: application/json
+                """);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"decoded", "normalized", "raw"})
+    void aLocationMatchesItsEscapesInEveryPathForm(String form) throws Exception {
+        String snippet = "server-snippet=location /café { deny all;}location '/a b' { deny all;}";
+        api.apply(ingress("app", "a.test", snippet, "Prefix / a"));
+        node = TestNode.start(file("path-form: " + form, ""));
+        expect("""
+                a.test/caf%C3%A9 -> 403
+                a.test/caf%c3%a9/x -> 403
+                a.test/a%20b -> 403
+                a.test/cafe -> a /cafe
+                """);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", ", cache: {}"})
     @ExpectedLog("kubernetes: ")

@@ -205,6 +205,16 @@ class IngressTranslatorTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"HTTP, X-Proxy, X-Grpc", "GRPC, X-Grpc, X-Proxy"})
+    void theProtocolOfTheBackendSelectsItsDirectives(String protocol, String used, String unused) {
+        cluster.apply(app("backend-protocol=" + protocol + "; configuration-snippet=proxy_set_header X-Proxy a;"
+                + "proxy_hide_header X-Proxy;grpc_set_header X-Grpc a;grpc_hide_header X-Grpc;"));
+        assertThat(routes().get(0).policies().all().toString())
+                .containsIgnoringCase(used)
+                .doesNotContainIgnoringCase(unused);
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "server-snippet=x",
