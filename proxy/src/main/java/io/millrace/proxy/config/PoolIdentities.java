@@ -4,7 +4,6 @@ import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.config.value.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -78,8 +77,8 @@ public record PoolIdentities(Map<String, String> servers) {
      * The pool of {@code next} that replaces each of these pools under another name.
      *
      * <p>A pool replaces another if it gains exactly the servers that the other gives up, and at least one of the two
-     * names comes or goes. Several pools with the same servers pair up in the order of the files. Any other pool that
-     * goes is replaced by the new pool that has most of its servers, if one has any.
+     * names comes or goes. Several pools with the same servers pair up in the order of the files. Among the other names that
+     * come and go, two pools pair up if they share at least half of their servers, and none with a third.
      */
     public Map<String, String> successorsIn(PoolIdentities next) {
         Map<String, Queue<String>> gained = new HashMap<>();
@@ -106,28 +105,46 @@ public record PoolIdentities(Map<String, String> servers) {
     }
 
     private void addPartial(PoolIdentities next, Map<String, String> successors) {
-        Set<String> taken = new HashSet<>(successors.values());
-        Map<String, List<String>> newPools = new HashMap<>();
-        for (String name : next.names()) {
-            if (!servers.containsKey(name) && !taken.contains(name)) {
-                next.hashes(name)
-                        .forEach(hash -> newPools.computeIfAbsent(hash, _ -> new ArrayList<>())
-                                .add(name));
+        Map<String, Set<String>> gone = byServer(next, successors.keySet());
+        Map<String, Set<String>> added = next.byServer(this, Set.copyOf(successors.values()));
+        for (String name : onlyHere(next, successors.keySet())) {
+            List<String> heirs = poolsWithServersOf(name, added);
+            if (heirs.size() == 1
+                    && next.poolsWithServersOf(heirs.getFirst(), gone).size() == 1) {
+                long common = hashes(name).filter(added::containsKey).count();
+                if (2 * common
+                        >= Math.max(
+                                hashes(name).count(),
+                                next.hashes(heirs.getFirst()).count())) {
+                    successors.put(name, heirs.getFirst());
+                }
             }
         }
-        for (String name : names()) {
-            if (!next.servers.containsKey(name) && !successors.containsKey(name)) {
-                Map<String, Integer> common = new LinkedHashMap<>();
-                hashes(name)
-                        .flatMap(hash -> newPools.getOrDefault(hash, List.of()).stream())
-                        .filter(other -> !taken.contains(other))
-                        .forEach(other -> common.merge(other, 1, Integer::sum));
-                common.entrySet().stream().max(Map.Entry.comparingByValue()).ifPresent(best -> {
-                    taken.add(best.getKey());
-                    successors.put(name, best.getKey());
-                });
-            }
+    }
+
+    private List<String> onlyHere(PoolIdentities other, Set<String> paired) {
+        return names().stream()
+                .filter(name -> !other.names().contains(name) && !paired.contains(name))
+                .toList();
+    }
+
+    private Map<String, Set<String>> byServer(PoolIdentities other, Set<String> paired) {
+        Map<String, Set<String>> pools = new HashMap<>();
+        for (String name : onlyHere(other, paired)) {
+            hashes(name)
+                    .forEach(hash ->
+                            pools.computeIfAbsent(hash, _ -> new HashSet<>()).add(name));
         }
+        return pools;
+    }
+
+    /** Two at most. */
+    private List<String> poolsWithServersOf(String name, Map<String, Set<String>> byServer) {
+        return hashes(name)
+                .flatMap(hash -> byServer.getOrDefault(hash, Set.of()).stream())
+                .distinct()
+                .limit(2)
+                .toList();
     }
 
     private Stream<String> hashes(String pool) {
