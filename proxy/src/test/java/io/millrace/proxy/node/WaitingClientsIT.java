@@ -285,6 +285,32 @@ final class WaitingClientsIT {
         assertThat(responder(waiting.client())).isEqualTo(NOBODY);
     }
 
+    @Test
+    void aClientWhosePrimaryHasLeftItsPoolDoesNotGoToTheStandby() throws Exception {
+        String file = """
+                listeners: [ { name: web, bind: '127.0.0.1:0', protocol: http, pool: %s } ]
+                pools: [ { name: db, failover: { overprovisioning: off, failback: manual }, %s zones: [ %s ] } %s ]
+                """;
+        String primary =
+                "{ name: main, endpoints: [ '%s' ] }".formatted(servers.get(0).address());
+        String standby = "{ name: spare, role: backup, endpoints: [ '%s' ] }"
+                .formatted(servers.get(1).address());
+        node = TestNode.start(file.formatted("db", LIMITS, primary + ", " + standby, ""));
+        open.add(node);
+        hold();
+        RawClient client = send("/orders");
+        awaitMetric("millrace.pool.queue.waiting", 1);
+
+        node.reload(file.formatted(
+                "writer",
+                LIMITS,
+                standby.replace("role: backup,", ""),
+                ", { name: writer, zones: [ " + primary + " ] }"));
+        letGo.countDown();
+
+        assertThat(responder(client)).isIn("0", NOBODY);
+    }
+
     /** Adds a server to the pool that has server 0. */
     private String withServer(String file, int added) {
         String first = "'" + servers.getFirst().address() + "'";

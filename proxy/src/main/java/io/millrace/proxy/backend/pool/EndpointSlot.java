@@ -129,7 +129,10 @@ public final class EndpointSlot extends Deadline {
      */
     public @Nullable Endpoint pick(
             Pool pool, @Nullable List<Endpoint> triedBefore, Supplier<@Nullable Endpoint> balancer) {
-        if (!granted || !pool.has(Objects.requireNonNull(held))) {
+        // The queue grants by the active configuration, which may use an endpoint that this client's does not.
+        if (!granted
+                || !pool.has(Objects.requireNonNull(held))
+                || !pool.ref().equals(pool.live().active())) {
             release();
         }
         granted = false;

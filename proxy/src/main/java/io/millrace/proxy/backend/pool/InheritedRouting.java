@@ -1,8 +1,10 @@
 package io.millrace.proxy.backend.pool;
 
 import io.millrace.healthcheck.pool.Routing;
+import io.millrace.healthcheck.pool.Routing.Lane;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,32 +16,33 @@ final class InheritedRouting {
 
     private InheritedRouting() {}
 
-    /** With manual failback it adds nothing, because the tier that may serve is now decided elsewhere. */
     static Routing of(Pool replaced, Routing last, Pool successor, Lanes decided) {
         BitSet keepers = (BitSet) last.keepers().clone();
+        // A sticky client must not take an endpoint whose first result may never come.
+        keepers.andNot(last.pending());
+        if (replaced.config().tiers().manualFailback()) {
+            // Nothing would record a failover, so its clients stay with the tier that served last.
+            List<Lane> serving =
+                    last.lanes().stream().filter(lane -> lane.share() > 0).toList();
+            return new Routing(last.mode(), serving, keepers, new BitSet(), last.down(), new BitSet(), last.held());
+        }
+        BitSet pending = new BitSet();
         BitSet down = (BitSet) last.down().clone();
         BitSet fallback = (BitSet) last.fallback().clone();
-        BitSet pending = new BitSet();
-        boolean follows =
-                !successor.ref().replaced() && !replaced.config().tiers().manualFailback();
-        for (int member = 0; follows && member < replaced.endpoints().size(); member++) {
+        for (int member = 0;
+                member < replaced.endpoints().size() && !successor.ref().replaced();
+                member++) {
             Endpoint endpoint = replaced.endpoints().get(member);
-            if (!successor.has(endpoint)
-                    || !replaced.plan().members().get(member).open()) {
-                continue;
-            }
-            int place = successor.placeOf(endpoint);
-            pending.set(member, decided.pending(place));
-            if (decided.keeps(place) && decided.contain(place)) {
-                keepers.set(member);
-                fallback.set(member);
-                down.set(member, decided.usesDown(place));
+            if (successor.has(endpoint) && replaced.plan().members().get(member).open()) {
+                int place = successor.placeOf(endpoint);
+                pending.set(member, decided.pending(place));
+                if (decided.keeps(place) && decided.contain(place) && !decided.usesDown(place)) {
+                    keepers.set(member);
+                    fallback.set(member);
+                    down.clear(member);
+                }
             }
         }
-        // A sticky client must not take an endpoint whose first result will never come.
-        last.pending().stream()
-                .filter(member -> !pending.get(member) && !fallback.get(member))
-                .forEach(keepers::clear);
         return new Routing(last.mode(), last.lanes(), keepers, pending, down, fallback, last.held());
     }
 }

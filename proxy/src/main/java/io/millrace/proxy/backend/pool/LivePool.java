@@ -33,10 +33,9 @@ public final class LivePool {
         return active;
     }
 
-    /** The listeners now route to {@code next}. */
-    synchronized void activate(PoolRef next, long nowNanos) {
+    /** The listeners now route to {@code next}. Then {@link #follow} it. */
+    synchronized void activate(PoolRef next) {
         active = next;
-        follow(next.get(), nowNanos);
     }
 
     /** Serves the queue from a version with a new routing, unless the listeners do not route to it yet. */

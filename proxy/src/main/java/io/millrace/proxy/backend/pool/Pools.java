@@ -188,8 +188,10 @@ public final class Pools {
 
     /** The listeners now route to these pools. Each client in the queue of a replaced one asks where it belongs. */
     public void activate(long nowNanos) {
+        // In this order, a client that finds its version replaced also finds the successor.
+        created.forEach(pool -> pool.live().activate(pool.ref()));
         retired.forEach(pool -> pool.ref().markReplaced());
-        created.forEach(pool -> pool.live().activate(pool.ref(), nowNanos));
+        created.forEach(pool -> pool.live().follow(pool.ref().get(), nowNanos));
         retired.forEach(pool -> pool.counters().limiter().wakeAll());
     }
 
