@@ -146,6 +146,10 @@ final class ListenerUpgrade implements UpgradePart {
         moving.forEach(BoundSocket::leaveFile);
         // QUIC connections send through their sockets until they have drained.
         for (BoundSocket socket : sockets.get()) {
+            if (!socket.datagrams()) {
+                // A client that has its turn here from now on must not move.
+                socket.address().drain();
+            }
             if (!socket.quic()) {
                 socket.close();
             } else if (!moving.contains(socket)) {

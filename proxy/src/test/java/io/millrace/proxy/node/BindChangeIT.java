@@ -236,6 +236,27 @@ class BindChangeIT {
     }
 
     @Test
+    @NotOn(
+            value = {Transport.NIO, Transport.IO_URING},
+            because = "an upgrade needs epoll")
+    void aClientThatStaysInAnUpgradeDoesNotMoveBeforeItsRequest() throws Exception {
+        Node old = nodes.start(file(1, "web", ANY, "old"));
+        RawClient holder = occupy(old);
+        RawClient silent = connect(LOOPBACK);
+        Await.until("a paused listener", listener(old)::paused);
+        InProcessUpgrade upgrade = nodes.begin(old, file(1, "web", OTHER, "new"));
+        upgrade.pause();
+        upgrade.release();
+        holder.close();
+        Await.until("its turn", () -> listener(old).accepted().sum() == 2);
+
+        upgrade.whileDraining();
+
+        assertThat(silent.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").response().text())
+                .isEqualTo("old");
+    }
+
+    @Test
     void aReloadThatAlsoRaisesTheLimitServesALargeBacklog() throws Exception {
         Node node = nodes.start(file(1, "web", LOOPBACK, "old"));
         occupy(node);

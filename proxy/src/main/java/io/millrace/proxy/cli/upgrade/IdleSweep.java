@@ -16,6 +16,7 @@ final class IdleSweep {
 
     private final DrainLimits limits;
     private Map<DownstreamConnection, Seen> seen = Map.of();
+    private boolean first = true;
 
     IdleSweep(DrainLimits limits) {
         this.limits = limits;
@@ -25,11 +26,13 @@ final class IdleSweep {
     int run(Worker worker, long elapsedNanos) {
         Map<DownstreamConnection, Seen> next = new HashMap<>();
         List<DownstreamConnection> idle = new ArrayList<>();
+        // A later connection is that of a client who has waited for its turn, and it gets its first request.
+        long unseenClosesNanos = first ? limits.grace().toNanos() : limits.closeAtNanos(elapsedNanos);
+        Map<DownstreamConnection, Seen> before = seen;
         worker.connections().forEach(connection -> {
             ConnectionStatus status = connection.status();
             long bytes = status.receivedBytes() + status.sentBytes() + connection.bufferedBytesSent();
-            Seen last =
-                    seen.getOrDefault(connection, new Seen(bytes, limits.grace().toNanos()));
+            Seen last = before.getOrDefault(connection, new Seen(bytes, unseenClosesNanos));
             Seen now = bytes == last.bytes() && !connection.awaitsResponse()
                     ? last
                     : new Seen(bytes, limits.closeAtNanos(elapsedNanos));
@@ -42,8 +45,13 @@ final class IdleSweep {
         idle.forEach(DownstreamConnection::abort);
         if (elapsedNanos >= limits.grace().toNanos()) {
             // This process learns of no reload or purge, so its credentials and cache may be out of date.
-            worker.connections().forEach(DownstreamConnection::refuseNewRequests);
+            worker.connections().forEach(connection -> {
+                if (first || before.containsKey(connection)) {
+                    connection.refuseNewRequests();
+                }
+            });
         }
+        first = false;
         return idle.size();
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.socket;
 
 import io.millrace.proxy.config.TcpKeepalive;
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.netty.channel.ChannelFuture;
@@ -29,6 +30,8 @@ final class ChannelListeningSocket extends ListeningSocket {
 
     /** NIO accepts in each round. io_uring may first have to complete a cancellation, a poll and the accept. */
     private static final int ROUNDS_PER_ACCEPT = 4;
+
+    private static final long CLOSE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final ServerChannel channel;
     private final Accepting handler;
@@ -95,11 +98,15 @@ final class ChannelListeningSocket extends ListeningSocket {
         awaitRound();
     }
 
-    /** Counts rounds, not time, so that neither a slow worker nor a trickle of new clients changes the outcome. */
+    /** Counts rounds, so that a slow worker loses no client. The limits are for a stream of new clients. */
     private void awaitEmptyBacklog() {
         long most = handler.count.get() + backlog;
+        long beganNanos = NanoClock.now();
         int quietRounds = 0;
-        while (quietRounds < ROUNDS_PER_ACCEPT && channel.config().isAutoRead() && handler.count.get() <= most) {
+        while (quietRounds < ROUNDS_PER_ACCEPT
+                && channel.config().isAutoRead()
+                && handler.count.get() <= most
+                && NanoClock.now() - beganNanos < CLOSE_LIMIT_NANOS) {
             long before = handler.count.get();
             awaitRound();
             quietRounds = handler.count.get() == before ? quietRounds + 1 : 0;

@@ -217,13 +217,13 @@ final class EpollListeningSocket extends ListeningSocket implements RawHandle {
     /* Who waits in the backlog has been told that it is connected, and may have asked for something: the kernel would reset it. */
     private void acceptWaiting() {
         if (accepting) {
-            acceptBacklog();
+            acceptBacklog(backlog);
         }
     }
 
     @Override
-    public void acceptBacklog() {
-        int most = backlog;
+    public void acceptBacklog(int limit) {
+        int most = Math.min(limit, backlog);
         while (registration != null && !closed && most > 0 && accept()) {
             most--;
         }

@@ -49,8 +49,8 @@ public abstract class ListeningSocket {
     /** Sets TCP keepalive for the connections that arrive from now on. Not to be called after {@link #close}. */
     public abstract void keepAlive(TcpKeepalive keepalive);
 
-    /** Accepts those in the backlog now, even if it has paused. For an upgrade. Threading: the worker. */
-    public void acceptBacklog() {
+    /** Accepts up to {@code limit} of its backlog now, even if it has paused. For an upgrade. Threading: the worker. */
+    public void acceptBacklog(int limit) {
         throw new UnsupportedOperationException("an upgrade needs the epoll transport");
     }
 

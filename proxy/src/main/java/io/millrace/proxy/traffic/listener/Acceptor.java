@@ -102,9 +102,9 @@ final class Acceptor extends Deadline implements AcceptListener, Door {
         socket.accepting(false);
     }
 
-    /** After {@link #pause}: leaves the successor none of the clients that wait now. */
-    void acceptBacklog() {
-        socket.acceptBacklog();
+    /** After {@link #pause}: keeps up to {@code limit} of the clients that wait now from the successor. */
+    void acceptBacklog(int limit) {
+        socket.acceptBacklog(limit);
     }
 
     @Override

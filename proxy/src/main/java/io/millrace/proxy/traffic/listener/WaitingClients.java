@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.listener;
 
+import io.millrace.proxy.net.socket.Descriptors;
 import io.millrace.proxy.net.socket.DetachedSocket;
 import io.millrace.proxy.net.socket.Sockets;
 import java.net.InetSocketAddress;
@@ -32,9 +33,10 @@ public final class WaitingClients {
         return acceptors().anyMatch(Acceptor::waiting);
     }
 
-    /** Makes paused acceptors hold the clients of their backlogs too. */
+    /** Makes paused acceptors hold the clients of their backlogs too, with half of the free file descriptors at most. */
     public void acceptBacklog() {
-        onAcceptors(Acceptor::acceptBacklog);
+        int limit = Descriptors.free(Descriptors.limit()) / 2 / Math.max(1, doors.size());
+        onAcceptors(acceptor -> acceptor.acceptBacklog(limit));
     }
 
     /** Serves the held clients now, even above the limit. */

@@ -2,7 +2,9 @@ package io.millrace.proxy.cli.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.testing.Answers;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
@@ -10,6 +12,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,6 +50,26 @@ class IdleSweepIT {
                 second.send(Answers.ok("event"));
                 assertThat(http1.reader().finish(earlyHead, "POST").text()).isEqualTo("report");
                 assertThat(http2.answer(1).body()).isEqualTo("event");
+            }
+        }
+    }
+
+    @Test
+    void aClientThatHasItsTurnAfterTheGracePeriodIsServed() throws Exception {
+        try (TestNode node = TestNode.start(
+                1, "listeners: [ { name: web, bind: '127.0.0.1:0', protocol: http, respond: { body: ok } } ]")) {
+            IdleSweep sweep = new IdleSweep(DrainLimits.of(null, Duration.ofSeconds(30)));
+            Workers workers = node.node().context().workers();
+            workers.onEach(worker -> sweep.run(worker, 0));
+            try (RawClient late = node.connect()) {
+                Await.until("its turn", () -> node.node().admission().open() == 1);
+
+                workers.onEach(worker -> sweep.run(worker, Duration.ofMinutes(5).toNanos()));
+
+                assertThat(late.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n")
+                                .response()
+                                .text())
+                        .isEqualTo("ok");
             }
         }
     }
