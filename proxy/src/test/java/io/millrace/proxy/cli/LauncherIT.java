@@ -571,6 +571,52 @@ class LauncherIT {
         assertThat(run(launcher).lines().contains("[-XX:ParallelGCThreads=2]")).isEqualTo(limited);
     }
 
+    @ParameterizedTest
+    @CsvSource({"384m, 35, 128", "512m, 45, 128", "1g, 60, 256", "2g, 30, 512"})
+    void dividesSmallMemoryAsTheChartDoes(String ram, int heapPercent, int directMib) throws Exception {
+        install();
+        environment.put("MILLRACE_JVM_OPTS", "-XX:MaxRAM=" + ram);
+        assertThat(run(launcher).lines())
+                .contains("[-XX:MaxRAMPercentage=" + heapPercent + "]", "[-XX:MaxDirectMemorySize=" + directMib + "m]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256m, -Dx=y", "3g, -Dx=y", "512m, -Xmx400m", "512m, -XX:MaxRAMPercentage=70", "512m, @opts"})
+    void leavesTheDivisionToJavaOrToAUserWhoSetsIt(String ram, String option) throws Exception {
+        install();
+        environment.put("MILLRACE_JVM_OPTS", "-XX:MaxRAM=" + ram);
+        environment.put("JDK_JAVA_OPTIONS", option);
+        assertThat(run(launcher).lines()).isNotEmpty().noneMatch(line -> line.matches(".*(Percentage|DirectMemory).*"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0::/system.slice/lb.service,     system.slice/lb.service/memory.max, true",
+        "0::/system.slice/lb.service,     system.slice/memory.max,            true",
+        "0::/system.slice/lb.service,     user.slice/memory.max,              false",
+        "0::/,                            memory.max,                         true",
+        "'4:cpu,memory:/system.slice/lb', memory/system.slice/lb/memory.limit_in_bytes, true",
+        "4:memory:/docker/1f,             memory/memory.limit_in_bytes,       true"
+    })
+    void findsTheLimitOfItsOwnControlGroup(String membership, String limitFile, boolean limited) throws Exception {
+        install();
+        Path root = folder.resolve("root");
+        Map<String, String> files = new HashMap<>(Map.of(
+                "proc/meminfo", "MemTotal: 16000000 kB",
+                "proc/self/cgroup", "1:name=systemd:/\n" + membership,
+                "sys/fs/cgroup/system.slice/lb.service/memory.max", "max"));
+        files.put("sys/fs/cgroup/" + limitFile, Integer.toString(256 << 20));
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            Files.createDirectories(root.resolve(file.getKey()).getParent());
+            Files.writeString(root.resolve(file.getKey()), file.getValue() + "\n");
+        }
+        Files.writeString(launcher, Files.readString(SCRIPT).replaceAll("/proc/|/sys/fs/", root + "$0"));
+
+        assertThat(run(launcher).lines())
+                .contains(limited ? "[-XX:ParallelGCThreads=2]" : "[-Xms128m]")
+                .doesNotContain(limited ? "[-Xms128m]" : "[-XX:ParallelGCThreads=2]");
+    }
+
     @Test
     void explainsThatACopyOfTheScriptCannotRun() throws Exception {
         Files.delete(tree.resolve("pom.xml"));
