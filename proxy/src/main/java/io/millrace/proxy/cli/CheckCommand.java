@@ -1,15 +1,18 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.schema.Extensions;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.client.ConfigArgument;
 import io.millrace.proxy.control.client.ConfigFile;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.node.ConfigMemory;
 import io.millrace.proxy.node.CookieSecrets;
 import io.millrace.proxy.node.TlsSetup;
 import io.millrace.proxy.node.admin.Admin;
@@ -39,15 +42,13 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        HeapRoom.enforce();
         ConfigReader.Valid read = argument.readWithTextOrNull(spec.commandLine().getErr());
         if (read == null) {
             return ExitCode.MISUSED;
         }
         Config config = read.config();
-        Loading files = TlsSetup.check(config);
-        CookieSecrets.load(config, files);
-        Admin.check(config, files);
-        Extensions.of(Feature.class).forEach(feature -> feature.checkFiles(config, files));
+        Loading files = load(config, read.text().file());
         if (!files.problems().isEmpty()) {
             ConfigFile.print(files.problems(), spec.commandLine().getErr());
             return ExitCode.MISUSED;
@@ -59,6 +60,25 @@ final class CheckCommand implements Callable<Integer> {
                 .println(argument.file() + ": fine, " + summary(config)
                         + (included == 0 ? "" : ", included files " + included));
         return explain.isRequested() ? explain(config, read.text().routeSpots()) : ExitCode.FINE;
+    }
+
+    /** Reads the files that the configuration names, unless the heap is too small for it. */
+    private static Loading load(Config config, String file) {
+        Loading files = new Loading();
+        String tooLarge = ConfigMemory.check(config);
+        try {
+            if (tooLarge == null) {
+                TlsSetup.check(config, files);
+                CookieSecrets.load(config, files);
+                Admin.check(config, files);
+                Extensions.of(Feature.class).forEach(feature -> feature.checkFiles(config, files));
+                return files;
+            }
+        } catch (HeapRoom.FullException full) {
+            tooLarge = full.getMessage();
+        }
+        files.refuse(new ConfigProblem(file, 0, 0, "", tooLarge));
+        return files;
     }
 
     private int explain(Config config, Map<String, List<Spot>> routeSpots) {

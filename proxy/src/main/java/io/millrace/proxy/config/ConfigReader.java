@@ -4,6 +4,7 @@ import io.millrace.proxy.config.include.ConfigDocument;
 import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.config.schema.ConfigFile;
 import io.millrace.proxy.config.schema.FileLimits;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.SectionCache;
 import io.millrace.proxy.config.schema.Spot;
@@ -130,11 +131,16 @@ public final class ConfigReader {
             boolean exactPositions,
             Runnable pacer) {
         SectionCache.Pass pass = sections.begin(exactPositions);
-        Result result = read(
-                bytes,
-                keptOrNull,
-                new Reading(fileName, environment, pass, pacer),
-                document -> new ConfigText(fileName, bytes, document, environment, sections));
+        Result result;
+        try {
+            result = read(
+                    bytes,
+                    keptOrNull,
+                    new Reading(fileName, environment, pass, pacer),
+                    document -> new ConfigText(fileName, bytes, document, environment, sections));
+        } catch (HeapRoom.FullException full) {
+            return new Invalid(List.of(new ConfigProblem(fileName, 0, 0, "", full.getMessage())));
+        }
         if (pass.hasStalePositions()
                 && !(result instanceof Valid valid && valid.warnings().isEmpty())) {
             return read(fileName, bytes, keptOrNull, environment, sections, true, pacer);

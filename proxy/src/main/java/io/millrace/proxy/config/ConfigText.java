@@ -177,6 +177,7 @@ public final class ConfigText {
     }
 
     private static Map<String, Object> shown(List<NodeTuple> entries, Reading reading, Function<Node, Object> mask) {
+        reading.pace();
         Map<String, Object> map = new LinkedHashMap<>();
         for (NodeTuple entry : entries) {
             map.put(((ScalarNode) entry.getKeyNode()).getValue(), shown(entry.getValueNode(), reading, mask));

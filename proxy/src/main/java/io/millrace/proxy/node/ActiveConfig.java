@@ -8,6 +8,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.PoolIdentities;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.ConfigExtension;
 import io.millrace.proxy.control.FeaturePart;
@@ -52,7 +53,7 @@ final class ActiveConfig {
     private volatile InForce inForce;
 
     /** Those of the snapshot, with addresses in place of host names. */
-    private List<PoolConfig> resolvedPools = List.of();
+    private FittedPools resolved = FittedPools.NONE;
 
     private PoolIdentities identities = PoolIdentities.NONE;
 
@@ -105,13 +106,23 @@ final class ActiveConfig {
     }
 
     void change(Config file, boolean refresh) throws ConfigChangeException {
+        String tooLarge = refresh ? null : node.configMemory().problemOf(file);
+        if (tooLarge != null) {
+            throw new ConfigChangeException("the configuration " + tooLarge);
+        }
         try (ConfigChange change = new ConfigChange(file, refresh)) {
             change.extend(features.parts(ConfigExtension.class));
             if (refresh && change.next().equals(snapshot.config())) {
                 change.commit();
             } else {
-                apply(change, change.prepare(node.tls()), change.prepare(logs), false);
+                // Again after the files are loaded, because only then do they count with their size.
+                node.configMemory().requireRoom(inForce, change.next());
+                NodeTls.Material material = change.prepare(node.tls());
+                node.configMemory().requireRoom(inForce, change.next());
+                apply(change, material, change.prepare(logs), false);
             }
+        } catch (HeapRoom.FullException full) {
+            throw new ConfigChangeException("the configuration " + full.getMessage());
         }
     }
 
@@ -134,22 +145,22 @@ final class ActiveConfig {
         Config next = change.next();
         boolean reload = !change.isRefresh();
         Snapshot before = snapshot;
-        List<PoolConfig> poolsBefore = resolvedPools;
+        List<PoolConfig> poolsBefore = resolved.pools();
         PoolCookies cookies =
                 new PoolCookies(material.cookieSecrets(), cookieSecrets().keysFor(next), cookieSuffixes.of(next));
         if (reload) {
             // The first lookup of a name can already raise an alarm.
             node.health().applyAlarms(next.alarms());
-            resolvedPools = node.hostNames().apply(next.names(), features.pools(next));
-            node.applySettings(next);
+            fit(next, node.hostNames().apply(next.names(), features.pools(next)));
+            node.applySettings(next, resolved.configBytes());
         } else {
-            resolvedPools = node.hostNames().follow(next.names(), features.pools(next));
+            fit(next, node.hostNames().follow(next.names(), features.pools(next)));
         }
         PoolIdentities nextIdentities = reload ? PoolIdentities.of(change.file()) : identities;
         Map<String, String> renames = reload ? identities.successorsIn(nextIdentities) : Map.of();
         identities = nextIdentities;
         Pools pools = before.pools()
-                .next(resolvedPools, next.node().zone(), material.tls().pools(), cookies, sessions, renames);
+                .next(resolved.pools(), next.node().zone(), material.tls().pools(), cookies, sessions, renames);
         tallies.update(next);
         Told told = new Told(accessLogs, tallies, features.all(), before.told().files());
         if (reload) {
@@ -184,16 +195,24 @@ final class ActiveConfig {
     void refreshEndpoints() {
         Snapshot before = snapshot;
         Config config = before.config();
-        List<PoolConfig> next = node.hostNames().follow(config.names(), features.pools(config));
+        List<PoolConfig> previous = resolved.pools();
+        fit(config, node.hostNames().follow(config.names(), features.pools(config)));
+        List<PoolConfig> next = resolved.pools();
         PoolCookies cookies =
                 before.pools().cookies().withGenerated(cookieSecrets().keys());
-        if (!next.equals(resolvedPools) || !cookies.equals(before.pools().cookies())) {
-            resolvedPools = next;
+        if (!next.equals(previous) || !cookies.equals(before.pools().cookies())) {
             Pools pools = before.pools().refresh(next, cookies);
             watch(config, pools, false);
             snapshot = new Snapshot(config, pools, before.tls(), before.told(), before.settingsByListener());
             finish();
         }
+    }
+
+    /** Divides the heap between these pools and the clients. */
+    private void fit(Config config, List<PoolConfig> pools) {
+        resolved = resolved.next(config, pools, node.configMemory());
+        node.problems().endpointsLeftOut(resolved.problem());
+        node.applyBudget(config, resolved.configBytes());
     }
 
     /** Gives each new version of a pool its first routing. */

@@ -1,11 +1,8 @@
 package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.NodeConfig;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.net.loop.BufferMemory;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,24 +20,10 @@ record MemoryLimits(long heapBytes, long directBytes, long containerBytes) {
     private static final long HEAP_PER_WORKER_BYTES = 4 * MIB;
 
     private static final long RESERVE_PER_WORKER_BYTES = MIB / 4;
-    /** Control groups of version 2 and 1, as a container sees them. Asking the JVM's beans would slow the start. */
-    private static final List<String> CONTAINER_FILES =
-            List.of("/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes");
 
     static MemoryLimits ofThisProcess() {
-        long container = Long.MAX_VALUE;
-        for (String file : CONTAINER_FILES) {
-            container = Math.min(container, limitIn(Path.of(file)));
-        }
-        return new MemoryLimits(Runtime.getRuntime().maxMemory(), BufferMemory.limitBytes(), container);
-    }
-
-    static long limitIn(Path file) {
-        try {
-            return Long.parseLong(Files.readString(file).strip());
-        } catch (IOException | NumberFormatException noLimit) {
-            return Long.MAX_VALUE;
-        }
+        return new MemoryLimits(
+                Runtime.getRuntime().maxMemory(), BufferMemory.limitBytes(), SystemMemory.HOST.limitBytes());
     }
 
     /** The configured number of workers, or one per processor as far as the heap has room for them. */
@@ -51,17 +34,24 @@ record MemoryLimits(long heapBytes, long directBytes, long containerBytes) {
     }
 
     /**
-     * The default budget. All of it may end up on the heap, or all in direct buffers, so it is half of the smaller of
-     * the two. The other half is for the collector, fragmentation and what the node needs for itself.
+     * The default budget. All of it may end up on the heap, where it gets half, or what a large configuration leaves.
+     * It may also end up in direct buffers, which need less room to spare, because no collector copies them.
      */
-    long defaultBudgetBytes(int workers) {
-        long half = Math.min(Math.min(heapBytes, directBytes), containerBytes / 2) / 2;
-        return Math.max(half / 2, half - workers * RESERVE_PER_WORKER_BYTES);
+    long defaultBudgetBytes(int workers, long configBytes) {
+        long besideConfig = HeapRoom.usableOf(heapBytes) - configBytes / MIB * MIB;
+        long onHeap = Math.clamp(besideConfig, heapBytes / 8, heapBytes / 2);
+        long most = Math.min(Math.min(onHeap, directBytes / 4 * 3), containerBytes / 4);
+        return Math.max(most / 2, most - workers * RESERVE_PER_WORKER_BYTES);
     }
 
-    /** The configured budget, or the default. Warns if the configured one cannot protect the process. */
-    long budgetBytes(NodeConfig node, int workers) {
-        long fitting = defaultBudgetBytes(workers);
+    /** The configured budget, or the default. */
+    long budgetBytes(NodeConfig node, int workers, long configBytes) {
+        return node.memoryBudgetBytes() == 0 ? defaultBudgetBytes(workers, configBytes) : node.memoryBudgetBytes();
+    }
+
+    /** Warns if the configured budget cannot protect the process. */
+    void checkBudget(NodeConfig node, int workers, long configBytes) {
+        long fitting = defaultBudgetBytes(workers, configBytes);
         if (node.memoryBudgetBytes() > fitting + fitting / 2) {
             LOG.warn(
                     "node.memory-budget is {} MiB, but the memory limits of this process are safe for about {} MiB;"
@@ -69,6 +59,5 @@ record MemoryLimits(long heapBytes, long directBytes, long containerBytes) {
                     node.memoryBudgetBytes() / MIB,
                     fitting / MIB);
         }
-        return node.memoryBudgetBytes() == 0 ? fitting : node.memoryBudgetBytes();
     }
 }

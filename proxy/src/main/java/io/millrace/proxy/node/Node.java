@@ -7,6 +7,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.NodeConfig;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.ConfigExtension;
 import io.millrace.proxy.control.FeaturePart;
@@ -75,6 +76,7 @@ public final class Node {
     private final int descriptorLimit;
     private final int freeDescriptors;
     private final MemoryLimits memoryLimits = MemoryLimits.ofThisProcess();
+    private final ConfigMemory configMemory;
     private final TableRegistry meters = new TableRegistry();
     private final FileWatch files = new FileWatch();
     private final NodeHealth health;
@@ -118,6 +120,7 @@ public final class Node {
         this.inheritance = inheritance;
         NodeConfig node = config.node();
         int count = memoryLimits.workers(node, Runtime.getRuntime().availableProcessors());
+        configMemory = new ConfigMemory(memoryLimits.heapBytes(), count, config);
         descriptorLimit = Descriptors.limit();
         freeDescriptors = Descriptors.free(descriptorLimit);
         workers = new Workers(count, transport.transport(), Seeds.next(), Descriptors.idleUpstreams(freeDescriptors));
@@ -135,7 +138,7 @@ public final class Node {
         connections = new ConnectionTransfer(
                 workers, new ConnectionAdopter(workers, admission, listeners, this::inForce, this::snapshot)::adopt);
         sessions = new NodeSessions(node.name(), count);
-        problems = new ProblemWatch(health);
+        problems = new ProblemWatch(health, workers.memory());
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());
         nodeMeters.add(new ProcessMeters(workers, descriptorLimit)::add);
         nodeMeters.add(metrics -> MemoryMetrics.add(metrics, workers.memory()));
@@ -187,6 +190,7 @@ public final class Node {
         }
         Node node = new Node(config, transport, inheritance, file, supplied);
         try (ConfigChange change = new ConfigChange(config, false)) {
+            node.warnIfTooLarge(config);
             node.features.start();
             node.nodeMeters.addFeatures(node.features.all());
             synchronized (node) {
@@ -224,6 +228,30 @@ public final class Node {
                 node.freeDescriptors);
         LifecycleLog.started(config, node.listeners.activeSockets());
         return node;
+    }
+
+    private void warnIfTooLarge(Config config) {
+        String problem = new ConfigMemory(memoryLimits.heapBytes(), workers.count(), null).problemOf(config);
+        if (problem != null) {
+            LOG.warn("the node may run out of memory: its configuration {}", problem);
+        }
+    }
+
+    /**
+     * Why a reload would refuse this file as too large; null if it would not.
+     *
+     * <p>Threading: any thread but a worker. Errors: {@link HeapRoom.FullException} if it is too large only for now.
+     */
+    public String memoryProblemOrNull(Config file) {
+        String problem = configMemory.problemOf(file);
+        if (problem == null) {
+            configMemory.requireRoom(inForce(), forecast(file));
+        }
+        return problem;
+    }
+
+    ConfigMemory configMemory() {
+        return configMemory;
     }
 
     private static Transport.Choice choose(io.millrace.proxy.config.Transport configured) throws NodeStartException {
@@ -313,12 +341,17 @@ public final class Node {
     }
 
     /** Applies the settings of the node itself. */
-    void applySettings(Config next) {
+    void applySettings(Config next, long configBytes) {
         admission.limit(Descriptors.connections(next, freeDescriptors));
-        workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count()));
+        memoryLimits.checkBudget(next.node(), workers.count(), configBytes);
         workers.memory().sockets().containerBytes(memoryLimits.containerBytes());
         workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));
         decisions.onConfig(next);
+    }
+
+    /** Gives clients the memory that a configuration of this size leaves. */
+    void applyBudget(Config next, long configBytes) {
+        workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count(), configBytes));
     }
 
     synchronized void refreshEndpoints() {

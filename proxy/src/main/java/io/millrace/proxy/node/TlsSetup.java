@@ -7,6 +7,7 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.UpstreamProtocol;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.tls.Alpn;
 import io.millrace.proxy.net.tls.ClientTls;
@@ -40,6 +41,9 @@ public record TlsSetup(
         Map<String, ServerTls> listeners, Map<String, ClientTls> pools, ServerTls admin, ClusterTls cluster) {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsSetup.class);
+
+    /** The TLS contexts of a pool take about 20 KiB of native memory. */
+    private static final int POOLS_PER_MEMORY_CHECK = 128;
 
     static final TlsSetup NONE = new TlsSetup(Map.of(), Map.of(), null, null);
 
@@ -84,11 +88,16 @@ public record TlsSetup(
         }
         Map<String, Set<String>> relayed = relayed(config);
         Map<String, ClientTls> pools = new HashMap<>();
+        int created = 0;
         for (PoolConfig pool : config.pools()) {
             if (pool.upstream().tls() != null) {
                 ClientTls.Plan plan = new ClientTls.Plan(
                         pool.upstream().tls(), protocols(pool), relayed.getOrDefault(pool.name(), Set.of()), provider);
-                ClientTls made = loadOrNull(plan, before.pools.get(pool.name()), loading);
+                ClientTls known = before.pools.get(pool.name());
+                ClientTls made = loadOrNull(plan, known, loading);
+                if (made != null && !made.equals(known) && ++created % POOLS_PER_MEMORY_CHECK == 0) {
+                    HeapRoom.requireNative(SystemMemory.HOST::freeBytes);
+                }
                 if (made != null) {
                     pools.put(pool.name(), made);
                 }
@@ -139,6 +148,7 @@ public record TlsSetup(
     /** Why apart: each is to be read again when its own files change, not when those of others do. */
     private static <T> T read(Loading all, Function<Loading, T> reading) {
         Loading own = new Loading();
+        HeapRoom.require(0);
         T made = reading.apply(own);
         all.add(own);
         return made;

@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.testing.Setup;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,20 +23,22 @@ final class MemoryLimitsTest {
     @CsvSource({
         // heap, direct, container, workers, budget
         "128,  128,  512,   4,   63",
-        "128,  64,   512,   4,   31",
+        "128,  64,   512,   4,   47",
+        "212,  128,  512,   2,   95",
         "400,  400,  512,   4,   127",
         "128,  128,  512,   256, 32",
         "8192, 8192, 99999, 32,  4088"
     })
     void theDefaultFollowsTheSmallestLimit(long heap, long direct, long container, int workers, long budget) {
         MemoryLimits limits = new MemoryLimits(heap * MIB, direct * MIB, container * MIB);
-        assertThat(limits.budgetBytes(node("memory-budget: auto"), workers)).isEqualTo(budget * MIB);
+        assertThat(limits.budgetBytes(node("memory-budget: auto"), workers, 0) / MIB)
+                .isEqualTo(budget);
     }
 
     @Test
     void aConfiguredBudgetMayExceedTwoGibibytes() {
         MemoryLimits limits = new MemoryLimits(16_384 * MIB, 16_384 * MIB, Long.MAX_VALUE);
-        assertThat(limits.budgetBytes(node("memory-budget: 6GiB"), 4)).isEqualTo(6144 * MIB);
+        assertThat(limits.budgetBytes(node("memory-budget: 6GiB"), 4, 0)).isEqualTo(6144 * MIB);
     }
 
     @Test
@@ -51,11 +49,11 @@ final class MemoryLimitsTest {
         assertThat(limits.workers(node("workers: 64"), 128)).isEqualTo(64);
     }
 
-    @Test
-    void readsTheLimitOfAControlGroup(@TempDir Path directory) throws IOException {
-        Path file = directory.resolve("memory.max");
-        assertThat(MemoryLimits.limitIn(file)).isEqualTo(Long.MAX_VALUE);
-        assertThat(MemoryLimits.limitIn(Files.writeString(file, "max\n"))).isEqualTo(Long.MAX_VALUE);
-        assertThat(MemoryLimits.limitIn(Files.writeString(file, "536870912\n"))).isEqualTo(512 * MIB);
+    @ParameterizedTest
+    @CsvSource({"0, 127", "64, 127", "100, 91", "150, 41", "250, 31"})
+    void theDefaultIsWhatALargeConfigurationLeaves(long config, long budget) {
+        MemoryLimits limits = new MemoryLimits(256 * MIB, 256 * MIB, Long.MAX_VALUE);
+        assertThat(limits.budgetBytes(node("memory-budget: auto"), 4, config * MIB))
+                .isEqualTo(budget * MIB);
     }
 }

@@ -1,6 +1,8 @@
 package io.millrace.proxy.cli.upgrade;
 
 import io.millrace.proxy.net.loop.Transport;
+import io.millrace.proxy.node.KernelFiles;
+import io.millrace.proxy.node.SystemMemory;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -50,34 +52,11 @@ final class Preconditions {
     }
 
     static void requireMemory(Path root, long neededBytes) throws UpgradeFailure {
-        long freeBytes = freeMemoryBytes(root);
+        long freeBytes = new SystemMemory(root).freeBytes();
         if (freeBytes < neededBytes) {
             throw new UpgradeFailure("too little memory for two processes: " + freeBytes / MIB
                     + " MiB is available, and the successor needs about " + neededBytes / MIB
                     + " MiB; free some, raise the limit, or restart the node instead");
         }
-    }
-
-    /** What the machine and every enclosing control group have left. */
-    static long freeMemoryBytes(Path root) {
-        long machineKib = KernelFiles.number(root.resolve("proc/meminfo"), "MemAvailable:");
-        long freeBytes = machineKib < 0 ? Long.MAX_VALUE : 1024 * machineKib;
-        Path groups = root.resolve("sys/fs/cgroup");
-        Path group = KernelFiles.text(root.resolve("proc/self/cgroup"))
-                .lines()
-                .filter(line -> line.startsWith("0::/"))
-                .map(line -> groups.resolve(line.substring("0::/".length())))
-                .findFirst()
-                .orElse(null);
-        for (; group != null && group.startsWith(groups); group = group.getParent()) {
-            long limit = KernelFiles.number(group.resolve("memory.max"), "");
-            if (limit >= 0) {
-                // The kernel drops the page cache before it kills.
-                long used = KernelFiles.number(group.resolve("memory.current"), "")
-                        - KernelFiles.number(group.resolve("memory.stat"), "file ");
-                freeBytes = Math.min(freeBytes, limit - used);
-            }
-        }
-        return freeBytes;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli.upgrade;
 
+import io.millrace.proxy.node.KernelFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

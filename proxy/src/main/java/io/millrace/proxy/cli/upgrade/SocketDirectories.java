@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli.upgrade;
 
 import io.millrace.proxy.net.loop.Seeds;
+import io.millrace.proxy.node.KernelFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;

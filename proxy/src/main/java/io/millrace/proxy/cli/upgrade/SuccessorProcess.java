@@ -7,6 +7,8 @@ import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
+import io.millrace.proxy.node.KernelFiles;
+import io.millrace.proxy.node.SystemMemory;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
@@ -110,7 +112,7 @@ final class SuccessorProcess implements TransferSink {
 
     @Override
     public long freeMemoryBytes() {
-        return Preconditions.freeMemoryBytes(Path.of("/"));
+        return SystemMemory.HOST.freeBytes();
     }
 
     void limitBacklog() throws IOException {

@@ -7,6 +7,7 @@ import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.node.KernelFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.SocketTimeoutException;

@@ -28,7 +28,11 @@ public final class ConfigFile {
             return null;
         }
         try (InputStream in = Files.newInputStream(file)) {
+            // The blocks that are read, and their copy.
+            HeapRoom.requireForText(Math.min(Files.size(file), FileLimits.bytes()), 2);
             return in.readNBytes(FileLimits.bytes() + 1);
+        } catch (HeapRoom.FullException full) {
+            reading.refuseFile(full.getMessage());
         } catch (NoSuchFileException missing) {
             reading.refuseFile("no such file (expected: " + expected + ")");
         } catch (AccessDeniedException denied) {

@@ -30,6 +30,9 @@ public final class Reading {
     /** The limit for a small file or a small heap. */
     public static final int MAX_VALUES = 150_000;
 
+    /** A small file is read however full the heap is. */
+    private static final int STEPS_PER_HEAP_CHECK = 2048;
+
     private final String file;
     /** The position of each included file, from 1. */
     private final Map<String, Integer> included = new HashMap<>();
@@ -51,6 +54,7 @@ public final class Reading {
     private final Variables variables;
     private final SectionCache.Pass cacheOrNull;
     private final Runnable pacer;
+    private int steps;
     private int effects;
     private boolean untrusted;
     private String currentFile;
@@ -78,9 +82,16 @@ public final class Reading {
         return reading;
     }
 
-    /** Lets traffic catch up. Call it for each item of a list that may have thousands. */
+    /**
+     * Lets traffic catch up. Call it for each item of a list that may have thousands.
+     *
+     * <p>Errors: {@link HeapRoom.FullException}.
+     */
     public void pace() {
         pacer.run();
+        if (++steps % STEPS_PER_HEAP_CHECK == 0) {
+            HeapRoom.require(0);
+        }
     }
 
     SectionCache.Pass cacheOrNull() {

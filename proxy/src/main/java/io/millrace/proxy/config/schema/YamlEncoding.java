@@ -18,6 +18,8 @@ public final class YamlEncoding {
             reading.refuseFile(FileLimits.tooManyBytes());
             return null;
         }
+        // As chars in a growing buffer, and as a string.
+        HeapRoom.requireForText(bytes.length, 3);
         YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes));
         try {
             return reader.readAllAsString();

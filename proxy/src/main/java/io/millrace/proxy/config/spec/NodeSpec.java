@@ -46,7 +46,7 @@ final class NodeSpec {
             "memory-budget",
             Scalars.autoOrSize("1MiB", "1024GiB"),
             "auto",
-            "Maximum memory held for clients and backends; auto is about half of the heap limit");
+            "Maximum memory held for clients and backends; auto is up to half of the heap limit");
     private static final Key<Boolean> PRIORITIZE_TRAFFIC = Key.withDefault(
             "prioritize-traffic",
             Scalars.bool(),

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.probe.UnixAddress;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
 import io.millrace.proxy.config.schema.Located;
@@ -64,6 +65,14 @@ final class EndpointFile {
 
     /** @throws IOException with the first problem and its line */
     static List<Instance> parse(Path file, String text) throws IOException {
+        try {
+            return read(file, text);
+        } catch (HeapRoom.FullException full) {
+            throw new IOException(file + ": " + full.getMessage(), full);
+        }
+    }
+
+    private static List<Instance> read(Path file, String text) throws IOException {
         Reading reading = new Reading(file.toString(), Map.of());
         Node node = YamlTree.parseOrNull(text, ROOT, reading);
         Values root = node == null ? null : ROOT.read(node, "", reading);

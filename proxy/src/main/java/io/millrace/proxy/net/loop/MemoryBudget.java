@@ -72,6 +72,10 @@ public final class MemoryBudget {
         return shed.computeIfAbsent(kind, absent -> new LongAdder());
     }
 
+    public long totalShed() {
+        return shed.values().stream().mapToLong(LongAdder::sum).sum();
+    }
+
     /** Grants up to {@code wanted} bytes. All grants together are at most an eighth of the limit. */
     int reserveWindow(int wanted) {
         long most = limitBytes / 8;

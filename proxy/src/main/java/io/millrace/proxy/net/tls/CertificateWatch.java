@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.healthcheck.thread.ThreadScope;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
@@ -150,6 +151,9 @@ public final class CertificateWatch implements AutoCloseable {
         try {
             tls.reread(NanoClock.now(), loading);
             tell(tls, before, loading);
+        } catch (HeapRoom.FullException full) {
+            failed.increment();
+            LOG.warn("{}: keeps its old certificates, because reading them {}", tls.owner(), full.getMessage());
         } catch (RuntimeException | Error bug) {
             failed.increment();
             LOG.error("{}: its old certificates stay in force after an internal error", tls.owner(), bug);

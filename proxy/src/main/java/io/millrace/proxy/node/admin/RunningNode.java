@@ -1,6 +1,7 @@
 package io.millrace.proxy.node.admin;
 
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.Node;
@@ -38,6 +39,7 @@ public record RunningNode(Node node, Admin admin, Reloads reloads) implements Au
             if (file != null && directory != null) {
                 reloads.storeIn(directory, inheritance);
             }
+            HeapRoom.enforce();
             return new RunningNode(node, admin, reloads);
         } catch (NodeStartException | RuntimeException | Error failure) {
             try (admin) {

@@ -6,6 +6,7 @@ import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.schema.Extensions;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.admin.Answer;
@@ -74,6 +75,14 @@ public final class Service {
         this.steering = node == null ? null : new Steering(node.decisions(), node.health());
         this.responses = node == null ? null : new OverrideResponses(node.context());
         this.alarmTests = new AlarmTests(node);
+    }
+
+    private Answer activeConfig() throws Problem {
+        try {
+            return Answer.json(reporter.config());
+        } catch (HeapRoom.FullException full) {
+            throw new Problem(HttpResponseStatus.SERVICE_UNAVAILABLE, "showing the configuration " + full.getMessage());
+        }
     }
 
     /** Pools in the order of the configuration. */
@@ -243,11 +252,7 @@ public final class Service {
                                 "The client's session key: an address (with its port for flows), a value, or a TLS"
                                         + " session ID in hexadecimal")),
                 Route.get("/cluster", "Show the cluster's nodes", ClusterReport.class, this::cluster),
-                Route.get(
-                                "/config",
-                                "Show the active configuration",
-                                ConfigReport.class,
-                                call -> Answer.json(reporter.config()))
+                Route.get("/config", "Show the active configuration", ConfigReport.class, call -> activeConfig())
                         .thatIsPrivileged(),
                 alarmTests.route(),
                 LogLevelRoutes.show(),

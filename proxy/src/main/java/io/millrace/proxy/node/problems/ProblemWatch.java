@@ -7,6 +7,7 @@ import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.OutcomeReport;
 import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.net.loop.MemoryBudget;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Rounds;
 import io.millrace.proxy.node.metrics.RouteTallies;
@@ -22,22 +23,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Looks for unserved clients and failing logs once a second, and records their events. Threading: any thread. */
+/**
+ * Looks for unserved clients, failing logs and a lack of memory once a second, and records the events of the first two.
+ * Threading: any thread.
+ */
 @NullMarked
 public final class ProblemWatch {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ProblemWatch.class);
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final UnservedClients clients = new UnservedClients();
     private final ProblemAlarms clientAlarms;
     private final ProblemAlarms logAlarms;
     private final Rounds rounds = new Rounds("millrace-problems", SECOND_NANOS, SECOND_NANOS, this::sample);
+    private final MemoryBudget budget;
+    private final BudgetWatch budgetWatch = new BudgetWatch();
+    private volatile @Nullable ProblemReport leftOut;
     private Collection<LineSink> logs = List.of();
     private List<Pool> pools = List.of();
     private volatile List<ProblemReport> problems = List.of();
 
-    public ProblemWatch(NodeHealth health) {
+    public ProblemWatch(NodeHealth health, MemoryBudget budget) {
+        this.budget = budget;
         clientAlarms = new ProblemAlarms(Kind.CLIENTS_UNSERVED, Kind.CLIENTS_SERVED, health::record);
         logAlarms = new ProblemAlarms(Kind.LOG_FAILING, Kind.LOG_RESTORED, health::record);
         health.alsoTrackProblems(clientAlarms::isOpen);
@@ -52,6 +63,14 @@ public final class ProblemWatch {
         clients.configure(active, tallies);
         logs = sinks;
         pools = active.pools();
+    }
+
+    /** Reports that the heap has no room for some endpoints; null if it has. Threading: one thread at a time. */
+    public void endpointsLeftOut(@Nullable String problem) {
+        if (problem != null && leftOut == null) {
+            LOG.warn("{}", problem);
+        }
+        leftOut = problem == null ? null : ProblemReport.of("endpoints-left-out", Severity.WARNING, problem);
     }
 
     public synchronized void onReload() {
@@ -94,7 +113,10 @@ public final class ProblemWatch {
         logs.forEach(log -> check("log " + log.name(), log.faults(), "raise the log's queue", nowNanos, failing));
         Stream<ProblemReport> found =
                 Stream.concat(unserved.stream(), failing.stream()).map(Finding::report);
-        problems = Stream.concat(found, SlowZones.problems(pools)).toList();
+        Stream<ProblemReport> memory = Stream.concat(
+                budgetWatch.sample(budget.totalShed(), budget.limitBytes(), nowNanos), Stream.ofNullable(leftOut));
+        problems = Stream.concat(Stream.concat(found, memory), SlowZones.problems(pools))
+                .toList();
         clientAlarms.follow(unserved, nowNanos);
         logAlarms.follow(failing, nowNanos);
         return true;

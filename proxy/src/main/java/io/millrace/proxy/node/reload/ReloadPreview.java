@@ -12,6 +12,7 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.schema.Extensions;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.RollbackPart;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a reload of the file would do. It reads files and sends probes, but binds nothing and changes no state, metric
@@ -65,15 +67,27 @@ public final class ReloadPreview {
             return lines(Problems.of((ConfigReader.Invalid) result));
         }
         Loading files = new Loading();
-        load(next.config(), files);
+        load(next, files);
         return lines(files.problems());
     }
 
-    private TlsSetup load(Config config, Loading files) {
-        CookieSecrets.load(config, files);
-        checkAdmin.accept(config, files);
-        Extensions.of(Feature.class).forEach(feature -> feature.checkFiles(config, files, node.context()));
-        return TlsSetup.check(config, files);
+    /** Null if the configuration is too large. */
+    private @Nullable TlsSetup load(ConfigReader.Valid read, Loading files) {
+        Config config = read.config();
+        String tooLarge;
+        try {
+            tooLarge = node.memoryProblemOrNull(config);
+            if (tooLarge == null) {
+                CookieSecrets.load(config, files);
+                checkAdmin.accept(config, files);
+                Extensions.of(Feature.class).forEach(feature -> feature.checkFiles(config, files, node.context()));
+                return TlsSetup.check(config, files);
+            }
+        } catch (HeapRoom.FullException full) {
+            tooLarge = Objects.requireNonNull(full.getMessage());
+        }
+        files.refuse(new ConfigProblem(read.text().file(), 0, 0, "", tooLarge));
+        return null;
     }
 
     private static List<String> lines(List<ConfigProblem> problems) {
@@ -87,18 +101,13 @@ public final class ReloadPreview {
         }
         Config next = node.forecast(read.config());
         Loading files = new Loading();
-        TlsSetup tls = load(read.config(), files);
-        if (!files.problems().isEmpty()) {
+        TlsSetup tls = load(read, files);
+        if (tls == null || !files.problems().isEmpty()) {
             return PreviewReport.refused(lines(files.problems()));
         }
-        ConfigText text = reloads.running().text();
         InForce active = node.inForce();
-        List<String> differences =
-                ConfigDiff.between(text.forComparison(), read.text().forComparison());
         Set<String> notes = new LinkedHashSet<>();
-        if (differences.isEmpty() && !text.sha256().equals(read.text().sha256())) {
-            notes.add("the file differs only in comments or formatting");
-        }
+        List<String> differences = differences(reloads.running().text(), read.text(), notes);
         active.config().listeners().forEach(listener -> noteUnsampled(listener, next, notes));
         noteCookies(active.pools(), next, notes);
         node.context().parts(RollbackPart.class).forEach(part -> notes.addAll(part.losses(next)));
@@ -118,6 +127,19 @@ public final class ReloadPreview {
                         .toList(),
                 needsUpgrade(started, next),
                 PreviewReport.limited(List.copyOf(notes)));
+    }
+
+    private static List<String> differences(ConfigText running, ConfigText next, Set<String> notes) {
+        try {
+            List<String> differences = ConfigDiff.between(running.forComparison(), next.forComparison());
+            if (differences.isEmpty() && !running.sha256().equals(next.sha256())) {
+                notes.add("the file differs only in comments or formatting");
+            }
+            return differences;
+        } catch (HeapRoom.FullException full) {
+            notes.add("the differences are not listed, because a comparison " + full.getMessage());
+            return List.of();
+        }
     }
 
     private Map<String, List<SampledRequest>> samples(InForce active) {

@@ -10,6 +10,7 @@ import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ConfigText;
 import io.millrace.proxy.config.GuardConfig;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.LibraryVersions;
 import io.millrace.proxy.control.Registration;
@@ -436,6 +437,8 @@ public final class Reloads {
             return result(Outcome.OK, List.of());
         } catch (ConfigChangeException refused) {
             return refused.problems().isEmpty() ? fail(refused.getMessage()) : refuse(refused.problems());
+        } catch (HeapRoom.FullException full) {
+            return fail("the configuration " + full.getMessage());
         } catch (RuntimeException | Error bug) {
             if (bug instanceof LinkageError wrongLibrary
                     && ThreadScope.current().embedded()) {

@@ -3,6 +3,7 @@ package io.millrace.proxy.cli.upgrade;
 import io.millrace.proxy.cli.Main;
 import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.node.KernelFiles;
 import io.millrace.proxy.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;

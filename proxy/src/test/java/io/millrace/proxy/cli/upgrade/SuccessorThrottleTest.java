@@ -3,6 +3,7 @@ package io.millrace.proxy.cli.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.cli.upgrade.WorkerLoad.Times;
+import io.millrace.proxy.node.KernelFiles;
 import io.millrace.proxy.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.cli.Main;
 import io.millrace.proxy.net.transfer.TransferChannel;
+import io.millrace.proxy.node.KernelFiles;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.NotifySocket;

@@ -2,6 +2,7 @@ package io.millrace.proxy.net.tls.keys;
 
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.schema.FileLimits;
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.value.FileStamp;
@@ -25,11 +26,17 @@ import java.util.Set;
  * what is wrong with them.
  *
  * <p>Threading: one thread. Limits: {@link #MAX_BYTES} bytes of a file. Errors: problems, in the order in which they were found.
+ * A {@link HeapRoom.FullException} ends the pass.
  */
 public final class Loading {
 
     /** More than the largest lists of revoked certificates that are served to the public, unless the heap is small. */
     private static final int MAX_BYTES = FileLimits.listKibibytes(32 << 10) << 10;
+
+    /** The heap that the objects of a file take, for each of its bytes. */
+    private static final int EXPANSION = 15;
+
+    private static final int MAX_UNCHECKED_BYTES = 64 << 10;
 
     private static final Set<PosixFilePermission> OF_OTHERS =
             Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
@@ -37,6 +44,7 @@ public final class Loading {
     private final List<ConfigProblem> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<Path, FileStamp> stamps = new LinkedHashMap<>();
+    private long uncheckedBytes;
 
     /** What makes the configuration unusable; each names its file or files. */
     public List<ConfigProblem> problems() {
@@ -109,12 +117,22 @@ public final class Loading {
         try {
             FileStamp stamp = FileStamp.of(file.path());
             stamps.put(file.path(), stamp);
+            requireHeap(Math.min(stamp.bytes(), MAX_BYTES));
             // The size spares a large buffer for each small file, but the file may have grown since.
             byte[] bytes = read(file.path(), (int) Math.min(stamp.bytes(), MAX_BYTES) + 1);
             return bytes.length > stamp.bytes() ? read(file.path(), MAX_BYTES + 1) : bytes;
         } catch (MaterialException e) {
             refuse(file, e);
             return null;
+        }
+    }
+
+    /** Asks for room before a large file, and after every few small ones. */
+    private void requireHeap(long fileBytes) {
+        uncheckedBytes += fileBytes;
+        if (uncheckedBytes >= MAX_UNCHECKED_BYTES) {
+            uncheckedBytes = 0;
+            HeapRoom.require(fileBytes * EXPANSION);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.millrace.proxy.cli.upgrade;
+package io.millrace.proxy.node;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,11 +8,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reads the small text files of /proc and /sys. A file that is missing or cannot be read is empty. */
 @NullMarked
-final class KernelFiles {
+public final class KernelFiles {
 
     private KernelFiles() {}
 
-    static String text(Path file) {
+    public static String text(Path file) {
         try {
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
         } catch (IOException unreadable) {
@@ -21,7 +21,7 @@ final class KernelFiles {
     }
 
     /** The first number after {@code label} on the line that begins with it; -1 if there is none. */
-    static long number(Path file, String label) {
+    public static long number(Path file, String label) {
         return text(file)
                 .lines()
                 .filter(line -> line.startsWith(label))
@@ -33,7 +33,7 @@ final class KernelFiles {
     }
 
     /** The user of a process, given as a number or as {@code self}. */
-    static long uid(String process) {
+    public static long uid(String process) {
         return number(Path.of("/proc", process, "status"), "Uid:");
     }
 }
