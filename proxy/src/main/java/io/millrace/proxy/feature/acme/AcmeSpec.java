@@ -142,15 +142,19 @@ final class AcmeSpec {
         }
         checkSection(root, acme, reading);
         listeners(root).forEach(listener -> checkNames(root, acme, listener, reading));
-        long names = listeners(root)
+        List<String> names = listeners(root)
                 .flatMap(listener -> AcmeNamesType.names(listener).stream())
                 .map(Located::value)
                 .distinct()
-                .count();
-        if (names > AcmeNamesType.MAX_NAMES) {
+                .toList();
+        if (directory(acme).equals(LETS_ENCRYPT)) {
+            WeeklyLimit.warnings(names)
+                    .forEach(warning -> reading.warn(root.located(ACME).spot(), warning));
+        }
+        if (names.size() > AcmeNamesType.MAX_NAMES) {
             reading.refuse(
                     root.located(ACME).spot(),
-                    names + " names (expected: at most " + AcmeNamesType.MAX_NAMES
+                    names.size() + " names (expected: at most " + AcmeNamesType.MAX_NAMES
                             + " in all listeners; use wildcards)");
         }
     }

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +89,26 @@ class AcmeSpecTest {
                 .singleElement()
                 .asString()
                 .contains("a CNAME from _acme-challenge.example.com to _acme-challenge.gtm.example.com");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "50, n#.example.com,",
+        "51, a.n#.example.com, 51 names are in example.com",
+        "60, n#.example.co.uk, 60 names are in example.co.uk",
+        "60, n#.co.uk,"
+    })
+    void warnsOfTheWeeklyLimitOfLetsEncrypt(int count, String form, String warning) {
+        String names = IntStream.range(0, count)
+                .mapToObj(i -> form.replace("#", "" + i))
+                .collect(Collectors.joining(", ", "[ ", " ]"));
+        String text = FILE.replace("[ example.com ]", names);
+        assertThat(valid(text).warnings())
+                .hasSize(warning == null ? 0 : 1)
+                .allSatisfy(each -> assertThat(each.toString()).contains(warning, "50 new certificates a week"));
+        assertThat(valid(text.replace("email: ops@example.com", "directory: https://ca.test"))
+                        .warnings())
+                .isEmpty();
     }
 
     @Test
