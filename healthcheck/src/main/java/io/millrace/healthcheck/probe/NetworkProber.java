@@ -61,16 +61,15 @@ public final class NetworkProber implements Prober {
                             result.reason() == Reason.REFUSED ? ProbeResult.passed(result.layer()) : result));
         }
         if (probe instanceof Probe.Tls tls) {
-            return stream(target, secured(tls.trust(), false, StreamAttempt::pass), listener);
+            return stream(target, tls.trust(), false, StreamAttempt::pass, listener);
         }
         if (probe instanceof Probe.Steps steps) {
             Question question = attempt -> new StepDialogue(steps.steps(), attempt).start();
-            return stream(target, steps.trust() == null ? question : secured(steps.trust(), false, question), listener);
+            return stream(target, steps.trust(), false, question, listener);
         }
         if (probe instanceof Probe.Http http) {
             Question question = new HttpQuestion(http);
-            return stream(
-                    target, http.trust() == null ? question : secured(http.trust(), http.http2(), question), listener);
+            return stream(target, http.trust(), http.http2(), question, listener);
         }
         if (probe instanceof Probe.Udp udp) {
             return new UdpAttempt(wire.loop(), udp, target, listener).start(wire);
@@ -83,7 +82,7 @@ public final class NetworkProber implements Prober {
         }
         Probe.Grpc grpc = (Probe.Grpc) probe;
         Question question = new GrpcQuestion(grpc);
-        return stream(target, grpc.trust() == null ? question : secured(grpc.trust(), true, question), listener);
+        return stream(target, grpc.trust(), true, question, listener);
     }
 
     /** Files of trusted certificates are read anew by the attempts that follow, as after a reload of the configuration. */
@@ -109,7 +108,19 @@ public final class NetworkProber implements Prober {
         return new StreamAttempt(wire.loop(), target, question, listener).start(wire);
     }
 
-    private Question secured(TlsTrust trust, boolean http2, Question within) {
-        return new TlsQuestion(trust, tlsContexts.of(trust, http2), tlsThreads, within);
+    /** In clear text if {@code trust} is null. */
+    private Attempt stream(Target target, TlsTrust trust, boolean http2, Question within, Attempt.Listener listener) {
+        if (trust == null) {
+            return stream(target, within, listener);
+        }
+        if (trust.material() == null) {
+            return stream(target, new TlsQuestion(trust, tlsContexts.of(trust, http2), tlsThreads, within), listener);
+        }
+        TlsMaterial pool = trust.material().get();
+        TlsAttempt.Connector connector = (jdk, observer, next) -> stream(
+                target,
+                new TlsQuestion(trust, tlsContexts.of(trust, http2, pool, jdk), tlsThreads, within, observer),
+                next);
+        return new TlsAttempt(pool.fallback(), target.address(), connector, listener).start();
     }
 }

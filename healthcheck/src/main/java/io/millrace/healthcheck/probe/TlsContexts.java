@@ -7,15 +7,16 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +36,15 @@ final class TlsContexts {
     /** Enough for a client certificate in each of many pools; each holds some hundred KiB at most. */
     static final int MAX_CONTEXTS = 1024;
 
-    private record Key(Path caFile, boolean verify, boolean verifyName, List<String> alpn, TlsMaterial material) {}
+    private record Key(
+            Path caFile, boolean verify, boolean verifyName, List<String> alpn, Shared material, boolean jdk) {}
+
+    /** What a context takes from a {@link TlsMaterial}. It is equal for pools with the same settings. */
+    private record Shared(
+            List<X509Certificate> caCertificates,
+            List<X509Certificate> clientChain,
+            PrivateKey clientKey,
+            TlsMaterial.Settings settings) {}
 
     private final EventLoop loop;
     private final Executor threads;
@@ -53,12 +62,20 @@ final class TlsContexts {
 
     /** The settings for {@code trust}, which offer HTTP/2 only, or the application protocols of {@code trust}. */
     Future<SslContext> of(TlsTrust trust, boolean http2) {
+        return of(trust, http2, null, true);
+    }
+
+    /** The same with the material of a pool, or null for none. */
+    Future<SslContext> of(TlsTrust trust, boolean http2, TlsMaterial pool, boolean jdk) {
         Key key = new Key(
                 trust.caFile(),
                 trust.verify(),
                 trust.verifyName(),
                 http2 ? List.of(ApplicationProtocolNames.HTTP_2) : trust.alpn(),
-                trust.material() == null ? null : trust.material().get());
+                pool == null
+                        ? null
+                        : new Shared(pool.caCertificates(), pool.clientChain(), pool.clientKey(), pool.settings()),
+                jdk);
         Future<SslContext> known = contexts.get(key);
         if (known != null && (!known.isDone() || known.isSuccess())) {
             return known;
@@ -112,13 +129,16 @@ final class TlsContexts {
                     key.alpn));
         }
         if (key.material != null) {
-            builder.protocols(key.material.versions())
-                    .ciphers(key.material.cipherSuites(), SupportedCipherSuiteFilter.INSTANCE);
+            key.material.settings().apply(builder, key.jdk);
             if (key.material.clientKey() != null) {
                 builder.keyManager(key.material.clientKey(), key.material.clientChain());
             }
         }
-        return builder.build();
+        SslContext context = builder.build();
+        if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
+            sessions.setSessionCacheEnabled(false);
+        }
+        return context;
     }
 
     private static List<X509Certificate> trusted(Key key) throws IOException, GeneralSecurityException {

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.probe;
 
+import io.netty.handler.ssl.SslContextBuilder;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -12,27 +13,29 @@ import org.jspecify.annotations.Nullable;
  * @param caCertificates trusted unless the check has a CA file of its own; empty for the JDK's
  * @param clientChain the client certificate first; empty for none
  * @param clientKey of the client certificate; null for none
- * @param versions TLS versions, by the JDK's names
- * @param cipherSuites by their IANA names
  */
 @NullMarked
 public record TlsMaterial(
         List<X509Certificate> caCertificates,
         List<X509Certificate> clientChain,
         @Nullable PrivateKey clientKey,
-        List<String> versions,
-        List<String> cipherSuites) {
+        Settings settings,
+        TlsFallback fallback) {
+
+    /** The provider, versions, ciphers and groups of the traffic. Checks with equal ones share a context. */
+    public interface Settings {
+        /** @param jdk whether to use the JDK in place of the usual provider, whose contexts must need no release */
+        void apply(SslContextBuilder builder, boolean jdk);
+    }
 
     public TlsMaterial {
         caCertificates = List.copyOf(caCertificates);
         clientChain = List.copyOf(clientChain);
-        versions = List.copyOf(versions);
-        cipherSuites = List.copyOf(cipherSuites);
     }
 
     /** Without the private key. */
     @Override
     public String toString() {
-        return "TlsMaterial[" + caCertificates.size() + " CA certificates, " + versions + "]";
+        return "TlsMaterial[" + caCertificates.size() + " CA certificates, " + settings + "]";
     }
 }

@@ -12,14 +12,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.nio.channels.ClosedChannelException;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.regex.Pattern;
-import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 
 /**
  * A TLS handshake, and within it a further question.
@@ -28,18 +26,32 @@ import javax.net.ssl.SSLParameters;
  */
 final class TlsQuestion implements Question {
 
-    private static final Pattern ALERT_NAME = Pattern.compile("^\\([a-z_]+\\) ");
+    private static final Pattern ALERT_NAME = Pattern.compile("^\\([a-z_]+\\) |^error:.*OPENSSL_internal:");
+
+    /** Who gets the outcome of the handshake before the attempt goes on. */
+    interface Observer {
+        /** An exception fails the attempt. */
+        default void onHandshake(SSLSession session) throws SSLException {}
+
+        default void onHandshakeFailed(Throwable cause) {}
+    }
 
     private final TlsTrust trust;
     private final Future<SslContext> context;
     private final Executor threads;
     private final Question within;
+    private final Observer observer;
 
     /**
      * @param context from {@link TlsContexts}, perhaps still being made
      * @param threads for what would keep the health loop for long
      */
     TlsQuestion(TlsTrust trust, Future<SslContext> context, Executor threads, Question within) {
+        this(trust, context, threads, within, new Observer() {});
+    }
+
+    TlsQuestion(TlsTrust trust, Future<SslContext> context, Executor threads, Question within, Observer observer) {
+        this.observer = observer;
         this.trust = trust;
         this.context = context;
         this.threads = threads;
@@ -85,27 +97,14 @@ final class TlsQuestion implements Question {
             }
         };
         handler.setHandshakeTimeoutMillis(0);
-        indicateName(engine, name);
+        ServerNameIndication.set(engine, name);
         return handler;
-    }
-
-    /** The JDK leaves out names of one label; names that are not of DNS syntax cannot be indicated. */
-    private static void indicateName(SSLEngine engine, String name) {
-        if (TargetName.isAddress(name)) {
-            return;
-        }
-        try {
-            SSLParameters parameters = engine.getSSLParameters();
-            parameters.setServerNames(List.of(new SNIHostName(name)));
-            engine.setSSLParameters(parameters);
-        } catch (IllegalArgumentException notOfDnsSyntax) {
-            return;
-        }
     }
 
     /** Hears of the end of the handshake, asks the further question, and takes what goes wrong in TLS at any time. */
     private final class Completion extends ChannelInboundHandlerAdapter {
         private final StreamAttempt attempt;
+        private boolean secured;
 
         Completion(StreamAttempt attempt) {
             this.attempt = attempt;
@@ -116,16 +115,30 @@ final class TlsQuestion implements Question {
             if (!(event instanceof SslHandshakeCompletionEvent completion)) {
                 context.fireUserEventTriggered(event);
             } else if (completion.isSuccess()) {
-                attempt.ask(within);
+                onHandshake(context);
             } else {
                 exceptionCaught(context, completion.cause());
+            }
+        }
+
+        private void onHandshake(ChannelHandlerContext context) {
+            secured = true;
+            try {
+                observer.onHandshake(
+                        context.pipeline().get(SslHandler.class).engine().getSession());
+                attempt.ask(within);
+            } catch (SSLException refused) {
+                attempt.end(failure(refused));
             }
         }
 
         /** A closed connection is the attempt's own affair. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            if (!(cause instanceof ClosedChannelException)) {
+            if (!(cause instanceof ClosedChannelException) && !attempt.isEnded()) {
+                if (!secured) {
+                    observer.onHandshakeFailed(cause);
+                }
                 attempt.end(failure(cause));
             }
         }
@@ -151,7 +164,7 @@ final class TlsQuestion implements Question {
         return result;
     }
 
-    /** Newer JDKs put the name of the alert before their words, which name it again. */
+    /** Newer JDKs put the name of the alert before their words, which name it again. BoringSSL puts a code there. */
     private static String inWords(Throwable cause) {
         return ALERT_NAME.matcher(String.valueOf(cause.getMessage())).replaceFirst("");
     }

@@ -142,7 +142,7 @@ public record TlsSetup(
     private static ClientTls loadOrNull(ClientTls.Plan plan, ClientTls before, Loading loading) {
         return before != null && before.plan().equals(plan)
                 ? before
-                : read(loading, files -> ClientTls.loadOrNull(plan, files));
+                : read(loading, files -> ClientTls.loadOrNull(plan, before, files));
     }
 
     /** Why apart: each is to be read again when its own files change, not when those of others do. */

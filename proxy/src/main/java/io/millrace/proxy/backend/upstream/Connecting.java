@@ -1,6 +1,7 @@
 package io.millrace.proxy.backend.upstream;
 
 import io.millrace.healthcheck.errno.Errno;
+import io.millrace.healthcheck.probe.TlsFallback;
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.net.egress.EndpointLinks;
 import io.millrace.proxy.net.egress.LinkConnector;
@@ -77,7 +78,13 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     /** Null for the node's own address. */
     private SocketBinding binding;
 
+    /** Both null until the first TLS handshake. */
+    private TlsFallback.Choice tlsChoice;
+
+    private SSLEngine engine;
+
     private long startedNanos;
+    private long limitNanos;
     private int bufferBytes;
 
     /** Whether the endpoint's address has refused, and its fallback address is tried. */
@@ -107,6 +114,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         prelude = wanted;
         endpoint.connects().increment();
         startedNanos = worker.nowNanos();
+        limitNanos = timeoutNanos;
         worker.setDeadline(this, timeoutNanos);
         this.bufferBytes = bufferBytes;
         starting = true;
@@ -186,9 +194,12 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
 
     private void shakeHands(TcpSocket connected) {
         TlsSocket secured;
+        if (tlsChoice == null) {
+            tlsChoice = prelude.tlsOrNull().fallback().first(endpoint.address());
+        }
         try {
-            SSLEngine engine = prelude.tlsOrNull()
-                    .newEngine(worker.allocator(), hostNameOrNull(), endpoint.address(), prelude.offer());
+            engine = prelude.tlsOrNull()
+                    .newEngine(worker.allocator(), hostNameOrNull(), endpoint.address(), prelude.offer(), tlsChoice);
             secured = new TlsSocket(worker, connected, engine, this);
         } catch (RuntimeException e) {
             connected.close();
@@ -207,7 +218,22 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     @Override
     public void onHandshake(TlsSocket secured) {
         LinkLease.watch(secured, null);
+        try {
+            prelude.tlsOrNull().fallback().onSuccess(tlsChoice, endpoint.address(), engine.getSession());
+        } catch (SSLException refused) {
+            onHandshakeFailed(refused);
+            return;
+        }
         finish(secured);
+    }
+
+    /** Starts again, in the time that is left. */
+    private void retryWithJdk() {
+        tlsChoice = TlsFallback.Choice.JDK_TRIAL;
+        closeSockets();
+        socket = null;
+        atFallback = false;
+        start(bufferBytes, Math.max(1, limitNanos - (worker.nowNanos() - startedNanos)), prelude);
     }
 
     private void finish(TcpSocket connected) {
@@ -220,6 +246,10 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
 
     @Override
     public void onHandshakeFailed(Throwable cause) {
+        if (prelude.tlsOrNull().fallback().onFailure(tlsChoice, endpoint.address(), cause)) {
+            retryWithJdk();
+            return;
+        }
         if (Sockets.isFault(cause)) {
             LOG.error("endpoint {}: no TLS after an internal error", endpoint, cause);
         } else if (FAILED_HANDSHAKES.tryTake(worker.nowNanos())) {

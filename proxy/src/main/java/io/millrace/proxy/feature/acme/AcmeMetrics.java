@@ -33,7 +33,8 @@ final class AcmeMetrics {
                     AcmeMetrics::failing);
         });
         certificates.listeners().forEach((listener, tls) -> {
-            for (String name : tls.managedNames()) {
+            // Also the names that a file covers: they are ordered without a reload when it expires.
+            for (String name : tls.plan().config().managed().names()) {
                 groups.put(
                         List.of(runtime, listener, name),
                         metrics -> metrics.gauge(

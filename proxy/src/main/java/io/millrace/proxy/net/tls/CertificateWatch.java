@@ -61,7 +61,8 @@ public final class CertificateWatch implements AutoCloseable {
      */
     public synchronized void watch(Collection<FromFiles> next) {
         watched.keySet().retainAll(new HashSet<>(next));
-        watched.forEach((tls, files) -> readAgain(tls, files, files.stampsNow()));
+        Instant now = WallClock.source().instant();
+        watched.forEach((tls, files) -> readAgain(tls, files, files.stampsNow(), now));
         follow(next);
         followers.forEach(Runnable::run);
     }
@@ -76,7 +77,7 @@ public final class CertificateWatch implements AutoCloseable {
         watched.keySet().retainAll(new HashSet<>(next));
         for (FromFiles tls : next) {
             if (!watched.containsKey(tls)) {
-                watched.put(tls, new WatchedFiles(tls.stamps()));
+                watched.put(tls, new WatchedFiles(tls.stamps(), tls.heldUntil()));
                 unstapled.add(tls.unstapled());
             }
         }
@@ -111,10 +112,13 @@ public final class CertificateWatch implements AutoCloseable {
         long readBefore = reread.sum() + failed.sum();
         watched.forEach((tls, files) -> {
             tls.rotateTickets(nowNanos);
-            if (files.mayHaveChanged()) {
+            tls.advance(now);
+            if (files.holdHasEnded(now)) {
+                readAgain(tls, files, files.stampsNow(), now);
+            } else if (files.mayHaveChanged()) {
                 Map<Path, FileStamp> stamps = files.stampsNow();
                 if (files.isDue(stamps)) {
-                    readAgain(tls, files, stamps);
+                    readAgain(tls, files, stamps, now);
                 }
             }
             tls.lifetimes().forEach(lifetime -> warnOfEnd(tls, lifetime, now));
@@ -144,9 +148,9 @@ public final class CertificateWatch implements AutoCloseable {
     }
 
     /** Whatever goes wrong is this one's alone: the others are looked after, and so is this one once its files change. */
-    private void readAgain(FromFiles tls, WatchedFiles files, Map<Path, FileStamp> now) {
-        files.acted(now);
-        Loading loading = new Loading();
+    private void readAgain(FromFiles tls, WatchedFiles files, Map<Path, FileStamp> stamps, Instant now) {
+        files.acted(stamps);
+        Loading loading = new Loading(now);
         List<Lifetime> before = tls.lifetimes();
         try {
             tls.reread(NanoClock.now(), loading);
@@ -158,12 +162,13 @@ public final class CertificateWatch implements AutoCloseable {
             failed.increment();
             LOG.error("{}: its old certificates stay in force after an internal error", tls.owner(), bug);
         }
+        files.holdUntil(loading.heldUntil());
     }
 
     private void tell(FromFiles tls, List<Lifetime> before, Loading loading) {
         loading.warnings().forEach(warning -> LOG.warn("{}: {}", tls.owner(), warning));
         unstapled.add(tls.unstapled());
-        if (loading.clean()) {
+        if (loading.clean() && loading.heldUntil().equals(Instant.MAX)) {
             reread.increment();
             LOG.info("{}: certificates read again", tls.owner());
             return;

@@ -3,13 +3,17 @@ package io.millrace.proxy.net.tls;
 import io.millrace.healthcheck.probe.TlsMaterial;
 import io.millrace.proxy.config.tls.TlsProfile;
 import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Provider;
 import io.millrace.proxy.net.tls.keys.Trust;
+import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Gives health checks the certificates that a pool's traffic uses at the moment, so that both switch to renewed ones together.
+ * Gives health checks the TLS that a pool's traffic uses at the moment, so that a check fails where traffic would.
  *
  * <p>Threading: any.
  */
@@ -21,12 +25,23 @@ public record CheckMaterial(ClientTls pool) implements Supplier<TlsMaterial> {
         ClientMaterial current = pool.material();
         Trust trust = current.trustOrNull();
         Identity identity = current.identityOrNull();
-        TlsProfile profile = pool.plan().config().profile();
         return new TlsMaterial(
                 trust == null || trust.authorities() == null ? List.of() : trust.authorities(),
                 identity == null ? List.of() : identity.chain(),
                 identity == null ? null : identity.key(),
-                List.of(Profiles.versions(profile)),
-                Profiles.ciphers(profile));
+                new Settings(pool.plan().config().profile(), pool.plan().provider()),
+                pool.fallback());
+    }
+
+    private record Settings(TlsProfile profile, Provider usual) implements TlsMaterial.Settings {
+        @Override
+        public void apply(SslContextBuilder builder, boolean jdk) {
+            Provider provider = jdk ? Provider.JDK : usual;
+            Profiles.settle(builder, profile, List.of(), provider);
+            if (provider == Provider.BORINGSSL) {
+                // Netty frees such a context when it is unreachable, and tasks keep verification off the health loop.
+                builder.sslProvider(SslProvider.OPENSSL).option(OpenSslContextOption.USE_TASKS, true);
+            }
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.proxy.config.tls.PoolTlsConfig;
 import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.tls.keys.Identity;
 import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.net.tls.keys.Provider;
 import io.millrace.proxy.net.tls.keys.Trust;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 
 /**
@@ -22,11 +24,13 @@ import javax.net.ssl.SSLException;
  * <p>Threading: immutable. Ownership: as {@link ServerMaterial}.
  *
  * @param contexts by what they offer by ALPN, for each of {@link ClientTls.Plan#offers}
+ * @param jdkContexts those of {@link #jdkContext}, each made when an endpoint first needs it
  * @param identityOrNull null where no certificate is shown
  * @param trustOrNull null where anybody is believed
  */
 record ClientMaterial(
         Map<List<String>, SslContext> contexts,
+        Map<List<String>, SslContext> jdkContexts,
         Identity identityOrNull,
         Trust trustOrNull,
         Map<Path, FileStamp> stamps) {
@@ -66,7 +70,7 @@ record ClientMaterial(
         Map<List<String>, SslContext> contexts = new HashMap<>();
         try {
             for (List<String> offer : plan.offers()) {
-                contexts.put(offer, context(plan, identityOrNull, trustOrNull, offer));
+                contexts.put(offer, context(plan.config(), plan.provider(), identityOrNull, trustOrNull, offer));
             }
         } catch (SSLException | IllegalArgumentException e) {
             contexts.values().forEach(ReferenceCountUtil::release);
@@ -76,19 +80,31 @@ record ClientMaterial(
             }
             throw new IllegalStateException("a context without a certificate cannot be made", e);
         }
-        ClientMaterial material = new ClientMaterial(contexts, identityOrNull, trustOrNull, loading.stamps());
+        ClientMaterial material =
+                new ClientMaterial(contexts, new ConcurrentHashMap<>(), identityOrNull, trustOrNull, loading.stamps());
         NativeContexts.register(material, List.copyOf(contexts.values()));
         return material;
     }
 
-    private static SslContext context(ClientTls.Plan plan, Identity identity, Trust trust, List<String> protocols)
+    /** As the one in {@link #contexts}, but with the JDK's TLS. */
+    SslContext jdkContext(PoolTlsConfig config, List<String> offer) {
+        return jdkContexts.computeIfAbsent(offer, unused -> {
+            try {
+                return context(config, Provider.JDK, identityOrNull, trustOrNull, offer);
+            } catch (SSLException e) {
+                throw new IllegalStateException("the JDK cannot use the pool's certificate", e);
+            }
+        });
+    }
+
+    private static SslContext context(
+            PoolTlsConfig config, Provider provider, Identity identity, Trust trust, List<String> protocols)
             throws SSLException {
-        PoolTlsConfig config = plan.config();
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .endpointIdentificationAlgorithm(config.verify() && config.verifyName() ? "HTTPS" : null);
-        Profiles.settle(builder, config.profile(), protocols, plan.provider());
+        Profiles.settle(builder, config.profile(), protocols, provider);
         if (config.verify()) {
-            builder.trustManager(trust.managerFor(plan.provider()));
+            builder.trustManager(trust.managerFor(provider));
         } else {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         }

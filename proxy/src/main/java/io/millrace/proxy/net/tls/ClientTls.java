@@ -1,5 +1,7 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.healthcheck.probe.ServerNameIndication;
+import io.millrace.healthcheck.probe.TlsFallback;
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.config.tls.PoolTlsConfig;
 import io.millrace.proxy.config.value.FileStamp;
@@ -8,19 +10,18 @@ import io.millrace.proxy.net.tls.keys.Lifetime;
 import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.net.tls.keys.Provider;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.util.NetUtil;
-import io.netty.util.ReferenceCountUtil;
+import io.netty.handler.ssl.SslContext;
 import java.lang.ref.Reference;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 
 /**
  * TLS towards the endpoints of one pool, as of one configuration.
@@ -33,6 +34,8 @@ public final class ClientTls {
     public static final List<String> NO_OFFER = List.of();
 
     private final Plan plan;
+    private final TlsFallback fallback = new TlsFallback();
+    private final Instant heldUntil;
     private volatile ClientMaterial material;
 
     /**
@@ -56,15 +59,33 @@ public final class ClientTls {
         }
     }
 
-    private ClientTls(Plan plan, ClientMaterial material) {
+    private ClientTls(Plan plan, ClientMaterial material, Instant heldUntil) {
         this.plan = plan;
         this.material = material;
+        this.heldUntil = heldUntil;
     }
 
-    /** Reads the files; null when they cannot be used, and then {@code loading} has problems. */
-    public static ClientTls loadOrNull(Plan plan, Loading loading) {
-        ClientMaterial material = ClientMaterial.loadOrNull(plan, null, loading);
-        return material == null ? null : new ClientTls(plan, material);
+    /**
+     * Reads the files; null when they cannot be used, and then {@code loading} has problems.
+     *
+     * @param beforeOrNull the same pool's under the configuration before, whose certificate stays if only it is valid
+     */
+    public static ClientTls loadOrNull(Plan plan, ClientTls beforeOrNull, Loading loading) {
+        boolean sameFiles = beforeOrNull != null
+                && Objects.equals(
+                        beforeOrNull.plan.config().certificate(), plan.config().certificate());
+        ClientMaterial material = ClientMaterial.loadOrNull(plan, sameFiles ? beforeOrNull.material : null, loading);
+        return material == null || !loading.clean() ? null : new ClientTls(plan, material, loading.heldUntil());
+    }
+
+    /** Which endpoints need the JDK's TLS. */
+    public TlsFallback fallback() {
+        return fallback;
+    }
+
+    /** The {@link Loading#heldUntil} of its first load. */
+    Instant heldUntil() {
+        return heldUntil;
     }
 
     public Plan plan() {
@@ -111,28 +132,20 @@ public final class ClientTls {
      * @param offer by ALPN: {@link #offerOfHttp}, {@link #offerOfBytes} or {@link #NO_OFFER}
      */
     public SSLEngine newEngine(
-            ByteBufAllocator allocator, String hostNameOrNull, InetSocketAddress address, List<String> offer) {
+            ByteBufAllocator allocator,
+            String hostNameOrNull,
+            InetSocketAddress address,
+            List<String> offer,
+            TlsFallback.Choice choice) {
         String name = expectedName(hostNameOrNull, address);
         ClientMaterial current = material;
-        SSLEngine engine = current.contexts().get(offer).newEngine(allocator, name, address.getPort());
+        SslContext context = choice == TlsFallback.Choice.USUAL
+                ? current.contexts().get(offer)
+                : current.jdkContext(plan.config(), offer);
+        SSLEngine engine = context.newEngine(allocator, name, address.getPort());
         Reference.reachabilityFence(current);
-        boolean isAddress = NetUtil.isValidIpV4Address(name) || NetUtil.isValidIpV6Address(name);
-        if (!isAddress) {
-            askFor(name, engine);
-        }
+        ServerNameIndication.set(engine, name);
         return engine;
-    }
-
-    /** Errors: those of {@link SNIHostName}, which takes no underscore for one; the engine is gone then. */
-    private static void askFor(String name, SSLEngine engine) {
-        try {
-            SSLParameters parameters = engine.getSSLParameters();
-            parameters.setServerNames(List.of(new SNIHostName(name)));
-            engine.setSSLParameters(parameters);
-        } catch (RuntimeException e) {
-            ReferenceCountUtil.release(engine);
-            throw e;
-        }
     }
 
     /** How long the certificate is good that is shown to endpoints; empty where none is shown. */

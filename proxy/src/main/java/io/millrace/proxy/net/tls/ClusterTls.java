@@ -68,7 +68,7 @@ public final class ClusterTls {
     private static Material materialOrNull(Plan plan, Material beforeOrNull, Loading loading) {
         Identity read = Identity.loadOrNull(plan.certificate(), loading);
         Identity identity = read != null && isForBothEnds(read, loading)
-                ? read
+                ? read.orValid(beforeOrNull == null ? null : beforeOrNull.identity, loading)
                 : beforeOrNull == null ? null : beforeOrNull.identity;
         Trust trust = Trust.loadOrNull(plan.ca(), null, beforeOrNull == null ? null : beforeOrNull.trust, loading);
         if (identity == null || trust == null) {

@@ -30,6 +30,14 @@ public interface FromFiles {
     /** How long what is in force is good; always of the same files in the same order. Threading: any. */
     List<Lifetime> lifetimes();
 
+    /** The {@link Loading#heldUntil} of its first load. */
+    default Instant heldUntil() {
+        return Instant.MAX;
+    }
+
+    /** Sets the time by which certificates are chosen. */
+    default void advance(Instant now) {}
+
     /** Makes new keys for tickets when it is time. */
     default void rotateTickets(long nowNanos) {}
 
@@ -89,6 +97,16 @@ public interface FromFiles {
         }
 
         @Override
+        public Instant heldUntil() {
+            return tls.heldUntil();
+        }
+
+        @Override
+        public void advance(Instant now) {
+            tls.advance(now);
+        }
+
+        @Override
         public void rotateTickets(long nowNanos) {
             tls.rotateTickets(nowNanos);
         }
@@ -106,6 +124,11 @@ public interface FromFiles {
 
     /** The TLS of a pool. */
     record OfPool(Owner owner, ClientTls tls) implements FromFiles {
+        @Override
+        public Instant heldUntil() {
+            return tls.heldUntil();
+        }
+
         @Override
         public Map<Path, FileStamp> stamps() {
             return tls.stamps();

@@ -29,9 +29,11 @@ public final class HandshakeProblem {
     /** One line about a handshake with a client that failed. */
     public static String ofClient(Throwable cause) {
         Distrust distrust = Distrust.ofOrNull(cause);
-        return distrust == null
-                ? text(innermost(cause))
-                : "the client's certificate is not trusted: " + words(distrust, "", cause);
+        if (distrust != null) {
+            return "the client's certificate is not trusted: " + words(distrust, "", cause);
+        }
+        String reason = text(innermost(cause));
+        return reason.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE") ? ClientKeys.NO_CERTIFICATE : reason;
     }
 
     private static String words(Distrust distrust, String expectedName, Throwable cause) {

@@ -6,6 +6,7 @@ import io.millrace.proxy.net.tls.hello.EcCurve;
 import io.millrace.proxy.net.tls.keys.Chain;
 import io.millrace.proxy.net.tls.keys.Identity;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +26,17 @@ import org.slf4j.LoggerFactory;
 final class HostContexts {
     static final HostContexts NONE = new HostContexts(List.of());
 
+    /** The pattern of a certificate without a host. */
+    static final String ANY = "*";
+
     private static final Logger LOG = LoggerFactory.getLogger(HostContexts.class);
 
     private final List<HostCertificate> certificates;
     private final Map<String, List<ServerContext>> byPattern = new HashMap<>();
     private final Set<String> noWildcard = new HashSet<>();
+
+    /** By pattern, the valid certificates that were replaced by invalid ones. They are served until those are valid. */
+    private final Map<String, List<ServerContext>> replaced = new HashMap<>();
 
     /** Null for a pair that has failed, so that it is tried and logged once. */
     private final Map<KeyedChain, @Nullable ServerContext> byPair = new HashMap<>();
@@ -38,7 +46,7 @@ final class HostContexts {
     }
 
     /** The contexts for another list, with the same listener context. Those of unchanged pairs are reused. */
-    HostContexts next(List<HostCertificate> wanted, ListenerContext listener) {
+    HostContexts next(List<HostCertificate> wanted, ListenerContext listener, Instant now) {
         if (wanted.equals(certificates)) {
             return this;
         }
@@ -60,7 +68,43 @@ final class HostContexts {
                         .add(context);
             }
         }
+        next.byPattern.forEach((pattern, contexts) -> {
+            List<ServerContext> kept = toKeep(pattern, contexts, now);
+            if (!kept.isEmpty()) {
+                next.replaced.put(pattern, kept);
+            }
+        });
         return next;
+    }
+
+    /** A certificate that is only removed, with nothing new in its place, is not kept. */
+    private List<ServerContext> toKeep(String pattern, List<ServerContext> next, Instant now) {
+        if (next.stream().anyMatch(context -> context.isValidAt(now))) {
+            return List.of();
+        }
+        boolean anyNew = !byPattern.getOrDefault(pattern, List.of()).containsAll(next);
+        List<ServerContext> valid = (anyNew ? candidates(pattern) : replaced.getOrDefault(pattern, List.of()))
+                .stream().filter(context -> context.isValidAt(now)).toList();
+        if (anyNew && !valid.isEmpty()) {
+            LOG.warn("the new certificate for {} is expired or not valid yet; the old one stays active", pattern);
+        }
+        return valid;
+    }
+
+    /** All certificates of a pattern, the current ones first. */
+    List<ServerContext> candidates(String pattern) {
+        List<ServerContext> current = byPattern.getOrDefault(pattern, List.of());
+        List<ServerContext> old = replaced.get(pattern);
+        return old == null
+                ? current
+                : Stream.concat(current.stream(), old.stream()).toList();
+    }
+
+    /** The next wider wildcard over a name or a wildcard; null if there is none, or none may serve it. */
+    @Nullable
+    String wider(String pattern) {
+        int dot = pattern.indexOf('.', pattern.startsWith("*.") ? 2 : 0);
+        return dot <= 0 || byPattern.isEmpty() || noWildcard.contains(pattern) ? null : "*" + pattern.substring(dot);
     }
 
     private static @Nullable ServerContext create(HostCertificate certificate, ListenerContext listener) {
@@ -103,21 +147,19 @@ final class HostContexts {
     /** That of the longest wildcard over the name. */
     @Nullable
     ServerContext wildcard(String name, Set<EcCurve> ecdsa) {
-        ServerContext found = null;
-        String pattern = name;
-        for (int dot = name.indexOf('.');
-                dot > 0 && found == null && !byPattern.isEmpty() && !noWildcard.contains(pattern);
-                dot = name.indexOf('.', dot + 1)) {
-            pattern = "*" + name.substring(dot);
-            found = best(pattern, name, ecdsa);
+        for (String pattern = wider(name); pattern != null; pattern = wider(pattern)) {
+            ServerContext found = best(pattern, name, ecdsa);
+            if (found != null) {
+                return found;
+            }
         }
-        return found;
+        return null;
     }
 
     /** That without a host. */
     @Nullable
     ServerContext fallback(@Nullable String name, Set<EcCurve> ecdsa) {
-        return best("*", name == null ? "" : name, ecdsa);
+        return best(ANY, name == null ? "" : name, ecdsa);
     }
 
     private @Nullable ServerContext best(String pattern, String name, Set<EcCurve> ecdsa) {

@@ -1,8 +1,7 @@
 package io.millrace.proxy.net.tls;
 
-import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.config.tls.ManagedNames;
 import io.millrace.proxy.net.tls.hello.EcCurve;
-import io.millrace.proxy.net.tls.keys.Identity;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -16,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ManagedContexts {
     private final Set<String> names;
+    private final boolean yieldToFiles;
     private final Map<String, ServerContext> byName = new ConcurrentHashMap<>();
 
-    ManagedContexts(Set<String> names) {
-        this.names = names;
+    ManagedContexts(ManagedNames managed) {
+        this.names = managed.names();
+        this.yieldToFiles = managed.ofRoutes();
     }
 
     void put(String name, @Nullable ServerContext context) {
@@ -30,33 +31,30 @@ final class ManagedContexts {
         return byName.containsKey(name);
     }
 
+    @Nullable
+    ServerContext get(String name) {
+        return byName.get(name);
+    }
+
     Map<String, ServerContext> all() {
         return Map.copyOf(byName);
     }
 
     /**
-     * The certificate for a name, from here or from the files. An exact name wins over a wildcard. Otherwise a managed
-     * certificate wins, unless it has expired or the client does not support its key.
+     * The certificate for a name, from here or the files, whatever its dates. For the hosts of routes, a file wins.
+     * Otherwise an exact name wins over a wildcard, and then a managed certificate if the client supports its key.
      */
     @Nullable
     ServerContext named(String name, Set<EcCurve> ecdsa, ServerMaterial files) {
         ServerContext ofFile = files.choice().namedOrNull(name, ecdsa);
-        if (byName.isEmpty()) {
+        if (byName.isEmpty() || (yieldToFiles && ofFile != null)) {
             return ofFile;
         }
         ServerContext own = byName.get(name);
         if (own == null && !files.choice().has(name)) {
             own = byName.get(wildcardOf(name));
         }
-        return own != null && (ofFile == null || suits(own.identity(), ecdsa)) ? own : ofFile;
-    }
-
-    private static boolean suits(Identity identity, Set<EcCurve> ecdsa) {
-        return ecdsa.contains(identity.curveOrNull())
-                && identity.leaf()
-                        .getNotAfter()
-                        .toInstant()
-                        .isAfter(WallClock.source().instant());
+        return own != null && (ofFile == null || ecdsa.contains(own.identity().curveOrNull())) ? own : ofFile;
     }
 
     /**

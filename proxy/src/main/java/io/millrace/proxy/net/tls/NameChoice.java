@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.net.tls.hello.EcCurve;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -72,7 +73,13 @@ final class NameChoice<T> {
 
     /** Whether a certificate has exactly this name, which may be a wildcard. */
     boolean has(String name) {
-        return name.startsWith("*.") ? wildcards.containsKey(name.substring(1)) : exact.containsKey(name);
+        return !candidates(name).isEmpty();
+    }
+
+    /** All certificates with exactly this name, which may be a wildcard, in their order. */
+    List<T> candidates(String name) {
+        Siblings<T> found = name.startsWith("*.") ? wildcards.get(name.substring(1)) : exact.get(name);
+        return found == null ? List.of() : found.all;
     }
 
     /** The certificate for clients that ask for no name; null if there is none at all. */
@@ -83,9 +90,11 @@ final class NameChoice<T> {
     /** Certificates for the same name: the first of each kind, in their order. */
     private static final class Siblings<T> {
         private final Map<EcCurve, T> ecdsa = new LinkedHashMap<>();
+        private final List<T> all = new ArrayList<>(1);
         private T rsa;
 
         void add(T certificate, EcCurve curveOrNull) {
+            all.add(certificate);
             if (curveOrNull != null) {
                 ecdsa.putIfAbsent(curveOrNull, certificate);
             } else if (rsa == null) {

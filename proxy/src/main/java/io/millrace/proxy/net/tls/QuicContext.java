@@ -30,6 +30,20 @@ import org.jspecify.annotations.Nullable;
 final class QuicContext {
     private static final String HANDSHAKE = "millrace.handshake";
 
+    /** BoringSSL's defaults for TLS 1.3, and those for P-521 and Ed25519 keys of clients. */
+    private static final String[] SIGNATURES = {
+        "ecdsa_secp256r1_sha256",
+        "rsa_pss_rsae_sha256",
+        "rsa_pkcs1_sha256",
+        "ecdsa_secp384r1_sha384",
+        "rsa_pss_rsae_sha384",
+        "rsa_pkcs1_sha384",
+        "ecdsa_secp521r1_sha512",
+        "rsa_pss_rsae_sha512",
+        "rsa_pkcs1_sha512",
+        "ed25519"
+    };
+
     private final QuicSslContext context;
 
     /** What verifies its clients. */
@@ -48,6 +62,7 @@ final class QuicContext {
             builder.trustManager(new NoTrust());
         } else {
             builder.trustManager(trust.manager())
+                    .option(BoringSSLContextOption.SIGNATURE_ALGORITHMS, SIGNATURES)
                     .clientAuth(config.clientAuth().required() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
         }
         this.context = builder.build();

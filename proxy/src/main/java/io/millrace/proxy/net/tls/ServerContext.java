@@ -5,6 +5,7 @@ import io.millrace.proxy.net.tls.keys.Identity;
 import io.millrace.proxy.net.tls.keys.Lifetime;
 import io.millrace.proxy.net.tls.keys.NativeKeyPair;
 import io.millrace.proxy.net.tls.keys.Staple;
+import io.millrace.proxy.net.tls.keys.Validity;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.internal.tcnative.SSL;
@@ -30,6 +31,7 @@ final class ServerContext {
     private static final Duration STAPLE_LOOKAHEAD = Duration.ofHours(6);
 
     private final Identity identity;
+    private final Validity validity;
     private final ListenerContext listener;
     private final ListenerContext.Engines engines;
 
@@ -47,6 +49,7 @@ final class ServerContext {
 
     ServerContext(Identity identity, ListenerContext listener) throws SSLException {
         this.identity = identity;
+        this.validity = Validity.of(identity.leaf());
         this.listener = listener;
         this.engines = listener.enginesFor(identity);
     }
@@ -58,6 +61,15 @@ final class ServerContext {
 
     Identity identity() {
         return identity;
+    }
+
+    boolean isValidAt(Instant now) {
+        return validity.includes(now);
+    }
+
+    /** Whether the certificate has this name, or a wildcard for it. */
+    boolean isFor(String name) {
+        return identity.names().contains(name) || identity.names().contains(ManagedContexts.wildcardOf(name));
     }
 
     /** Only for a certificate from a file. */

@@ -7,6 +7,7 @@ import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.tls.keys.Identity;
 import io.millrace.proxy.net.tls.keys.Lifetime;
 import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.net.tls.keys.Provider;
 import io.millrace.proxy.net.tls.keys.Trust;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -67,6 +68,9 @@ final class ServerMaterial {
             ServerTls.Plan plan, ServerMaterial earlierOrNull, boolean keepsBroken, Loading loading) {
         int earlierProblems = loading.problems().size();
         Trust trust = trustOrNull(plan.config().clientAuth(), keepsBroken ? earlierOrNull : null, loading);
+        if (trust != null && !keepsBroken && plan.provider() == Provider.BORINGSSL) {
+            ClientKeys.warnOfCas(plan.config().clientAuth().ca(), trust, loading);
+        }
         Map<CertificateFiles, ServerContext> byFiles = new HashMap<>();
         if (earlierOrNull != null) {
             earlierOrNull.contexts.forEach(

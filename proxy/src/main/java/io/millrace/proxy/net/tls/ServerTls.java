@@ -45,6 +45,11 @@ public final class ServerTls {
     private final ManagedContexts managed;
     private volatile HostContexts hosts = HostContexts.NONE;
 
+    /** The time by which certificates are chosen. {@link #advance} sets it, so that no handshake reads the clock. */
+    private volatile Instant time;
+
+    private final Instant heldUntil;
+
     private volatile ManagedCertificates challenges;
 
     /** Null until a QUIC client arrives. */
@@ -63,11 +68,13 @@ public final class ServerTls {
         }
     }
 
-    private ServerTls(Plan plan, ServerMaterial material, ListenerTickets tickets) {
+    private ServerTls(Plan plan, ServerMaterial material, ListenerTickets tickets, Loading loading) {
         this.plan = plan;
         this.material = material;
         this.tickets = tickets;
-        this.managed = new ManagedContexts(plan.config().managed().names());
+        this.managed = new ManagedContexts(plan.config().managed());
+        this.time = loading.now();
+        this.heldUntil = loading.heldUntil();
     }
 
     /**
@@ -84,7 +91,7 @@ public final class ServerTls {
         }
         ListenerTickets before = beforeOrNull == null ? null : beforeOrNull.tickets;
         ServerTls made = new ServerTls(
-                plan, material, ListenerTickets.of(plan.config(), material.trustOrNull(), before, nowNanos));
+                plan, material, ListenerTickets.of(plan.config(), material.trustOrNull(), before, nowNanos), loading);
         made.spreadTickets();
         return made;
     }
@@ -155,7 +162,7 @@ public final class ServerTls {
         }
     }
 
-    /** Its {@code tls.acme} names. Hosts of routes count only if no certificate file covers them. */
+    /** Its {@code tls.acme} names. Hosts of routes count only if no valid certificate file covers them. */
     public List<String> managedNames() {
         return plan.config().managed().names().stream()
                 .filter(this::needsManaged)
@@ -163,12 +170,26 @@ public final class ServerTls {
     }
 
     private boolean needsManaged(String name) {
-        return !plan.config().managed().ofRoutes() || material.choice().namedOrNull(name, EcCurve.ALL) == null;
+        return !plan.config().managed().ofRoutes()
+                || !(hasValidFile(name) || hasValidFile(ManagedContexts.wildcardOf(name)));
+    }
+
+    private boolean hasValidFile(String pattern) {
+        return material.choice().candidates(pattern).stream().anyMatch(context -> context.isValidAt(time));
+    }
+
+    void advance(Instant now) {
+        time = now;
+    }
+
+    /** The {@link Loading#heldUntil} of its first load. */
+    Instant heldUntil() {
+        return heldUntil;
     }
 
     /** Serves a certificate for one of its {@code tls.acme} names; null removes it. */
     synchronized void manage(String name, KeyedChain certificateOrNull) throws SSLException {
-        if (certificateOrNull == null || !needsManaged(name)) {
+        if (certificateOrNull == null) {
             managed.put(name, null);
             return;
         }
@@ -177,7 +198,7 @@ public final class ServerTls {
 
     /** Replaces the certificates from memory for new connections. One that cannot be used is logged and left out. */
     public synchronized void serve(List<HostCertificate> certificates) {
-        hosts = hosts.next(certificates, material.listener());
+        hosts = hosts.next(certificates, material.listener(), time);
     }
 
     /** The {@link HostCertificate#pattern}s that are served. */
@@ -262,6 +283,14 @@ public final class ServerTls {
     }
 
     private ServerContext choiceOrNull(ServerMaterial current, String serverNameOrNull, Set<EcCurve> ecdsa) {
+        ServerContext chosen = firstChoiceOrNull(current, serverNameOrNull, ecdsa);
+        Instant now = time;
+        return chosen == null || chosen.isValidAt(now)
+                ? chosen
+                : new ValidChoice(managed, current.choice(), hosts, ecdsa, now).insteadOf(chosen, serverNameOrNull);
+    }
+
+    private ServerContext firstChoiceOrNull(ServerMaterial current, String serverNameOrNull, Set<EcCurve> ecdsa) {
         ServerContext named = serverNameOrNull == null ? null : namedOrNull(current, serverNameOrNull, ecdsa);
         if (named != null) {
             return named;
@@ -368,6 +397,7 @@ public final class ServerTls {
      * <p>Errors: problems in {@code loading}, each of a file whose last good content stays in force.
      */
     void reread(long nowNanos, Loading loading) {
+        advance(loading.now());
         ServerMaterial next = material.rereadOrNull(plan, loading);
         if (next != null) {
             activate(next, nowNanos, loading);
@@ -382,7 +412,7 @@ public final class ServerTls {
         material = next;
         if (otherClients) {
             quic = null;
-            hosts = HostContexts.NONE.next(hosts.certificates(), next.listener());
+            hosts = HostContexts.NONE.next(hosts.certificates(), next.listener(), time);
             managed.all().forEach((name, old) -> {
                 try {
                     manage(

@@ -2,6 +2,7 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.value.FileStamp;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -20,11 +21,22 @@ final class WatchedFiles {
     private Iterator<Path> unchecked = Collections.emptyIterator();
     private Map<Path, FileStamp> acted;
     private Map<Path, FileStamp> seen;
+    private Instant heldUntil;
 
     /** @param stamps of the files as they are in force */
-    WatchedFiles(Map<Path, FileStamp> stamps) {
+    WatchedFiles(Map<Path, FileStamp> stamps, Instant heldUntil) {
         this.acted = stamps;
         this.seen = stamps;
+        this.heldUntil = heldUntil;
+    }
+
+    /** Whether unchanged files are to be read again, because a certificate in them was held back until now. */
+    boolean holdHasEnded(Instant now) {
+        return now.isAfter(heldUntil);
+    }
+
+    void holdUntil(Instant until) {
+        heldUntil = until;
     }
 
     /** Whether a change is under way, or shows in the next {@value #FILES_PER_LOOK} files, which are taken in turn. */

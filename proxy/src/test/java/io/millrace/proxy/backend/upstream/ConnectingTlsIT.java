@@ -81,7 +81,7 @@ class ConnectingTlsIT {
     private static ClientTls load(PoolTlsConfig config, Provider provider) {
         Loading loading = new Loading();
         ClientTls tls = ClientTls.loadOrNull(
-                new ClientTls.Plan(config, List.of("h2", "http/1.1"), Set.of(), provider), loading);
+                new ClientTls.Plan(config, List.of("h2", "http/1.1"), Set.of(), provider), null, loading);
         assertThat(loading.problems()).isEmpty();
         return tls;
     }

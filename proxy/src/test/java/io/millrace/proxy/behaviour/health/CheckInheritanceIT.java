@@ -133,6 +133,26 @@ class CheckInheritanceIT {
         }
     }
 
+    /** A resumed session would hide a certificate that has expired or been replaced. */
+    @Test
+    void noCheckResumesASession() throws Exception {
+        Queue<Long> sessions = new ConcurrentLinkedQueue<>();
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(SERVER.toKeyManagerFactory().getKeyManagers(), null, null);
+        BackendScript script = connection -> {
+            SSLSocket socket = (SSLSocket) connection.socket();
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            sessions.add(socket.getSession().getCreationTime());
+            BackendScript.ok("fine").serve(connection);
+        };
+        try (RecordingBackend backend = RecordingBackend.startTls(context, script);
+                Watched watched = start("type: https", backend.address(), mutualTls)) {
+            assertThat(verdict(watched)).startsWith("UP");
+            Await.until("three checks", () -> sessions.size() >= 3);
+            assertThat(List.copyOf(sessions)).doesNotHaveDuplicates();
+        }
+    }
+
     @Test
     void aCheckOfAnotherPortInheritsNothing() throws Exception {
         try (RecordingBackend status = RecordingBackend.start(BackendScript.ok("fine"));

@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -134,6 +135,19 @@ class Http3ListenerIT {
             assertThat(anna.get("/", "x-ssl-client-dn", "CN=admin").status()).isEqualTo("200");
         }
         assertThat(site.backend.connection(0).received()).contains("CN=anna").doesNotContain("admin");
+    }
+
+    @Test
+    void acceptsAClientWithAP521Key() throws Exception {
+        Certificates.writeAuthority(site.folder, "ca", Certificates.authority());
+        site.tls = ", client-auth: { mode: required, ca: DIR/ca.pem }";
+        site.node = TestNode.start(site.setup());
+        KeyPair keys = Certificates.p521();
+        X509Bundle anna = Certificates.client(Certificates.authority(), "CN=anna", builder -> builder.keyPair(keys));
+        try (Http3Client client = Http3Client.connect(site.node.web(), "a.test", anna)) {
+            assertThat(client.get("/").status()).isEqualTo("200");
+        }
+        assertThat(site.backend.connection(0).received()).contains("SUCCESS");
     }
 
     @Test

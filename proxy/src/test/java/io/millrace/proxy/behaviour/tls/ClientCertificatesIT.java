@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.proxy.testing.Answers;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Fields;
 import io.millrace.proxy.testing.Http2Client;
@@ -105,6 +107,20 @@ class ClientCertificatesIT {
             request.headers(fields);
         }
         return client.send(request.build(), BodyHandlers.ofString());
+    }
+
+    /** An OpenSSL client with a P-521 key sends none, so the node cannot tell the two apart. */
+    @Test
+    void theLogNamesTheKeyTypesForAClientWithoutACertificate() throws Exception {
+        listen("client-auth: { mode: required, ca: %1$s/ca.pem }");
+        CapturedLog log = CapturedLog.attached();
+        int earlier = log.lines().size();
+        assertThatThrownBy(() -> ask(client(Version.HTTP_1_1, null))).isInstanceOf(IOException.class);
+        Await.until(
+                "the reason in the log",
+                () -> log.lines().stream()
+                        .skip(earlier)
+                        .anyMatch(line -> line.message().contains("its key is P-521, Ed25519")));
     }
 
     private Fields arrived() throws InterruptedException {

@@ -111,6 +111,30 @@ class AcmeIT {
 
     @Test
     @Tag("acme")
+    void onOrdersAHostWhoseFileHasExpired(@TempDir Path directory) throws Exception {
+        Certificates.write(directory, "old", Certificates.dated(-9, -2, WWW));
+        Certificates.write(directory, "file", Certificates.ecdsa("file.example.test"));
+        AcmeNode node = node(directory);
+        try (Pebble ca = new Pebble(directory, Pebble.DAYS_90, false);
+                AutoCloseable running = node.start("""
+                listeners:
+                  - name: web
+                    bind: "$ADDRESS:443"
+                    protocol: https
+                    tls:
+                      acme: on
+                      certificates:
+                        - { certificate: $DIR/old.pem, key: $DIR/old.key }
+                        - { certificate: $DIR/file.pem, key: $DIR/file.key }
+                    routes: [ { match: { host: [ www.example.test, file.example.test ] }, respond: { body: hello } } ]
+                """)) {
+            assertIssued(ca, node, WWW, "tls-alpn-01");
+            assertThat(node.entry("file.example.test").isMissingNode()).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("acme")
     void dns01CoversAWildcardWithItsBaseNameAndDelegatedNames(@TempDir Path directory) throws Exception {
         List<String> names = List.of(
                 "*.shop.gtm.example.test",

@@ -3,6 +3,7 @@ package io.millrace.proxy.net.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.healthcheck.probe.TlsFallback.Choice;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.config.tls.PoolTlsConfig;
@@ -58,7 +59,7 @@ class ClientTlsTest {
         Loading loading = new Loading();
         PoolTlsConfig config =
                 new PoolTlsConfig(verify, true, ca, serverName, shown, TlsProfile.INTERMEDIATE, List.of());
-        ClientTls tls = ClientTls.loadOrNull(new ClientTls.Plan(config, HTTP, Set.of(), provider), loading);
+        ClientTls tls = ClientTls.loadOrNull(new ClientTls.Plan(config, HTTP, Set.of(), provider), null, loading);
         assertThat(loading.problems()).isEmpty();
         return tls;
     }
@@ -71,7 +72,7 @@ class ClientTlsTest {
         ServerTls server =
                 TlsFolder.load(TlsFolder.config(null, folder.write("endpoint", endpoint)), Provider.BORINGSSL);
         return new EnginePair(
-                tls.newEngine(ByteBufAllocator.DEFAULT, hostName, ADDRESS, HTTP),
+                tls.newEngine(ByteBufAllocator.DEFAULT, hostName, ADDRESS, HTTP, Choice.USUAL),
                 server.newEngineOrNull(ByteBufAllocator.DEFAULT, hostName, EcCurve.ALL));
     }
 
@@ -83,6 +84,13 @@ class ClientTlsTest {
                     ? null
                     : HandshakeProblem.ofEndpoint("10.0.0.1:443", tls.expectedName(hostName, ADDRESS), cause);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Provider.class)
+    void aNameWithAnUnderscoreIsNotSentAsSni(Provider provider) {
+        assertThat(failure(load(false, null, null, provider), "my_app.test", ENDPOINT))
+                .isNull();
     }
 
     private static String askedFor(SSLEngine server) {
@@ -174,7 +182,8 @@ class ClientTlsTest {
                                         ByteBufAllocator.DEFAULT,
                                         "endpoint.test",
                                         ADDRESS,
-                                        http ? HTTP : ClientTls.NO_OFFER),
+                                        http ? HTTP : ClientTls.NO_OFFER,
+                                        Choice.USUAL),
                         server.newEngineOrNull(ByteBufAllocator.DEFAULT, "endpoint.test", EcCurve.ALL))
                 .connected()) {
             String agreed = pair.server.getApplicationProtocol();
@@ -191,7 +200,8 @@ class ClientTlsTest {
                 Provider.BORINGSSL);
         ClientTls tls = load(true, null, folder.write("mine", mine), provider);
         try (EnginePair pair = new EnginePair(
-                        tls.newEngine(ByteBufAllocator.DEFAULT, "endpoint.test", ADDRESS, ClientTls.NO_OFFER),
+                        tls.newEngine(
+                                ByteBufAllocator.DEFAULT, "endpoint.test", ADDRESS, ClientTls.NO_OFFER, Choice.USUAL),
                         server.newEngineOrNull(ByteBufAllocator.DEFAULT, "endpoint.test", EcCurve.ALL))
                 .connected()) {
             assertThat(pair.server.getSession().getPeerCertificates()[0]).isEqualTo(mine.getCertificate());
@@ -208,7 +218,7 @@ class ClientTlsTest {
         ClientTls tls = load(Provider.BORINGSSL);
         for (boolean again : new boolean[] {false, true}) {
             try (EnginePair pair = new EnginePair(
-                            tls.newEngine(ByteBufAllocator.DEFAULT, "endpoint.test", ADDRESS, HTTP),
+                            tls.newEngine(ByteBufAllocator.DEFAULT, "endpoint.test", ADDRESS, HTTP, Choice.USUAL),
                             server.newEngineOrNull(ByteBufAllocator.DEFAULT, "endpoint.test", EcCurve.ALL))
                     .connected()) {
                 assertThat(pair.resumed()).isEqualTo(again);

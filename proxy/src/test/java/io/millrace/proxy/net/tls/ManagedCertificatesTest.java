@@ -18,6 +18,7 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -144,6 +145,19 @@ class ManagedCertificatesTest {
                 null,
                 home.write("file", Certificates.ecdsa("*.w.test")));
         assertThat(managed.wanted()).containsExactly("a.test");
+    }
+
+    @Test
+    void aHostIsWantedAndServedOnceItsFileHasExpired() throws Exception {
+        X509Bundle file = Certificates.dated(-1, 5, "a.test");
+        ServerTls tls = listener(new AcmeNames(Set.of("a.test"), true), null, home.write("file", file));
+        assertThat(managed.wanted()).isEmpty();
+        // Another listener may have had it ordered.
+        X509Certificate ordered = issue("a.test");
+        assertThat(shown(tls, "a.test")).isEqualTo(file.getCertificate());
+        tls.advance(Instant.now().plus(Duration.ofDays(6)));
+        assertThat(managed.wanted()).containsExactly("a.test");
+        assertThat(List.of(shown(tls, "a.test"), shown(tls, null))).containsOnly(ordered);
     }
 
     @Test

@@ -7,21 +7,26 @@ import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.hello.EcCurve;
 import io.millrace.proxy.net.tls.keys.ClientCertificate;
+import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.net.tls.keys.Provider;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.millrace.proxy.testing.tls.RevocationLists;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.pkitesting.X509Bundle;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,7 +43,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(CleanState.class)
 class TlsFactsTest {
 
-    private static final X509Bundle ANNA = Certificates.client(Certificates.authority(), "CN=anna,O=Mill");
+    private static final X509Bundle ANNA = Certificates.client(
+            Certificates.authority(), "CN=anna,O=Mill", builder -> builder.serial(new BigInteger("9ABC0123", 16)));
 
     @TempDir
     private Path temporary;
@@ -114,9 +121,7 @@ class TlsFactsTest {
                     .isEqualTo("X-SSL-Client-Verify: SUCCESS\r\n"
                             + "X-SSL-Client-DN: CN=anna,O=Mill\r\n"
                             + "X-SSL-Client-Issuer: CN=Millrace test authority\r\n"
-                            + "X-SSL-Client-Serial: "
-                            + HexFormat.of()
-                                    .formatHex(certificate.getSerialNumber().toByteArray()) + "\r\n"
+                            + "X-SSL-Client-Serial: 9abc0123\r\n"
                             + "X-SSL-Client-SHA256: "
                             + HexFormat.of()
                                     .formatHex(java.security.MessageDigest.getInstance("SHA-256")
@@ -172,6 +177,52 @@ class TlsFactsTest {
 
         FileRef old = revoking(Certificates.authority(), now.minus(Duration.ofHours(1)));
         assertRefused(asking(true, old, Provider.BORINGSSL), folder.showing(ANNA));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 01", "7f00, 7f00", "80, 80", "abc, 0abc"})
+    void aSerialNumberHasWholeBytesAndNoSign(String number, String sent) {
+        X509Bundle client = Certificates.client(
+                Certificates.authority(), "CN=anna", builder -> builder.serial(new BigInteger(number, 16)));
+        assertThat(ClientCertificate.lines(client.getCertificate(), List.of()))
+                .asString(StandardCharsets.US_ASCII)
+                .contains("X-SSL-Client-Serial: " + sent + "\r\n");
+    }
+
+    @Test
+    void attributesOfASubjectHaveTheirNames() throws Exception {
+        X509Bundle client = Certificates.client(
+                Certificates.authority(), "EMAILADDRESS=anna@mill.test,SERIALNUMBER=7,SURNAME=Ek,2.5.4.97=X,CN=anna");
+        assertThat(lines(facts(asking(true, null, Provider.BORINGSSL), folder.showing(client), Instant.now())))
+                .contains("DN: emailAddress=anna@mill.test,serialNumber=7,SN=Ek,organizationIdentifier=X,CN=anna\r\n");
+    }
+
+    @Test
+    void aP521ClientWorksWithTheJdk() throws Exception {
+        KeyPair keys = Certificates.p521();
+        X509Bundle anna = Certificates.client(Certificates.authority(), "CN=anna", builder -> builder.keyPair(keys));
+        SslContext jdkClient = TlsFolder.trusting()
+                .sslProvider(SslProvider.JDK)
+                .keyManager(keys.getPrivate(), anna.getCertificatePath())
+                .build();
+        assertThat(facts(asking(true, null, Provider.JDK), jdkClient, Instant.now())
+                        .verified())
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Provider.class)
+    void aClientCaWithAP521KeyGetsAWarningWithBoringSsl(Provider provider) throws Exception {
+        FileRef ca = folder.writeAuthority(Certificates.authorityBuilder("large")
+                .keyPair(Certificates.p521())
+                .buildSelfSigned());
+        Loading loading = new Loading();
+        ServerTls.Plan plan =
+                new ServerTls.Plan(TlsFolder.config(new ClientAuthConfig(false, ca, null)), List.of(), provider);
+        assertThat(ServerTls.loadOrNull(plan, null, 0, loading)).isNotNull();
+        assertThat(loading.warnings())
+                .hasSize(provider == Provider.BORINGSSL ? 1 : 0)
+                .allMatch(warning -> warning.contains("a key of type P-521"));
     }
 
     private FileRef revoking(X509Bundle issuer, Instant end, X509Bundle... revoked) {

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.value.FileStamp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ final class WatchedFilesTest {
         for (int i = 0; i < 3 * WatchedFiles.FILES_PER_LOOK; i++) {
             stamps.computeIfAbsent(directory.resolve(i + ".pem"), FileStamp::of);
         }
-        WatchedFiles files = new WatchedFiles(stamps);
+        WatchedFiles files = new WatchedFiles(stamps, Instant.MAX);
         Files.writeString(directory.resolve(WatchedFiles.FILES_PER_LOOK + ".pem"), "new");
 
         assertThat(files.mayHaveChanged()).isFalse();

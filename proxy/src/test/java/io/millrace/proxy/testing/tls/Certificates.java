@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -73,6 +75,22 @@ public final class Certificates {
         return made(() -> serverBuilder(algorithm, names).buildIssuedBy(issuer));
     }
 
+    /** As {@link #ecdsa}, but valid between two days, counted from now. */
+    public static X509Bundle dated(int firstDay, int lastDay, String... names) {
+        Instant now = Instant.now();
+        return made(() -> serverBuilder(Algorithm.ecp256, names)
+                .notBefore(now.plus(Duration.ofDays(firstDay)))
+                .notAfter(now.plus(Duration.ofDays(lastDay)))
+                .buildIssuedBy(authority()));
+    }
+
+    /** A P-521 key pair, which {@link Algorithm} lacks. */
+    public static KeyPair p521() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(521);
+        return generator.generateKeyPair();
+    }
+
     /** What {@link #server} builds from, for a test that wants other dates or extensions. */
     public static CertificateBuilder serverBuilder(Algorithm algorithm, String... names) {
         GeneralName[] alternatives =
@@ -99,7 +117,13 @@ public final class Certificates {
 
     /** A certificate for a client; {@code subject} such as {@code CN=anna,O=Mill}. */
     public static X509Bundle client(X509Bundle issuer, String subject) {
-        return made(() -> builder(subject).addExtendedKeyUsageClientAuth().buildIssuedBy(issuer));
+        return client(issuer, subject, builder -> builder);
+    }
+
+    /** The same with another key or serial number. */
+    public static X509Bundle client(X509Bundle issuer, String subject, UnaryOperator<CertificateBuilder> change) {
+        return made(() ->
+                change.apply(builder(subject).addExtendedKeyUsageClientAuth()).buildIssuedBy(issuer));
     }
 
     /** Writes {@code name.pem} and {@code name.key} (PKCS#8) into a folder. */

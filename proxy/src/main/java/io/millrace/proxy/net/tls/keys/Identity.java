@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -78,7 +79,7 @@ public record Identity(
         if (read != null && read.source.warningOrNull != null) {
             loading.warn(read.source.warningOrNull);
         }
-        Identity pair = read == null ? beforeOrNull : read;
+        Identity pair = read == null ? beforeOrNull : read.orValid(beforeOrNull, loading);
         if (files.ocsp() == null) {
             return pair;
         }
@@ -87,6 +88,22 @@ public record Identity(
             answer = beforeOrNull.stapleOrNull.response();
         }
         return pair == null || answer == null ? null : pair.with(Staple.of(files.ocsp(), answer, pair.chain));
+    }
+
+    /** This one, unless only {@code activeOrNull} is valid now. That stays until it expires or this one begins. */
+    public Identity orValid(Identity activeOrNull, Loading loading) {
+        Instant now = loading.now();
+        Validity own = Validity.of(leaf());
+        Validity active = activeOrNull == null ? null : Validity.of(activeOrNull.leaf());
+        if (own.includes(now) || active == null || !active.includes(now)) {
+            return this;
+        }
+        boolean early = now.isBefore(own.begin());
+        Instant until = early && own.begin().isBefore(active.end()) ? own.begin() : active.end();
+        String why = early ? "is not valid before " + own.begin() : "expired on " + own.end();
+        loading.hold(
+                "the certificate in " + files.chain() + " " + why + "; the old one stays active until " + until, until);
+        return activeOrNull;
     }
 
     private Identity with(Staple staple) {

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.value.FileStamp;
+import io.millrace.proxy.net.loop.WallClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,6 +47,31 @@ public final class Loading {
     private final List<String> warnings = new ArrayList<>();
     private final Map<Path, FileStamp> stamps = new LinkedHashMap<>();
     private long uncheckedBytes;
+    private final Instant now;
+    private Instant heldUntil = Instant.MAX;
+
+    public Loading() {
+        this(WallClock.source().instant());
+    }
+
+    /** @param now the time by which the dates of certificates are judged */
+    public Loading(Instant now) {
+        this.now = now;
+    }
+
+    public Instant now() {
+        return now;
+    }
+
+    /** When to read the files again, because a certificate in them was held back; {@link Instant#MAX} if none was. */
+    public Instant heldUntil() {
+        return heldUntil;
+    }
+
+    void hold(String warning, Instant until) {
+        warn(warning);
+        heldUntil = until.isBefore(heldUntil) ? until : heldUntil;
+    }
 
     /** What makes the configuration unusable; each names its file or files. */
     public List<ConfigProblem> problems() {
