@@ -1,5 +1,6 @@
 package io.millrace.proxy.config.foreign;
 
+import io.millrace.proxy.config.schema.YamlTree;
 import org.jspecify.annotations.NullMarked;
 
 /** Input that cannot be imported at all, such as a syntax error. The message never quotes an argument. */
@@ -12,6 +13,13 @@ public final class ImportException extends Exception {
     }
 
     public ImportException(SourceFile file, int line, String message) {
-        super(file.name() + ":" + line + ": " + message);
+        super(file.name() + ":" + line + ": " + cause(file, line, message));
+    }
+
+    /** A no-break space looks right, so it is named before the error that it causes. */
+    private static String cause(SourceFile file, int line, String message) {
+        String space = YamlTree.falseSpaceIn(
+                file.text().lines().skip(Math.max(0, line - 1)).findFirst().orElse(""));
+        return space.isEmpty() ? message : space + "; " + message;
     }
 }

@@ -139,15 +139,22 @@ public final class YamlTree {
         if (!found.find()) {
             return false;
         }
-        int character = text.charAt(found.end() - 1);
-        reading.refuse(
-                markOf(text, text.codePointCount(0, found.end() - 1)),
-                "%s U+%04X (expected: %s)"
-                        .formatted(
-                                Character.getName(character).toLowerCase(Locale.ROOT),
-                                character,
-                                Character.isSpaceChar(character) ? "an ordinary space" : "no invisible character"));
+        reading.refuse(markOf(text, text.codePointCount(0, found.end() - 1)), falseSpace(text.charAt(found.end() - 1)));
         return true;
+    }
+
+    /** Names the first such character of a line; "" if it has none. */
+    public static String falseSpaceIn(String line) {
+        Matcher found = UNQUOTED_FALSE_SPACE.matcher(line);
+        return found.find() ? falseSpace(line.charAt(found.end() - 1)) : "";
+    }
+
+    private static String falseSpace(int character) {
+        return "%s U+%04X (expected: %s)"
+                .formatted(
+                        Character.getName(character).toLowerCase(Locale.ROOT),
+                        character,
+                        Character.isSpaceChar(character) ? "an ordinary space" : "no invisible character");
     }
 
     private static boolean isYamlWithoutFalseSpaces(String text) {

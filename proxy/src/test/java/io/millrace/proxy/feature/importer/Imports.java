@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.foreign.ImportException;
+import io.millrace.proxy.feature.importer.core.ImportReport;
 import io.millrace.proxy.feature.importer.core.ImportResult;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,9 +22,9 @@ public final class Imports {
         return Importer.run(List.of(file), null, Map.of());
     }
 
-    /** The configuration of an import that refused nothing and is valid. */
+    /** The configuration of an import that refused nothing, left nothing unread and is valid. */
     public static Config valid(Path directory, ImportResult result) {
-        if (result.report().refused() > 0) {
+        if (result.report().refused() > 0 || report(result).contains(ImportReport.NOT_READ)) {
             throw new AssertionError(describe(result));
         }
         return config(directory, result);

@@ -64,6 +64,18 @@ public final class PeerComparison implements AutoCloseable {
     /** Differences that are accepted if the importer's report contains {@code reportText}. */
     public record Reported(String reportText, Predicate<Difference> covers) {}
 
+    /** Millrace adds its forwarding headers where the peer sends none, and replaces where the peer appends. */
+    public static final Reported FORWARDED = new Reported(
+            "#what-always-differs",
+            each -> each.aspect().matches("request x-(forwarded-.*|request-id)")
+                    && (each.peer().isEmpty() || each.peer().endsWith(", " + each.millrace())));
+
+    /** Where the source does not write X-Forwarded-For, the peer passes a client's own on. */
+    public static final Reported OWN_ADDRESS = new Reported(
+            "#what-always-differs",
+            each -> each.aspect().equals("request x-forwarded-for")
+                    && each.request().headers().contains("X-Forwarded-For: " + each.peer()));
+
     private record Arrival(String backend, WireRequest request) {}
 
     private final PeerProgram peer;

@@ -21,6 +21,9 @@ import org.jspecify.annotations.NullMarked;
 public record ImportReport(
         List<Finding> findings, List<String> ignored, Map<Outcome, Integer> counts, boolean hasListeners) {
 
+    /** The end of each finding about something that no translation has read. */
+    public static final String NOT_READ = "check whether you need it, and find its equivalent in the manual";
+
     /** No release knows this key, so a file that has it fails {@code check}. */
     static final String UNRESOLVED_KEY = "unresolved-import";
 

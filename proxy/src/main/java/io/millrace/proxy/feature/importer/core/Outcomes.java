@@ -1,6 +1,8 @@
 package io.millrace.proxy.feature.importer.core;
 
 import io.millrace.proxy.config.foreign.Directive;
+import io.millrace.proxy.config.foreign.SourceFile;
+import io.millrace.proxy.config.schema.YamlTree;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -14,12 +16,17 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the outcomes of directives, and makes sure that none is left without. */
+/**
+ * Collects the outcomes of directives, and makes sure that none is left without. A directive counts as translated only
+ * if all of it was read, in each section that inherits it.
+ */
 @NullMarked
 final class Outcomes {
 
     private static final String UNKNOWN =
             "not known to the importer, or not expected here; find its equivalent in the manual, or delete it";
+
+    private static final String LEFT_OUT = "; " + ImportReport.NOT_READ;
 
     private record Verdict(Outcome outcome, String text) {}
 
@@ -28,12 +35,82 @@ final class Outcomes {
     private final Map<Directive, Set<Verdict>> verdicts = new LinkedHashMap<>();
     private final Set<Statement> general = new HashSet<>();
 
+    /** The directive of the file for each copy that a section inherits. */
+    private final Map<Directive, Directive> originals = new HashMap<>();
+
+    /** The directives and copies that must be read. */
+    private final Set<Directive> expected = new LinkedHashSet<>();
+
+    /** Those with a difference or a refusal that the report states. */
+    private final Set<Directive> stated = new HashSet<>();
+
+    private final Map<SourceFile, List<String>> lines = new HashMap<>();
+
     void add(Directive directive, Outcome outcome, String text) {
-        verdicts.computeIfAbsent(directive, key -> new LinkedHashSet<>()).add(new Verdict(outcome, text));
+        verdicts.computeIfAbsent(original(directive), key -> new LinkedHashSet<>())
+                .add(new Verdict(outcome, outcome.compareTo(Outcome.REFUSED) < 0 ? text : cause(directive, text)));
+        if (!text.isEmpty()) {
+            stated.add(directive);
+        }
+    }
+
+    /** A no-break space looks right, so it is named in place of the refusal that it causes. */
+    private String cause(Directive directive, String text) {
+        List<String> all = lines.computeIfAbsent(
+                directive.file(), file -> List.of(file.text().split("\n", -1)));
+        String space = text.isEmpty() || directive.line() > all.size()
+                ? ""
+                : YamlTree.falseSpaceIn(all.get(directive.line() - 1));
+        return space.isEmpty() ? text : space + (text.equals(UNKNOWN) ? "" : "; " + text);
+    }
+
+    void expect(Directive directive) {
+        expected.add(directive);
+    }
+
+    Directive inherit(Directive directive) {
+        Directive copy = new Directive(directive.file(), directive.line(), directive.name(), directive.args(), null);
+        originals.put(copy, original(directive));
+        if (expected.contains(directive)) {
+            expected.add(copy);
+        }
+        return copy;
+    }
+
+    private Directive original(Directive directive) {
+        return originals.getOrDefault(directive, directive);
+    }
+
+    /** Reports a directive that was read for some blocks, but not for one that inherits it. */
+    void missedByHeir(Directive directive) {
+        if (expected.contains(directive)) {
+            leftOut(directive, "it is left out in some places that inherit it");
+        }
+    }
+
+    private void reportUnread(Directive directive) {
+        List<String> unread =
+                directive.unreadPositions().stream().map(String::valueOf).toList();
+        String where = originals.containsKey(directive) ? " in some places that inherit it" : "";
+        if (unread.size() < directive.args().size()) {
+            leftOut(
+                    directive,
+                    (unread.size() == 1 ? "argument " : "arguments ") + String.join(", ", unread)
+                            + (unread.size() == 1 ? " is" : " are") + " left out" + where);
+        } else if (!stated.contains(directive)) {
+            leftOut(directive, "it is left out" + where);
+        }
+    }
+
+    void leftOut(Directive directive, String what) {
+        if (worst(original(directive)).compareTo(Outcome.REFUSED) < 0) {
+            add(directive, Outcome.NEEDS_ACTION, what + LEFT_OUT);
+            markGeneral(directive, what + LEFT_OUT);
+        }
     }
 
     void markGeneral(Directive directive, String text) {
-        general.add(new Statement(directive, text));
+        general.add(new Statement(original(directive), text));
     }
 
     boolean has(Directive directive) {
@@ -41,6 +118,7 @@ final class Outcomes {
     }
 
     ImportReport report(List<Directive> directives, boolean hasListeners) {
+        expected.stream().filter(directive -> !directive.isFullyRead()).forEach(this::reportUnread);
         // A file that is included twice is parsed twice, but its directives are counted once.
         Map<List<Object>, Outcome> worst = new HashMap<>();
         Set<Directive> all = new LinkedHashSet<>();

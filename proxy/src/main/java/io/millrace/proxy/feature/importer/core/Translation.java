@@ -61,9 +61,39 @@ public final class Translation {
         return String.valueOf(listenerOrPool.get("name"));
     }
 
-    /** Millrace does the same, with a key or by default. The directives in a block need outcomes of their own. */
-    public void translated(Directive directive) {
+    /**
+     * The importer knows this name. It counts as translated only if all of it is read; the rest gets a "To do".
+     * The directives in a block need outcomes of their own.
+     */
+    public void known(Directive directive) {
         outcomes.add(directive, Outcome.TRANSLATED, "");
+        outcomes.expect(directive);
+    }
+
+    /** Millrace does the same, with a key or by default. Arguments that are not read still get a "To do". */
+    public void translated(Directive directive) {
+        directive.readName();
+        known(directive);
+    }
+
+    /** Needs no reading: it asks for what Millrace does anyway, or the outcome of its block applies to it. */
+    public void covered(Directive directive) {
+        outcomes.add(directive, Outcome.TRANSLATED, "");
+    }
+
+    /** A copy for a section that inherits the directive, and must read it too. Its outcomes go to the original. */
+    public Directive inherit(Directive directive) {
+        return outcomes.inherit(directive);
+    }
+
+    /** A block inherits the directive, and its translation did not read it. */
+    public void missedByHeir(Directive directive) {
+        outcomes.missedByHeir(directive);
+    }
+
+    /** No translation has read this option of the directive. Its name must be a keyword. */
+    public void missedOption(Directive directive, String option) {
+        outcomes.leftOut(directive, "the option " + option + " is left out");
     }
 
     /** Translated with a difference, which the report states, and a comment on {@code where}. */

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** Translates the options of a bind line into keys of its listener. */
@@ -28,7 +27,7 @@ final class BindOptions {
 
     private final Directive line;
     private final HaproxyModel model;
-    private final Map<String, String> options;
+    private final LineOptions options;
 
     BindOptions(Directive line, List<String> words, HaproxyModel model) {
         this.line = line;
@@ -38,11 +37,11 @@ final class BindOptions {
         Directive unix = model.global().last("unix-bind");
         all.addAll(unix == null ? List.of() : unix.args());
         all.addAll(words);
-        this.options = LineOptions.read(all, FLAGS, VALUED);
+        this.options = LineOptions.parse(all, FLAGS, VALUED);
     }
 
     boolean isTls() {
-        return options.containsKey("ssl");
+        return options.has("ssl");
     }
 
     boolean verifiesClients() {
@@ -50,22 +49,27 @@ final class BindOptions {
     }
 
     boolean isIpv6Only() {
-        return options.containsKey("v6only");
+        return options.has("v6only");
+    }
+
+    /** Reports the options that no listener has read. */
+    void finish() {
+        WithoutEffect.reportOptions(line, options, model.out());
     }
 
     boolean acceptsProxy() {
-        return options.containsKey("accept-proxy");
+        return options.has("accept-proxy");
     }
 
     Mapping write(boolean http, boolean unix) {
         Mapping keys = Mapping.of("tls", isTls() ? tls(http) : null);
-        String alpn = options.getOrDefault("alpn", options.containsKey("no-alpn") ? "" : "h2");
+        String alpn = options.getOrDefault("alpn", options.has("no-alpn") ? "" : "h2");
         if (http && (isTls() ? !alpn.contains("h2") : "h2".equals(options.get("proto")))) {
             keys.child("http2").put("enabled", isTls() ? "off" : "on");
         }
         Mapping socket = Mapping.of("mode", options.get("mode"))
-                .put("user", options.getOrDefault("user", options.get("uid")))
-                .put("group", options.getOrDefault("group", options.get("gid")));
+                .put("user", options.either("user", "uid"))
+                .put("group", options.either("group", "gid"));
         keys.put("socket", unix && !socket.isEmpty() ? socket : null);
         note("transparent", "the address must be local; see ha.addresses");
         String maxconn = options.get("maxconn");
@@ -84,7 +88,7 @@ final class BindOptions {
                     } else if (entry.contains("[") && !entry.matches(HARMLESS_ENTRY)) {
                         throw new Untranslatable(
                                 "TLS options apply to a whole listener; move them from the crt-list to this line");
-                    } else if (options.containsKey("strict-sni")
+                    } else if (options.has("strict-sni")
                             && entry.replaceFirst("\\s*\\[.*]", "").matches(".*\\s.*")) {
                         throw new Untranslatable(
                                 "all names of a certificate are served; remove the filters, and deny the other hosts");
@@ -97,7 +101,7 @@ final class BindOptions {
                 }
             }
         }
-        if (certificates.isEmpty()) {
+        if (!options.hasAny("crt|default-crt|crt-list") || certificates.isEmpty()) {
             throw new Untranslatable("it names no certificate; add crt");
         }
 
@@ -108,13 +112,13 @@ final class BindOptions {
         Mapping tls = Mapping.of("certificates", Mapping.oneOrList(new LinkedHashSet<>(certificates)))
                 .putAll(TlsOptions.check(options, "bind", line, model))
                 .put("profile", TlsOptions.isModern(options) ? "modern" : null)
-                .put("unknown-names", options.containsKey("strict-sni") ? "strict" : null)
-                .put("tickets", options.containsKey("no-tls-tickets") || lifetime != null ? "off" : null);
+                .put("unknown-names", options.has("strict-sni") ? "strict" : null)
+                .put("tickets", options.has("no-tls-tickets") || lifetime != null ? "off" : null);
         String alpn = options.get("alpn");
         tls.put("alpn", http || alpn == null ? null : List.of(alpn.split(",", -1)));
         String verify = options.getOrDefault("verify", "none");
         if (!verify.equals("none")) {
-            String ca = options.getOrDefault("ca-verify-file", options.get("ca-file"));
+            String ca = options.either("ca-verify-file", "ca-file");
             if (ca == null || !verify.matches("optional|required")) {
                 throw new Untranslatable("verify needs optional or required, and a ca-file; correct it");
             }
@@ -167,7 +171,7 @@ final class BindOptions {
     }
 
     private void note(String names, String difference) {
-        if (options.keySet().stream().anyMatch(name -> name.matches(names))) {
+        if (options.hasAny(names)) {
             model.out().differs(line, difference);
         }
     }

@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.importer.haproxy;
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.config.value.IpLiteral;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,24 +27,25 @@ record CheckConnection(
     private static final String VALUED = "port|addr|sni|alpn|proto|comment";
 
     static CheckConnection of(ServerLine server, @Nullable Directive connect, HaproxyModel model) {
-        Map<String, String> rule =
-                LineOptions.read(connect == null ? List.of("default") : connect.args(), FLAGS, VALUED);
-        Map<String, String> line = rule.containsKey("default") ? server.options() : Map.of();
-        boolean likeTraffic = rule.containsKey("default") && !server.has("port") && !server.has("addr");
-        boolean tls = rule.containsKey("ssl")
-                || line.containsKey("check-ssl")
+        LineOptions rule = LineOptions.parse(connect == null ? List.of("default") : connect.readAll(), FLAGS, VALUED);
+        LineOptions line = rule.has("default") ? server.options() : LineOptions.parse(List.of(), FLAGS, VALUED);
+        boolean likeTraffic = rule.has("default") && !server.has("port") && !server.has("addr");
+        boolean tls = line.has("check-ssl")
+                || rule.has("ssl")
                 || (likeTraffic && server.has("ssl") && !server.has("no-check-ssl"));
-        boolean sendsHeader = rule.containsKey("send-proxy")
-                || line.containsKey("check-send-proxy")
+        boolean sendsHeader = line.has("check-send-proxy")
+                || rule.has("send-proxy")
                 || (likeTraffic && server.proxyProtocol() != null);
+        // HAProxy too passes over the options that this connection does not take from the line.
+        if (!rule.has("default")) {
+            server.options().hasAny(tls || server.has("ssl") ? "check-.*" : "check-.*|verify.*|ca-file");
+        }
         HaproxyAddress ofServer = address(server.option("addr"), server.line(), model);
         HaproxyAddress ofRule = connect == null ? ofServer : address(rule.getOrDefault("addr", ""), connect, model);
         String host = (ofRule.host().isEmpty() ? ofServer : ofRule).host();
-        String port = rule.getOrDefault(
-                "port",
-                connect != null && !ofRule.port().isEmpty()
-                        ? ofRule.port()
-                        : server.options().getOrDefault("port", ofServer.port()));
+        String serverPort = server.options().getOrDefault("port", ofServer.port());
+        String port =
+                rule.getOrDefault("port", connect != null && !ofRule.port().isEmpty() ? ofRule.port() : serverPort);
         return new CheckConnection(
                 host.equals(server.address().host())
                         ? ""

@@ -20,7 +20,9 @@ final class CheckSteps {
     private CheckSteps() {}
 
     static List<Mapping> of(Directive option, List<Directive> rules) {
-        String user = Words.after(option.args(), "user");
+        String user = option.readAfter("user");
+        // The login is that of MySQL 4.1 and later.
+        option.readFlag("post-41");
         return switch (option.name()) {
             case "option redis-check" -> List.of(Mapping.of("send", "PING\r\n").put("expect", "+PONG"));
             case "option smtpchk" ->
@@ -28,7 +30,9 @@ final class CheckSteps {
                         Mapping.of("expect-regex", "^2\\d\\d"),
                         text(
                                         "send",
-                                        (option.args().size() == 2 ? String.join(" ", option.args()) : "HELO localhost")
+                                        (option.args().size() == 2
+                                                        ? String.join(" ", option.readAll())
+                                                        : "HELO localhost")
                                                 + "\r\n")
                                 .put("expect-regex", "^2\\d\\d"),
                         Mapping.of("send", "QUIT\r\n"));

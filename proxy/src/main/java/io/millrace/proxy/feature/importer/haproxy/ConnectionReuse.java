@@ -5,6 +5,7 @@ import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The settings that keep clients from sharing a backend connection, or limit the idle ones. */
@@ -17,11 +18,16 @@ final class ConnectionReuse {
     /** For an HTTP pool that has its connection settings. */
     static void write(
             ProxySection backend, List<ServerLine> servers, Set<BindContext> clients, Mapping pool, Translation out) {
+        boolean never = backend.value("http-reuse").equals("never");
+        boolean closing = !Stream.concat(Stream.of(backend), clients.stream().map(BindContext::frontend))
+                .filter(ConnectionReuse::closes)
+                .toList()
+                .isEmpty();
         if (pool.has("proxy-protocol") || pool.has("transparent")) {
             // Such a connection serves one client anyway.
             return;
         }
-        Directive unshared = backend.value("http-reuse").equals("never")
+        Directive unshared = never
                 ? backend.last("http-reuse")
                 : servers.stream()
                         .filter(ConnectionReuse::restrictsReuse)
@@ -34,8 +40,7 @@ final class ConnectionReuse {
         } else if (unshared != null) {
             out.differs(unshared, pool, "each request gets a new backend connection");
         }
-        if (unshared != null
-                || (!http2 && (closes(backend) || clients.stream().anyMatch(client -> closes(client.frontend()))))) {
+        if (unshared != null || (!http2 && closing)) {
             pool.child("idle-connections").put("max", 0);
             return;
         }
@@ -57,6 +62,7 @@ final class ConnectionReuse {
     /** The last of the modes counts, unless a later "no option" resets it. */
     private static boolean closes(ProxySection section) {
         List<Directive> modes = section.matching(MODES);
+        modes.forEach(Directive::readName);
         String last = modes.isEmpty() ? "" : modes.get(modes.size() - 1).name();
         return section.has(last) && !last.equals("option http-keep-alive");
     }

@@ -26,14 +26,15 @@ final class ErrorFiles {
     }
 
     private void add(Directive line, Mapping pages) {
-        String status =
-                line.name().equals("http-error") ? String.valueOf(Words.after(line.args(), "status")) : line.arg(0);
+        String status = line.name().equals("http-error") ? String.valueOf(line.readAfter("status")) : line.arg(0);
         try {
             if (line.name().equals("errorfiles")) {
+                List<String> wanted = line.readFrom(1);
                 model.section("http-errors", line.arg(0)).children("errorfile").stream()
-                        .filter(file -> line.args().size() == 1 || line.args().contains(file.arg(0)))
+                        .filter(file -> wanted.isEmpty() || wanted.contains(file.arg(0)))
                         .forEach(file -> add(file, pages));
             } else if (!status.matches("[45][0-9][0-9]")) {
+                line.readAll();
                 model.out().differs(line, "left out, because only errors have pages");
             } else if (line.name().equals("errorfile")) {
                 pages.put(status, file(line, line.arg(1)));
@@ -59,7 +60,7 @@ final class ErrorFiles {
         String body = "";
         for (int i = 0; i < words.size(); i += 2) {
             String value = line.arg(i + 1);
-            switch (words.get(i)) {
+            switch (line.arg(i)) {
                 case "status" -> {}
                 case "content-type" -> headers.append("Content-Type: " + value + "\n");
                 case "hdr" -> headers.append(value + ": " + constant(line.arg(++i + 1)) + "\n");

@@ -53,12 +53,7 @@ final class FrontendLimits {
 
     /** The shortest time in which a body must fill HAProxy's buffer, here or in a backend; null for no limit. */
     private @Nullable Duration bodyTimeout() {
-        List<ProxySection> sections = new ArrayList<>(List.of(frontend));
-        model.backends().values().stream()
-                .filter(backend -> frontend.matching("(use|default)_backend").stream()
-                        .anyMatch(line -> line.arg(0).equals(backend.name())
-                                || line.arg(0).contains("%")))
-                .forEach(sections::add);
+        List<ProxySection> sections = Condition.union(List.of(frontend), model.backendsOf(frontend));
         List<Duration> times = new ArrayList<>();
         for (ProxySection section : sections) {
             Duration request = model.timeout(section.has("timeout http-request") ? section : frontend, "http-request");
@@ -70,7 +65,7 @@ final class FrontendLimits {
                         line,
                         () -> times.add(Words.between(
                                 Duration.ofMillis(100),
-                                Words.time(String.valueOf(Words.after(line.args(), "time"))),
+                                Words.time(String.valueOf(line.readAfter("time"))),
                                 Words.DAY)));
                 model.out()
                         .differs(line, "its time limits slow bodies on the whole listener; see limits.min-body-rate");

@@ -21,6 +21,8 @@ final class FrontendTranslator {
 
     private static final int MAX_ADDRESSES = 64;
     private static final int MAX_RANGE = 256;
+    private static final String ABOVE_INFO =
+            "(?!.* (info|debug)\\b)log \\S+ \\S.* (emerg|alert|crit|err|warning|notice)";
 
     private final HaproxyModel model;
     private final Translation out;
@@ -53,7 +55,7 @@ final class FrontendTranslator {
         } else if (!frontend.has("bind")) {
             out.differs(header, "it has no bind line, so it gets no listener");
         }
-        frontend.all("bind").forEach(line -> model.guard(line, () -> bind(line, line.args())));
+        frontend.all("bind").forEach(line -> model.guard(line, () -> bind(line, line.readAll())));
         if (listeners.size() > 1) {
             new FrontendLimits(frontend, model).share(listeners.keySet());
         }
@@ -134,6 +136,13 @@ final class FrontendTranslator {
                 noteStricterTrust(keys);
                 if (Stream.of("pool", "routes", "respond", "redirect").anyMatch(keys::has)) {
                     listeners.computeIfAbsent(keys, key -> new ArrayList<>()).add(address);
+                    options.finish();
+                    for (ProxySection section : List.of(frontend, model.global())) {
+                        section.add(ProxySection.Role.LISTENER);
+                        if (http) {
+                            section.add(ProxySection.Role.HTTP);
+                        }
+                    }
                 } else {
                     out.differs(line, "left out, because every connection would be closed");
                 }
@@ -170,6 +179,10 @@ final class FrontendTranslator {
             for (Directive line :
                     frontend.lines().stream().filter(HaproxyModel::namesProxies).toList()) {
                 model.guard(line, () -> trustedProxies(line, keys));
+            }
+            if (!model.forwardFor(frontend).proxies().isEmpty()) {
+                keys.child("forwarded")
+                        .put("trusted-proxies", model.forwardFor(frontend).proxies());
             }
         }
         keys.put("access-log", accessLog());
@@ -214,13 +227,22 @@ final class FrontendTranslator {
     }
 
     private @Nullable Mapping accessLog() {
-        Directive own = frontend.last("log");
-        Directive line = own != null && own.arg(0).equals("global")
-                ? model.global().all("log").stream().findFirst().orElse(null)
-                : own;
-        if (line == null) {
+        // The log has HAProxy's format for the listener's protocol.
+        frontend.matching("option (https?|tcp)log").forEach(Directive::readName);
+        List<Directive> targets = frontend.all("log").stream()
+                .flatMap(own -> own.arg(0).equals("global") ? model.global().all("log").stream() : Stream.of(own))
+                .distinct()
+                .toList();
+        // Requests are logged at the level info.
+        List<Directive> lines = targets.stream()
+                .filter(target -> !target.text().matches(ABOVE_INFO))
+                .toList();
+        targets.forEach(Directive::readAll);
+        if (lines.isEmpty()) {
             return null;
         }
+        Directive line = lines.get(0);
+        lines.stream().skip(1).forEach(other -> out.differs(other, "left out, because a listener has one access log"));
         String target = line.arg(0).replaceFirst("^(udp[46]?|ipv[46])@", "");
         String to = "stdout";
         if (target.matches("[A-Za-z0-9.-]+(:[0-9]+)?") && !target.matches("stdout|stderr")) {

@@ -57,6 +57,11 @@ public final class HaproxyDialect implements Dialect {
             }
         }
         pools.finish();
+        // A frontend's log lines choose among the global ones.
+        global.all("log").forEach(Directive::readAll);
+        WithoutEffect.excuse(global, List.of());
+        proxies.forEach(proxy ->
+                WithoutEffect.excuse(proxy, proxy.is(ProxySection.Role.POOL) ? pools.servers(proxy) : List.of()));
     }
 
     /** The sections that are neither global nor proxies. */
@@ -69,7 +74,7 @@ public final class HaproxyDialect implements Dialect {
             case "userlist" -> leaveOut(section, out, "users and passwords are not copied");
             case "peers" -> {
                 out.needsAction(section, "tables are not shared until the nodes form a cluster");
-                section.children().forEach(out::translated);
+                section.children().forEach(out::covered);
             }
             case "mailers" -> leaveOut(section, out, "no mail is sent; see alarms");
             case "program" -> leaveOut(section, out, "Millrace starts no programs; run it as a service of its own");
@@ -78,11 +83,11 @@ public final class HaproxyDialect implements Dialect {
                 section.children().stream()
                         .filter(line -> line.name()
                                 .matches("total-max-size|max-(object-size|age|secondary-entries)|process-vary"))
-                        .forEach(out::translated);
+                        .forEach(out::covered);
             }
             case "http-errors" -> {
-                out.translated(section);
-                section.children("errorfile").forEach(out::translated);
+                out.covered(section);
+                section.children("errorfile").forEach(out::covered);
             }
             default ->
                 out.refused(section, "Millrace has no equivalent of this section; keep a program that does its job");
@@ -91,7 +96,7 @@ public final class HaproxyDialect implements Dialect {
 
     private static void leaveOut(Directive section, Translation out, String difference) {
         out.differs(section, difference);
-        section.children().forEach(out::translated);
+        section.children().forEach(out::covered);
     }
 
     private static void resolvers(Directive section, HaproxyModel model) {

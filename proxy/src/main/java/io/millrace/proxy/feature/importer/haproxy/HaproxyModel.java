@@ -40,6 +40,7 @@ final class HaproxyModel {
     private final Map<Path, Optional<SourceFile>> files = new HashMap<>();
     private final Map<ProxySection, String> rates = new HashMap<>();
     private final Map<ProxySection, ProxySection> spares = new HashMap<>();
+    private final Map<ProxySection, ForwardFor> forwardFor = new HashMap<>();
     private final boolean httpFragment;
 
     HaproxyModel(List<Directive> sections, Map<String, String> environment, Translation out) {
@@ -53,16 +54,19 @@ final class HaproxyModel {
                 globalLines.addAll(usableLines(section));
             } else if (section.name().matches("defaults|frontend|backend|listen")) {
                 boolean isDefaults = section.name().equals("defaults");
-                String parent = Words.after(section.args(), "from");
+                String parent = section.readAfter("from");
                 if (parent != null && !namedDefaults.containsKey(parent)) {
                     out.refusedGuard(section, "its defaults section is missing; import that file first, with this one");
                 }
                 List<Directive> inherited = parent != null
                         ? namedDefaults.getOrDefault(parent, List.of())
                         : isDefaults ? List.of() : defaults;
-                ProxySection proxy = new ProxySection(section, inherited, usableLines(section));
+                ProxySection proxy = new ProxySection(
+                        section, inherited.stream().map(out::inherit).toList(), usableLines(section));
                 if (isDefaults) {
                     defaults = proxy.lines();
+                    // Each section accounts for its own copies.
+                    defaults.forEach(Directive::readAll);
                     namedDefaults.put(proxy.name(), defaults);
                 } else {
                     add(proxy);
@@ -92,7 +96,7 @@ final class HaproxyModel {
     }
 
     private List<Directive> usableLines(Directive section) {
-        out.translated(section);
+        out.covered(section);
         List<Directive> usable = new ArrayList<>();
         for (Directive line : section.children()) {
             KeywordOutcomes.assign(line, out);
@@ -179,7 +183,22 @@ final class HaproxyModel {
     }
 
     boolean trustsProxies(ProxySection frontend) {
-        return frontend.all("http-request set-src").stream().anyMatch(HaproxyModel::namesProxies);
+        return frontend.all("http-request set-src").stream().anyMatch(HaproxyModel::namesProxies)
+                || !forwardFor(frontend).proxies().isEmpty();
+    }
+
+    ForwardFor forwardFor(ProxySection frontend) {
+        return forwardFor.computeIfAbsent(frontend, key -> new ForwardFor(key, backendsOf(key), out));
+    }
+
+    /** The backends that a frontend's lines can select. */
+    List<ProxySection> backendsOf(ProxySection frontend) {
+        return backends.values().stream()
+                .filter(backend -> backend.equals(frontend)
+                        || frontend.matching("(use|default)_backend").stream()
+                                .anyMatch(line -> line.arg(0).equals(backend.name())
+                                        || line.arg(0).contains("%")))
+                .toList();
     }
 
     /** Runs the translation of a line that could guard access, and refuses the line if it fails. */

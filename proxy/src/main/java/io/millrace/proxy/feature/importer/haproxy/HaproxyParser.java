@@ -103,8 +103,8 @@ final class HaproxyParser {
             switch (line.name()) {
                 case "setenv" -> environment.put(line.arg(0), line.arg(1));
                 case "presetenv" -> environment.putIfAbsent(line.arg(0), line.arg(1));
-                case "unsetenv" -> line.args().forEach(environment::remove);
-                case "resetenv" -> environment.keySet().retainAll(line.args());
+                case "unsetenv" -> line.readAll().forEach(environment::remove);
+                case "resetenv" -> environment.keySet().retainAll(line.readAll());
                 default -> {}
             }
         }

@@ -4,11 +4,13 @@ import com.google.re2j.Pattern;
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -50,10 +52,8 @@ final class HealthCheckTranslator {
                 .filter(server -> server.has("check"))
                 .findFirst()
                 .orElse(null);
-        ServerLine tracking = servers.stream()
-                .filter(server -> server.has("track"))
-                .findFirst()
-                .orElse(null);
+        List<ServerLine> tracking =
+                servers.stream().filter(server -> server.has("track")).toList();
         if (first != null) {
             translate(first, backend);
             for (ServerLine other : servers) {
@@ -69,8 +69,8 @@ final class HealthCheckTranslator {
                     model.out().differs(other.line(), pool, "all endpoints have the check of the first checked server");
                 }
             }
-        } else if (tracking != null) {
-            track(tracking);
+        } else if (!tracking.isEmpty()) {
+            track(tracking.get(0));
         }
     }
 
@@ -97,11 +97,19 @@ final class HealthCheckTranslator {
         }
     }
 
-    private void translate(ServerLine server, ProxySection owner) {
-        Directive kind = owner.matching(KINDS).stream()
+    /** The option that decides the kind of check; null for a plain connect. */
+    static @Nullable Directive kind(ProxySection owner) {
+        return owner.matching(KINDS).stream()
                 .filter(line -> owner.has(line.name()))
-                .reduce((one, last) -> last)
+                .reduce((overridden, last) -> {
+                    overridden.readAll();
+                    return last;
+                })
                 .orElse(null);
+    }
+
+    private void translate(ServerLine server, ProxySection owner) {
+        Directive kind = kind(owner);
         try {
             String family = switch (kind == null ? "" : kind.name()) {
                 case "option httpchk" -> "http-check .*";
@@ -111,6 +119,7 @@ final class HealthCheckTranslator {
             List<Directive> rules = firstConnection(owner.matching(family).stream()
                     .filter(ProxySection::isCheckRule)
                     .toList());
+            rules.forEach(rule -> rule.readAfter("comment"));
             Directive connect = rules.stream()
                     .filter(rule -> rule.name().endsWith("connect"))
                     .findFirst()
@@ -139,6 +148,7 @@ final class HealthCheckTranslator {
             if (rules.get(i).name().endsWith("connect")) {
                 model.out()
                         .differs(rules.get(i), pool, "a check makes one connection; the rules from here are left out");
+                rules.subList(i, rules.size()).forEach(Directive::readAll);
                 return rules.subList(0, i);
             }
         }
@@ -149,7 +159,15 @@ final class HealthCheckTranslator {
         if (kind != null && kind.name().equals("option httpchk")) {
             check.put("type", tls ? "https" : "http");
             request(kind, rules);
-            rules.stream().filter(rule -> rule.name().endsWith("expect")).forEach(this::expect);
+            Set<String> kinds = new HashSet<>();
+            for (Directive rule : rules.stream()
+                    .filter(each -> each.name().endsWith("expect"))
+                    .toList()) {
+                if (!kinds.add(expect(rule))) {
+                    model.out()
+                            .needsAction(rule, pool, "it replaces an earlier expect rule of its kind; combine the two");
+                }
+            }
             check.put("drain-on-404", owner.has("http-check disable-on-404") ? true : null);
         } else if (kind != null && kind.name().equals("option external-check")) {
             command(kind, owner);
@@ -188,7 +206,7 @@ final class HealthCheckTranslator {
         String method = option.args().size() > 1 ? option.arg(0) : "OPTIONS";
         String uri = option.args().isEmpty() ? "/" : option.arg(option.args().size() > 1 ? 1 : 0);
         // Old files append headers to the version.
-        Words.from(List.of(String.join(" ", Words.from(option.args(), 2)).split("\r?\n", -1)), 1).stream()
+        Words.from(List.of(String.join(" ", option.readFrom(2)).split("\r?\n", -1)), 1).stream()
                 .filter(header -> header.contains(":"))
                 .forEach(header -> header(header.split(":", 2)[0], header.split(":", 2)[1]));
         for (Directive send :
@@ -198,7 +216,7 @@ final class HealthCheckTranslator {
                     case "meth" -> method = send.arg(i + 1);
                     case "uri" -> uri = send.arg(i + 1);
                     case "hdr" -> header(send.arg(i + 1), send.arg(++i + 1));
-                    case "ver", "comment" -> {}
+                    case "ver", "comment" -> send.arg(i + 1);
                     default -> throw Untranslatable.keyword("option", send.arg(i));
                 }
             }
@@ -224,7 +242,8 @@ final class HealthCheckTranslator {
         }
     }
 
-    private void expect(Directive rule) {
+    /** Returns the key that it has written. */
+    private String expect(Directive rule) {
         List<String> words = CheckSteps.expectation(rule);
         boolean negated = words.get(0).equals("!");
         String kind = words.get(negated ? 1 : 0);
@@ -240,12 +259,13 @@ final class HealthCheckTranslator {
                 throw new Untranslatable("a check expects 1..32 statuses or ranges of 200..599; list them");
             }
             check.put("expect-status", Mapping.oneOrList(statuses));
+            return "expect-status";
         } else if (kind.matches("r?string") && !negated) {
-            check.put(
-                    kind.equals("string") ? "expect-body" : "expect-body-regex",
-                    kind.equals("string") ? pattern : Criterion.checkedRegex(pattern));
+            String key = kind.equals("string") ? "expect-body" : "expect-body-regex";
+            check.put(key, kind.equals("string") ? pattern : Criterion.checkedRegex(pattern));
             // An expect rule replaces the test of the status.
             check.put("expect-status", Objects.requireNonNullElse(check.get("expect-status"), "200-599"));
+            return key;
         } else {
             throw new Untranslatable(
                     "a check can expect statuses, and text that the body has; rewrite its expect rule");

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The outcomes that follow from a keyword alone. The classes that translate a keyword may add a worse one. */
+/** The outcomes that follow from a keyword alone. A known keyword must still be read to count as translated. */
 @NullMarked
 final class KeywordOutcomes {
 
-    private static final Set<String> TRANSLATED = names("""
+    private static final Set<String> KNOWN = names("""
             acl, bind, mode, balance, hash-type, hash-balance-factor, server, server-template, default-server, maxconn,
             default_backend, use_backend, use-server, redirect, block, reqadd, rspadd, reqdel, reqidel, rspdel, rspidel,
             reqrep, reqirep, monitor-uri, cookie, appsession, stick-table, stick on, stick match, stick store-request,
@@ -135,16 +135,16 @@ final class KeywordOutcomes {
             out.differs(line, difference);
         } else if (isIgnored(line)) {
             out.ignored(line);
-        } else if (TRANSLATED.contains(name)
+        } else if (KNOWN.contains(name)
                 || name.matches("(no option|http-(request|response|after-response|check)|tcp-check) .*")
                 || name.matches("tcp-request (connection|session|content) .*")) {
-            out.translated(line);
+            out.known(line);
         }
     }
 
     /** What to do about a line that denies or limits and has no equivalent; null for other lines. */
     private static @Nullable String lostGuard(Directive line) {
-        String value = line.arg(0);
+        String value = line.args().isEmpty() ? "" : line.args().get(0);
         return switch (line.name()) {
             case "filter spoe" -> "Millrace runs no agents; auth.forward can ask an HTTP service about each request";
             case "maxconnrate", "maxsessrate", "maxsslrate", "rate-limit" ->

@@ -36,6 +36,15 @@ final class LocalResponses {
         return Mapping.of("respond", Mapping.of("status", status));
     }
 
+    /** The response at a monitor-uri. A monitor may look for its text. */
+    static Mapping monitor() {
+        return Mapping.of(
+                "respond",
+                Mapping.of("status", 200)
+                        .put("content-type", "text/html")
+                        .put("body", "<html><body><h1>200 OK</h1>\nService ready.\n</body></html>\n"));
+    }
+
     /** The 503 of a section without servers. An errorfile with another status is a way to serve a fixed file. */
     Mapping unavailable(ProxySection section) {
         Mapping action = status(503);
@@ -118,7 +127,7 @@ final class LocalResponses {
 
     static Mapping challenge(ProxyRule rule) {
         String realm = Objects.requireNonNullElse(
-                Words.after(rule.args(), "realm"), rule.section().name());
+                rule.line().readAfter("realm"), rule.section().name());
         Mapping action = status(401);
         String plain = realm.replaceAll("[^ -~]|[\"\\\\%$]", "");
         header(action.child("respond"), "WWW-Authenticate", "Basic realm=\"" + plain + "\"");

@@ -35,14 +35,11 @@ final class PoolBalancing {
         }
         if (http) {
             model.setting(backend, "cookie", this::cookie);
-            model.setting(
-                    backend,
-                    "appsession",
-                    line -> table(
-                            line,
-                            backend.name(),
-                            Mapping.of("cookie", line.arg(0)),
-                            Words.after(line.args(), "timeout")));
+            model.setting(backend, "appsession", line -> {
+                // The whole value is the key.
+                line.readAfter("len");
+                table(line, backend.name(), Mapping.of("cookie", line.arg(0)), line.readAfter("timeout"));
+            });
         }
         for (Directive line : backend.matching("stick .*")) {
             try {
@@ -61,7 +58,10 @@ final class PoolBalancing {
             case "first" -> pool.put("balance", "first-available");
             case "random" -> pool.put("balance", http ? "least-request" : "least-connections");
             case "source" -> hash(line, "source", true);
-            case "uri" -> hash(line, "path", http);
+            case "uri" -> {
+                line.readFlag("path-only");
+                hash(line, "path", http);
+            }
             case "url_param" -> hash(line, AccessPolicies.key("query", line.arg(1)), http);
             case "hdr" -> hash(line, AccessPolicies.key("header", algorithm.argument()), http);
             case "hash" -> {
@@ -76,6 +76,7 @@ final class PoolBalancing {
     private void hash(Directive line, Object on, boolean hasSample) {
         if (hasSample) {
             String factor = backend.value("hash-balance-factor");
+            backend.all("hash-type").forEach(Directive::readAll);
             boolean bounded = factor.matches("[1-9][0-9]{2}");
             pool.put("balance", "maglev")
                     .child("hash")
@@ -95,8 +96,13 @@ final class PoolBalancing {
     }
 
     private void cookie(Directive line) {
-        List<String> options = Words.from(line.args(), 1);
+        // Millrace's cookie never reaches a backend, as with indirect.
+        List<String> options =
+                line.readMatching("insert|prefix|rewrite|indirect|nocache|postonly|httponly|secure|dynamic");
+        String life = line.readAfter("maxlife");
         if (!options.contains("dynamic") && servers.stream().noneMatch(server -> server.has("cookie"))) {
+            line.readAll();
+            out.differs(line, "left out where no server has a cookie value");
             return;
         }
         if (servers.stream().anyMatch(server -> server.cookie() == null && !server.has("backup"))) {
@@ -112,7 +118,7 @@ final class PoolBalancing {
                     pool,
                     "sessions on a backup move when a primary returns; to keep them, delete failover.overprovisioning");
         }
-        if (options.contains("maxidle") || options.contains("maxlife")) {
+        if (line.readAfter("maxidle") != null || life != null) {
             out.needsAction(line, pool, "cookies with dates are not recognized, so their clients move once");
         }
         if (!options.contains("insert")) {
@@ -120,10 +126,14 @@ final class PoolBalancing {
             pool.child("affinity").child("cookie").put("name", line.arg(0)).put("mode", mode);
             return;
         }
-        String domain = Words.after(options, "domain");
-        String life = Words.after(options, "maxlife");
-        String attributes = Words.lower(String.join(" ", options));
-        String sameSite = attributes.replaceFirst(".*samesite=(strict|none).*|.*", "$1");
+        String domain = line.readAfter("domain");
+        String sameSite = "";
+        for (int i = 1; i + 1 < line.args().size(); i++) {
+            if (line.args().get(i + 1).matches("(?i)samesite=(strict|none|lax)")
+                    && line.arg(i).equals("attr")) {
+                sameSite = Words.lower(line.arg(i + 1)).replaceFirst("samesite=(lax)?", "");
+            }
+        }
         pool.put(
                 "affinity",
                 Mapping.of(
@@ -156,6 +166,8 @@ final class PoolBalancing {
 
     private void stick(Directive line, boolean http) {
         SampleExpression sample = SampleExpression.parse(line.arg(0));
+        // The report states that a condition or another table is left out.
+        line.readAll();
         if (sample.fetch().matches("dst|dst_port|be_id|be_name|int|str|always_true|nbsrv")) {
             pool.put("balance", "first-available").put("hash", null);
             out.needsAction(

@@ -117,13 +117,14 @@ final class PoolSettings {
         }
         keys.put("proxy-protocol", server.proxyProtocol());
         Directive source = backend.last("source");
-        String spoofed = server.has("source") || source == null
-                ? server.options().get("usesrc")
-                : Words.after(source.args(), "usesrc");
+        String sharedAddress = backend.value("source");
+        String sharedSpoof = source == null ? null : source.readAfter("usesrc");
+        String spoofed =
+                server.has("source") || source == null ? server.options().get("usesrc") : sharedSpoof;
         if (spoofed != null && !spoofed.matches("client(ip)?")) {
             throw new Untranslatable("usesrc can only be the client's address; write transparent: true for that");
         }
-        String address = server.has("source") ? server.option("source") : backend.value("source");
+        String address = server.has("source") ? server.option("source") : sharedAddress;
         String host =
                 address.isEmpty() ? "" : HaproxyAddress.parse(address).host().replaceAll("^\\[(::])?|]$", "");
         return keys.put("transparent", spoofed == null ? null : true)
@@ -156,7 +157,7 @@ final class PoolSettings {
         Mapping tls = trust(server, "ca", server.has("sni"), model);
         String sni = server.option("sni");
         String name = sni.matches("str\\([\\w.-]+\\)") ? sni.substring(4, sni.length() - 1) : null;
-        tls.put("server-name", server.options().getOrDefault("verifyhost", name));
+        tls.put("server-name", server.has("verifyhost") ? server.option("verifyhost") : name);
         if (!tls.has("server-name")
                 && !sni.isEmpty()
                 && !tls.has("verify")
@@ -248,15 +249,23 @@ final class PoolSettings {
                 .put("slow-start", several ? Words.between(Duration.ZERO, slowStart, Duration.ofHours(1)) : null)
                 .put("panic-threshold", checked && model.isHttp(backend) ? "off" : null);
         pool.put("failover", failover.isEmpty() ? null : failover);
-        if (first.has("observe")) {
-            out.differs(first.line(), pool, "failing traffic ejects an endpoint by Millrace's rules; see ejection");
-        } else if (several) {
+        List<ServerLine> observed =
+                servers.stream().filter(server -> server.has("observe")).toList();
+        for (ServerLine server : observed) {
+            server.options().hasAny("on-error|error-limit");
+            out.differs(server.line(), pool, "failing traffic ejects an endpoint by Millrace's rules; see ejection");
+        }
+        if (observed.isEmpty() && several) {
             pool.put("ejection", "off");
         }
         if (checked && servers.stream().anyMatch(server -> server.has("on-marked-down"))) {
             pool.put("close-on-down", true);
         }
         for (ServerLine server : servers) {
+            if (server.options().hasAny("send-proxy-v2-ssl.*")) {
+                out.needsAction(
+                        server.line(), pool, "the PROXY header has no TLS details; check that the server needs none");
+            }
             if (server.has("on-marked-up")) {
                 out.differs(server.line(), pool, "connections to a backup stay open when a primary returns");
             }

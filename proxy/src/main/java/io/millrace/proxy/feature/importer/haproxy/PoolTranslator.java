@@ -111,5 +111,13 @@ final class PoolTranslator {
         }
         drafts.forEach((key, draft) -> new PoolSettings(model, this, key.backend(), draft.servers(), draft.pool())
                 .write(draft.clients(), key.port(), key.server() != null));
+        drafts.forEach((key, draft) -> {
+            key.backend().add(ProxySection.Role.POOL);
+            WithoutEffect.reportOptions(
+                    draft.servers(),
+                    key.backend().is(ProxySection.Role.FORWARDS)
+                            && key.backend().has("cookie"),
+                    model.out());
+        });
     }
 }

@@ -81,8 +81,13 @@ record ProxyRule(
         return new ProxyRule(line, section, ruleSet, otherAction, otherArgs, List.of(), List.of());
     }
 
+    /** The arguments stand for the first ones of the line, which so count as read. */
     String arg(int index) {
-        return index < args.size() ? args.get(index) : "";
+        if (index >= args.size()) {
+            return "";
+        }
+        line.arg(index);
+        return args.get(index);
     }
 
     boolean isOnResponse() {

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.ProxyReports;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,18 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ProxySection {
 
+    /** What the import has made of a section. */
+    enum Role {
+        LISTENER,
+        /** Requests or connections reach it as a backend. */
+        ENTERED,
+        POOL,
+        /** HTTP requests pass its rules. */
+        HTTP,
+        /** Some of them go on to a server. */
+        FORWARDS
+    }
+
     private static final Map<String, String> OLD_NAMES =
             Map.of("contimeout", "timeout connect", "clitimeout", "timeout client", "srvtimeout", "timeout server");
 
@@ -29,19 +42,30 @@ final class ProxySection {
     private final Map<String, List<Directive>> byExpression = new HashMap<>();
     private final Map<String, List<Directive>> acls = new HashMap<>();
     private final Set<String> proxyReports = new TreeSet<>();
+    private final Set<Role> roles = EnumSet.noneOf(Role.class);
+
+    /** For each rule that has its place in the order, whether it applies to any request. */
+    private final Map<Directive, Boolean> rules = new HashMap<>();
 
     ProxySection(Directive header, List<Directive> inherited, List<Directive> own) {
         this.header = header;
         // A section's own check rules replace the inherited ones.
         boolean hasChecks = own.stream().anyMatch(ProxySection::isCheckRule);
-        inherited.stream().filter(line -> !hasChecks || !isCheckRule(line)).forEach(lines::add);
+        for (Directive line : inherited) {
+            if (hasChecks && isCheckRule(line)) {
+                line.readAll();
+            } else {
+                lines.add(line);
+            }
+        }
         lines.addAll(own);
         for (Directive line : lines) {
             String name = OLD_NAMES.getOrDefault(line.name(), line.name());
-            if (name.startsWith("no ")) {
-                byName.remove(name.substring(3));
-            } else if (name.equals("enabled")) {
-                byName.remove("disabled");
+            if (name.startsWith("no ") || name.equals("enabled")) {
+                String cancelled = name.equals("enabled") ? "disabled" : name.substring(3);
+                all(cancelled).forEach(Directive::readAll);
+                byName.remove(cancelled);
+                line.readName();
             } else {
                 byName.computeIfAbsent(name, key -> new ArrayList<>()).add(line);
             }
@@ -90,14 +114,37 @@ final class ProxySection {
     }
 
     boolean has(String name) {
+        all(name).forEach(Directive::readName);
         return byName.containsKey(name);
     }
 
-    /** The line that decides a setting. */
+    /** The line that decides a setting. It overrides the earlier ones, which so count as read. */
     @Nullable
     Directive last(String name) {
         List<Directive> all = all(name);
-        return all.isEmpty() ? null : all.get(all.size() - 1);
+        if (all.isEmpty()) {
+            return null;
+        }
+        all.subList(0, all.size() - 1).forEach(Directive::readAll);
+        all.getLast().readName();
+        return all.getLast();
+    }
+
+    void add(Role role) {
+        roles.add(role);
+    }
+
+    boolean is(Role role) {
+        return roles.contains(role);
+    }
+
+    void noteRule(Directive line, boolean applies) {
+        rules.merge(line, applies, Boolean::logicalOr);
+    }
+
+    /** Whether the line is a rule that the requests passed, and that applied to none of them. */
+    boolean skipsRule(Directive line) {
+        return !rules.getOrDefault(line, true);
     }
 
     /** The first argument of a setting; "" if it is not set. */

@@ -26,22 +26,25 @@ final class RouteBodies {
                 .put("rate-limit", state.policies.get("rate-limit"))
                 .put("concurrency-limit", state.policies.get("concurrency-limit"));
         ProxySection backend = state.backend;
+        List<ProxySection> sections = backend == null ? List.of(bind.frontend()) : List.of(backend, bind.frontend());
+        sections.forEach(section -> section.add(ProxySection.Role.HTTP));
         if (action.has("pool") && backend != null) {
+            sections.forEach(section -> section.add(ProxySection.Role.FORWARDS));
             body.put("retries", retries(backend))
                     .put(
                             "buffering",
-                            Stream.of(backend, bind.frontend())
-                                            .anyMatch(section -> section.has("option http-buffer-request"))
-                                    ? buffering()
-                                    : null)
+                            sections.stream()
+                                            .filter(section -> section.has("option http-buffer-request"))
+                                            .toList()
+                                            .isEmpty()
+                                    ? null
+                                    : buffering())
                     .putAll(state.policies)
                     .put("rewrite", state.rewrite == null ? null : unlessEmpty(state.rewrite.write(match)))
                     .put(
                             "request-headers",
                             oneOrList(withProxyReports(requestHeaders(state, backend, bind, model), backend, bind)))
-                    .put(
-                            "compression",
-                            compression(backend.matching("compression algo.*").isEmpty() ? bind.frontend() : backend));
+                    .put("compression", compression(sections));
         }
         if (backend != null) {
             Mapping pages = new ErrorFiles(model).pages(backend).putAll(body.child("error-pages"));
@@ -74,10 +77,11 @@ final class RouteBodies {
     /** Null for Millrace's default. */
     private static @Nullable Mapping retries(ProxySection backend) {
         Directive causes = backend.last("retry-on");
+        String count = backend.value("retries");
         if (causes != null && causes.args().stream().allMatch(cause -> cause.matches("none|conn-failure"))) {
             return Mapping.of("count", 0);
         }
-        String count = backend.value("retries");
+
         List<Integer> statuses = (causes == null ? List.<String>of() : causes.args())
                 .stream()
                         .flatMap(cause -> cause.equals("all-retryable-errors")
@@ -94,22 +98,11 @@ final class RouteBodies {
 
     private static HeaderChanges requestHeaders(
             RuleState state, ProxySection backend, BindContext bind, HaproxyModel model) {
-        HeaderChanges headers = state.headers;
-        Directive forwardFor = (backend.has("option forwardfor") ? backend : bind.frontend()).last("option forwardfor");
-        if (forwardFor != null) {
-            String name = Objects.requireNonNullElse(Words.after(forwardFor.args(), "header"), "X-Forwarded-For");
-            if (forwardFor.args().contains("except") || forwardFor.args().contains("if-none")) {
-                model.out()
-                        .differs(
-                                forwardFor,
-                                "the address is always sent; to keep a proxy's, see forwarded.trusted-proxies");
-            }
-            if (headers.pending(name).values().isEmpty()) {
-                headers = headers.add(name, model.trustsProxies(bind.frontend()) ? "%{real_client}" : "%{client}");
-            }
-        }
-        if (bind.frontend().has("unique-id-header")) {
-            headers = headers.add(bind.frontend().value("unique-id-header"), "%{request_id}");
+        HeaderChanges headers = model.forwardFor(bind.frontend())
+                .addTo(state.headers, backend, model.trustsProxies(bind.frontend()) ? "%{real_client}" : "%{client}");
+        String idHeader = bind.frontend().value("unique-id-header");
+        if (!idHeader.isEmpty() && bind.frontend().has("unique-id-format")) {
+            headers = headers.add(idHeader, "%{request_id}");
         }
         for (String name : unsentHeaders(backend, bind.frontend())) {
             headers = headers.remove(name);
@@ -155,14 +148,24 @@ final class RouteBodies {
                 .toList();
     }
 
-    private static @Nullable Mapping compression(ProxySection section) {
-        if (section.matching("compression algo.*").stream()
-                .allMatch(line -> line.args().equals(List.of("identity")))) {
+    /** The backend's algorithms and types each override those of the frontend. */
+    private static List<String> compressionList(List<ProxySection> sections, String name) {
+        List<List<String>> lists = sections.stream()
+                .map(section -> section.matching("compression " + name + "(-res)?").stream()
+                        .flatMap(line -> line.readAll().stream())
+                        .toList())
+                .filter(list -> !list.isEmpty())
+                .toList();
+        return lists.isEmpty() ? List.of() : lists.get(0);
+    }
+
+    private static @Nullable Mapping compression(List<ProxySection> sections) {
+        List<String> written = compressionList(sections, "type");
+        if (compressionList(sections, "algo").stream().allMatch("identity"::equals)) {
             return null;
         }
         // HAProxy compares the start of the type.
-        List<String> types = section.matching("compression type.*").stream()
-                .flatMap(line -> line.args().stream())
+        List<String> types = written.stream()
                 .map(type -> Words.lower(type).replaceFirst("[;,].*", "").replaceFirst("^(\\w+)/?$", "$1/*"))
                 .filter(type -> type.matches("[\\w.+-]+/([\\w.+-]+|\\*)"))
                 .distinct()

@@ -17,10 +17,6 @@ final class RuleActions {
     /** The rules that are left, and the state in which they start. */
     record Next(List<ProxyRule> rules, RuleState state) {}
 
-    /** Actions that change nothing for clients. */
-    private static final String TUNING = "capture|set-log-level|set-nice|set-tos|set-priority-.*|do-log"
-            + "|set-[fb]c-tos|wait-for-handshake|strict-mode|sc-(inc|set|add)-.*";
-
     private final HaproxyModel model;
     private final BindContext bind;
     private final PoolTranslator pools;
@@ -35,7 +31,7 @@ final class RuleActions {
 
     /** Whether a rule needs no place in the routes. The listener translates those that name trusted proxies. */
     boolean skips(ProxyRule rule) {
-        return rule.action().matches(TUNING)
+        return rule.action().matches(WithoutEffect.ACTIONS)
                 || (HaproxyModel.namesProxies(rule.line()) && rule.section().equals(bind.frontend()));
     }
 
@@ -43,6 +39,7 @@ final class RuleActions {
         RuleState state = before.copy();
         FormatText format = new FormatText(model, bind, rule);
         String action = rule.action();
+        rule.section().noteRule(rule.line(), true);
         if (HeaderRules.handles(rule)) {
             new HeaderRules(rule, format, model.out()).apply(state, statuses);
         } else if (action.equals("return") && !statuses.isEmpty()) {
@@ -87,8 +84,8 @@ final class RuleActions {
 
     private void replaceErrors(ProxyRule rule, List<String> statuses, RuleState state) {
         ErrorFiles files = new ErrorFiles(model);
-        String own = Objects.requireNonNullElse(Words.after(rule.args(), "status"), "200");
-        Object page = rule.args().contains("default-errorfiles")
+        String own = Objects.requireNonNullElse(rule.line().readAfter("status"), "200");
+        Object page = rule.line().readFlag("default-errorfiles")
                 ? files.pages(rule.section()).get(own)
                 : files.reply(rule.line(), rule.args(), own);
         if (page == null || statuses.get(0).compareTo("400") < 0) {
@@ -107,6 +104,8 @@ final class RuleActions {
     static void setVariable(ProxyRule rule, RuleState state, @Nullable RuleState then) {
         String name = rule.arg(0).replaceAll("^\\(|\\)$", "");
         // A sample that the request lacks leaves the earlier value in place.
+        // A rule that reads an unknown value is refused.
+        rule.line().readAll();
         boolean known = then != null
                 && !name.contains(",")
                 && (!then.variables.containsKey(name) || rule.arg(1).matches("(str|int|bool)\\(.*|path|method"));
@@ -142,7 +141,7 @@ final class RuleActions {
             case "deny" -> local(responses.reply(rule, 403, template), state);
             case "return" -> local(responses.reply(rule, 200, template), state);
             case "auth" -> local(LocalResponses.challenge(rule), state);
-            case "monitor-uri" -> local(LocalResponses.status(200), state);
+            case "monitor-uri" -> local(LocalResponses.monitor(), state);
             // Only in http-request is the target a format.
             case "redirect" ->
                 local(
@@ -185,6 +184,7 @@ final class RuleActions {
             }
         } else if (frontend.header().name().equals("listen")) {
             state.backend = frontend;
+            frontend.add(ProxySection.Role.ENTERED);
             return new Next(RuleOrder.backend(frontend, bind), state);
         }
         return unavailable(frontend, state);
@@ -195,17 +195,18 @@ final class RuleActions {
         if (backend == null) {
             throw new Untranslatable("its backend is missing; import the file that has it together with this one");
         }
-        if (!bind.http()
-                && model.isHttp(backend)
+        boolean losesHttp = model.isHttp(backend) && !bind.http();
+        if (losesHttp
                 && !backend.matching("http-.*|r(eq|sp).*|redirect|block|stats .*|option forwardfor").stream()
                         .allMatch(line -> line.name().matches("http-(check|reuse).*"))) {
             throw new Untranslatable("a TCP listener cannot apply this backend's HTTP rules; give it an HTTP listener");
         }
-        if (!bind.http() && model.isHttp(backend)) {
+        if (losesHttp) {
             model.out().differs(backend.header(), "a TCP listener passes its traffic on without reading it as HTTP");
         }
         state.backend = backend;
         pools.enter(backend);
+        backend.add(ProxySection.Role.ENTERED);
         return new Next(RuleOrder.backend(backend, bind), state);
     }
 

@@ -39,6 +39,7 @@ final class RuleOrder {
                 && rules.get(rules.size() - 1).condition().equals(List.of("if", "HTTP"))) {
             rules.remove(rules.size() - 1);
         }
+        frontend.all("default_backend").forEach(line -> frontend.noteRule(line, false));
         Directive monitor = frontend.last("monitor-uri");
         if (http && monitor != null) {
             List<String> path = List.of("path", monitor.arg(0).replaceFirst("\\?.*", ""));
@@ -98,7 +99,13 @@ final class RuleOrder {
     private static List<ProxyRule> rules(ProxySection section, String... names) {
         List<ProxyRule> rules = new ArrayList<>();
         for (String name : names) {
-            section.matching(name).forEach(line -> rules.add(ProxyRule.of(line, section)));
+            for (Directive line : section.matching(name)) {
+                ProxyRule rule = ProxyRule.of(line, section);
+                // A condition is translated whole, or refused.
+                line.readFrom(rule.args().size());
+                section.noteRule(line, false);
+                rules.add(rule);
+            }
         }
         return rules;
     }

@@ -3,15 +3,13 @@ package io.millrace.proxy.feature.importer.haproxy;
 import io.millrace.proxy.config.CookieConfig;
 import io.millrace.proxy.config.foreign.Directive;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** A server or server-template line, with the options of default-server. */
 @NullMarked
-record ServerLine(Directive line, String name, HaproxyAddress address, Map<String, String> options) {
+record ServerLine(Directive line, String name, HaproxyAddress address, LineOptions options) {
 
     private static final String FLAGS = "check|backup|disabled|enabled|ssl|check-ssl|check-send-proxy|agent-check"
             + "|send-proxy(-v2(-ssl(-cn)?)?)?|non-stick|stick|tfo|allow-0rtt|ssl-reuse|tls-tickets|check-reuse-pool|strict-maxconn|renegotiate|(check-)?sni-auto"
@@ -33,8 +31,8 @@ record ServerLine(Directive line, String name, HaproxyAddress address, Map<Strin
                 words.addAll(defaults.args());
             }
         }
-        words.addAll(Words.from(line.args(), at + 1));
-        Map<String, String> options = LineOptions.read(
+        words.addAll(line.readFrom(at + 1));
+        LineOptions options = LineOptions.parse(
                 words.stream()
                         .map(word -> word.equals("enabled") ? "no-disabled" : word)
                         .toList(),
@@ -50,17 +48,16 @@ record ServerLine(Directive line, String name, HaproxyAddress address, Map<Strin
         } else if ("fcgi".equals(options.get("proto"))) {
             throw new Untranslatable("Millrace has no FastCGI; put a web server in front of the application");
         }
-        return new ServerLine(line, line.arg(0), address, options);
+        // Every address of a name becomes an endpoint, whatever the number of a template's servers.
+        return new ServerLine(line, line.readAll().get(0), address, options);
     }
 
     ServerLine asBackup() {
-        Map<String, String> changed = new HashMap<>(options);
-        changed.put("backup", "");
-        return new ServerLine(line, name, address, changed);
+        return new ServerLine(line, name, address, options.with("backup"));
     }
 
     boolean has(String option) {
-        return options.containsKey(option);
+        return options.has(option);
     }
 
     /** "" if the server does not have the option. */
@@ -71,8 +68,8 @@ record ServerLine(Directive line, String name, HaproxyAddress address, Map<Strin
     /** The version of the PROXY header on its traffic; null for none. */
     @Nullable
     String proxyProtocol() {
-        boolean v2 = options.keySet().stream().anyMatch(option -> option.startsWith("send-proxy-v2"));
-        return v2 ? "v2" : has("send-proxy") ? "v1" : null;
+        boolean v1 = has("send-proxy");
+        return options.hasAny("send-proxy-v2.*") ? "v2" : v1 ? "v1" : null;
     }
 
     boolean isSrv() {

@@ -39,6 +39,7 @@ final class StatsPages {
                                 .anyMatch(bind -> bind.args().contains("verify")
                                         || bind.arg(0).contains("/")));
         for (ProxySection section : pages) {
+            section.matching("stats .*").forEach(Directive::readAll);
             out.needsAction(
                     Objects.requireNonNull(page(section)),
                     guarded

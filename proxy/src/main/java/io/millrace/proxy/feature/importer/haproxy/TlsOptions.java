@@ -5,7 +5,6 @@ import io.millrace.proxy.config.tls.TlsAlgorithmLists;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.TlsAlgorithms;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,18 +19,15 @@ final class TlsOptions {
 
     private TlsOptions() {}
 
-    static boolean isModern(Map<String, String> options) {
-        return "TLSv1.3".equals(options.get("ssl-min-ver"))
-                || options.containsKey("force-tlsv13")
-                || options.containsKey("no-tlsv12");
+    static boolean isModern(LineOptions options) {
+        return "TLSv1.3".equals(options.get("ssl-min-ver")) || options.hasAny("force-tlsv13|no-tlsv12");
     }
 
     /** {@code side} is "bind" or "server", as in the names of the global defaults. Returns keys for {@code tls}. */
-    static Mapping check(Map<String, String> options, String side, Directive line, HaproxyModel model) {
+    static Mapping check(LineOptions options, String side, Directive line, HaproxyModel model) {
         Mapping keys = new Mapping();
         for (String name : List.of("ciphers", "ciphersuites", "curves", "ecdhe", "sigalgs", "client-sigalgs")) {
-            Directive source =
-                    options.containsKey(name) ? line : model.global().last("ssl-default-" + side + "-" + name);
+            Directive source = options.has(name) ? line : model.global().last("ssl-default-" + side + "-" + name);
             if (source != null && isStricter(name, options.getOrDefault(name, source.arg(0)), isModern(options))) {
                 List<String> left =
                         side.equals("bind") ? allowed(name, options.getOrDefault(name, source.arg(0))) : List.of();

@@ -20,7 +20,7 @@ final class KeepalivedBlock {
     KeepalivedBlock(Directive block, Translation out) {
         this.block = block;
         this.out = out;
-        out.translated(block);
+        out.covered(block);
     }
 
     /** The last directive with one of these names. */
@@ -30,6 +30,10 @@ final class KeepalivedBlock {
         for (Directive child : block.children()) {
             if (List.of(names).contains(child.name())) {
                 out.translated(child);
+                if (last != null) {
+                    // Overridden.
+                    last.readAll();
+                }
                 last = child;
             }
         }
@@ -68,14 +72,18 @@ final class KeepalivedBlock {
     }
 
     void ignore(String names) {
-        matching(names).forEach(out::ignored);
+        for (Directive directive : matching(names)) {
+            directive.readAll();
+            out.ignored(directive);
+        }
     }
 
     /** States a difference for the directives whose names match, with all that they contain. */
     void differ(String names, Mapping where, String difference) {
         for (Directive directive : matching(names)) {
+            directive.readAll();
             out.differs(directive, where, difference);
-            directive.children().forEach(out::translated);
+            directive.children().forEach(out::covered);
         }
     }
 

@@ -67,7 +67,7 @@ public final class KeepalivedDialect implements Dialect {
                                 directive,
                                 "only Millrace's /ready moves the addresses; to follow another service, see ha.track");
                     }
-                    directive.children().forEach(out::translated);
+                    directive.children().forEach(out::covered);
                 }
                 case "vrrp_sync_group" -> {
                     KeepalivedBlock group = new KeepalivedBlock(directive, out);
@@ -106,7 +106,7 @@ public final class KeepalivedDialect implements Dialect {
         for (Directive setting : globals.children()) {
             if (setting.name().equals("notification_email")) {
                 out.needsAction(setting, VrrpInstances.NO_MAIL);
-                setting.children().forEach(out::translated);
+                setting.children().forEach(out::covered);
             } else if (setting.name()
                     .matches("vrrp_check_unicast_src|.*notify_fifo.*|startup_script|shutdown_script")) {
                 out.refusedGuard(setting, VrrpInstances.COPY_BY_HAND);

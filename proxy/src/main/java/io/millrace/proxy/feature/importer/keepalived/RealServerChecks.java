@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +98,7 @@ final class RealServerChecks {
         if (checker.name().equals("SMTP_CHECK")) {
             check.append("steps", Mapping.of("expect", "220")).append("steps", Mapping.of("send", "QUIT\r\n"));
             out.differs(checker, pool, "only the greeting is checked");
-            block.last("helo_name");
+            block.word("", "helo_name");
             block.refuse("host", "write address and port in the pool's health-check");
         }
         String address = block.word(real.arg(0), "connect_ip");
@@ -127,7 +128,7 @@ final class RealServerChecks {
         Directive path = block.last("misc_path");
         String line = path == null
                 ? ""
-                : DISCARDED_OUTPUT.matcher(String.join(" ", path.args())).replaceAll("");
+                : DISCARDED_OUTPUT.matcher(String.join(" ", path.readAll())).replaceAll("");
         if (!line.matches(HaConfig.COMMAND_FORM)) {
             out.refusedGuard(checker, "misc_path needs an absolute path with plain arguments; wrap it in a script");
             check.put("type", "tcp");
@@ -137,7 +138,7 @@ final class RealServerChecks {
                 line.replaceAll("(?<![\\w.])" + Pattern.quote(real.arg(0)) + "(?![\\w.])", "\\$MILLRACE_ADDRESS");
         check.put("type", "command").put("command", List.of("/bin/sh", "-c", general));
         block.refuseGuard("misc_dynamic", "only exit code 0 passes, and it sets no weight; change the script");
-        block.last("user");
+        Stream.ofNullable(block.last("user")).forEach(Directive::readAll);
         out.needsAction(checker, pool, "the program runs as Millrace's user; make sure that it can");
     }
 
@@ -154,7 +155,7 @@ final class RealServerChecks {
             if (statuses != null && !statuses.args().isEmpty()) {
                 check.put(
                         "expect-status",
-                        Mapping.oneOrList(statuses.args().stream()
+                        Mapping.oneOrList(statuses.readAll().stream()
                                 .map(RealServerChecks::status)
                                 .toList()));
             }
@@ -162,7 +163,7 @@ final class RealServerChecks {
         }
         for (Directive other : urls.subList(Math.min(1, urls.size()), urls.size())) {
             out.differs(other, pool, "only the first URL is checked");
-            other.children().forEach(out::translated);
+            other.children().forEach(out::covered);
         }
         check.put("host", host.isEmpty() ? null : host);
     }

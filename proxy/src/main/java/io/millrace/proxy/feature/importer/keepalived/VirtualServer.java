@@ -48,7 +48,7 @@ final class VirtualServer {
         } else if (server.children("real_server").isEmpty()) {
             out.refused(server, "it has no real_server; add one, or delete it");
         } else {
-            addresses.forEach(out::translated);
+            addresses.forEach(out::covered);
             VirtualServer virtual = new VirtualServer(server, out);
             // Without NAT, each port of a group leads to the same port of the real servers.
             addresses.stream()
@@ -253,7 +253,7 @@ final class VirtualServer {
 
     /** Direct routing and tunnels cannot change the port. */
     private static String target(Directive real, boolean isNat, String virtualPort) {
-        return join(real.arg(0), isNat && hasAddressAndPort(real) ? real.arg(1) : virtualPort);
+        return join(real.arg(0), hasAddressAndPort(real) && isNat ? real.arg(1) : virtualPort);
     }
 
     private static boolean hasAddressAndPort(Directive directive) {

@@ -93,7 +93,7 @@ final class VrrpInstances {
         if (authentication == null) {
             return;
         }
-        authentication.children().forEach(out::translated);
+        authentication.children().forEach(out::covered);
         Directive version = global("vrrp_version");
         if (isStrict
                 || own.get(0).contains(":")
@@ -121,7 +121,7 @@ final class VrrpInstances {
             }
             out.translated(setting);
             for (Directive entry : setting.hasBlock() ? setting.children() : List.of(setting)) {
-                String line = (entry.name() + " " + String.join(" ", entry.args())).strip();
+                String line = (entry.name() + " " + String.join(" ", entry.readAll())).strip();
                 if (!line.matches(HaConfig.OPTION_FORM)) {
                     out.refusedGuard(entry, COPY_BY_HAND);
                     continue;
@@ -205,7 +205,7 @@ final class VrrpInstances {
                 .put("preempt", preempt ? true : null);
         Directive peers = block.last("unicast_peer");
         for (Directive peer : peers == null ? List.<Directive>of() : peers.children()) {
-            out.translated(peer);
+            out.covered(peer);
             if (peer.args().stream().anyMatch(word -> word.endsWith("_ttl"))) {
                 out.refusedGuard(peer, "its TTL is not checked; add that to the output of `millrace ha keepalived`");
             }
@@ -242,7 +242,7 @@ final class VrrpInstances {
                     device = own;
                     vrrp.put("address-interface", Objects.equals(own, vrrp.get("interface")) ? null : own);
                     found.add(entry.arg(0));
-                    out.translated(entry);
+                    out.covered(entry);
                     int scope = entry.args().indexOf("scope");
                     if (scope >= 0 && !entry.arg(scope + 1).equals("global")) {
                         out.refusedGuard(

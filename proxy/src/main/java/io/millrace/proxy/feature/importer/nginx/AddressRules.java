@@ -28,6 +28,8 @@ final class AddressRules {
     private boolean allowsOthers = true;
 
     AddressRules(NginxScope scope, Translation out, WorkLimit limit) {
+        // The rules after one for all clients have no effect.
+        scope.all("allow", "deny").forEach(Directive::readAll);
         for (Directive rule : scope.all("allow", "deny")) {
             boolean allows = rule.name().equals("allow");
             Cidr block = block(rule.arg(0));

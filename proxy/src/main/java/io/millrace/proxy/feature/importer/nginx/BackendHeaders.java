@@ -44,6 +44,9 @@ final class BackendHeaders {
         Set<String> seen = new HashSet<>();
         String host = target.host();
         draft.scope().all(target.module() + "_set_header").stream()
+                .filter(header -> header.arg(0).matches(OWN))
+                .forEach(Directive::readAll);
+        draft.scope().all(target.module() + "_set_header").stream()
                 .filter(header -> header.arg(0).equalsIgnoreCase("Upgrade")
                         && header.arg(1).isEmpty())
                 .forEach(header -> draft.refuse(
@@ -105,7 +108,7 @@ final class BackendHeaders {
                         || (!trustsProxies && text.variable().equals("remote_addr"));
             case "x-forwarded-proto" ->
                 !trustsProxies && draft.flow().server.scheme().equals(text.constant());
-            case "x-forwarded-host" -> !trustsProxies && text.variable().matches("host|http_host");
+            case "x-forwarded-host" -> !trustsProxies && text.variable().equals("http_host");
             case "x-request-id" -> text.variable().equals("request_id");
             default -> !ProxyReports.includes(name) && text.variable().equals("http_" + name.replace('-', '_'));
         };

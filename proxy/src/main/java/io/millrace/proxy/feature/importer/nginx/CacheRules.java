@@ -36,10 +36,11 @@ final class CacheRules {
         this.variables = draft.context().variables();
     }
 
-    static boolean ignoresHeader(NginxScope scope, String name) {
-        return scope.all("proxy_ignore_headers").stream()
-                .flatMap(ignore -> ignore.args().stream())
-                .anyMatch(name::equalsIgnoreCase);
+    static boolean ignoresHeader(NginxScope scope, String names) {
+        return !scope.all("proxy_ignore_headers").stream()
+                .flatMap(ignore -> ignore.readMatching("(?i)" + names).stream())
+                .toList()
+                .isEmpty();
     }
 
     void write() {
@@ -57,7 +58,7 @@ final class CacheRules {
                 .map(each -> (Duration) Objects.requireNonNull(each.get("ttl")))
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
-        boolean ignoresLifetime = ignoresHeader(scope, "Cache-Control") || ignoresHeader(scope, "Expires");
+        boolean ignoresLifetime = ignoresHeader(scope, "Cache-Control|Expires");
         if (longest.isZero() && ignoresLifetime) {
             draft.differs(
                     cache, "nothing is cached, because Millrace cannot ignore the lifetime that a backend states");
@@ -65,7 +66,7 @@ final class CacheRules {
         }
         for (String name : List.of("proxy_cache_key", "proxy_no_cache", "proxy_cache_bypass")) {
             for (Directive rule : scope.all(name)) {
-                if (!rule.args().stream().allMatch(argument -> addArgument(rule, argument))) {
+                if (!rule.readAll().stream().allMatch(argument -> addArgument(rule, argument))) {
                     draft.differs(
                             rule,
                             "nothing is cached, because no match finds just the requests that this keeps apart;"
@@ -89,7 +90,7 @@ final class CacheRules {
     /** Null for Millrace's default, which covers only a pool that cannot be reached. */
     private @Nullable Duration staleIfError() {
         List<String> causes = scope.all("proxy_cache_use_stale").stream()
-                .flatMap(use -> use.args().stream())
+                .flatMap(use -> use.readAll().stream())
                 .filter(cause -> !cause.matches("off|updating"))
                 .toList();
         if (causes.isEmpty()) {
@@ -104,7 +105,7 @@ final class CacheRules {
             int last = Math.max(0, valid.args().size() - 1);
             Duration ttl = NginxValues.time(valid.arg(last));
             List<String> statuses =
-                    last == 0 ? List.of("200", "301", "302") : valid.args().subList(0, last);
+                    last == 0 ? List.of("200", "301", "302") : valid.readAll().subList(0, last);
             if (ttl == null || !statuses.stream().allMatch(status -> status.matches("any|[2-5][0-9][0-9]"))) {
                 draft.context().out().refused(valid, "not statuses and a time; correct it");
             } else {

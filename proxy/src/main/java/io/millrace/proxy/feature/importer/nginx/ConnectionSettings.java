@@ -26,8 +26,8 @@ final class ConnectionSettings {
     }
 
     static boolean allowsUnderscores(NginxScope server) {
-        return server.isOn("underscores_in_headers")
-                || server.value("ignore_invalid_headers", "on").equals("off");
+        boolean allowsInvalid = server.value("ignore_invalid_headers", "on").equals("off");
+        return server.isOn("underscores_in_headers") || allowsInvalid;
     }
 
     void writeTo(Mapping listener) {

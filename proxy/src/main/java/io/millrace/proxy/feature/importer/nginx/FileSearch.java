@@ -136,7 +136,7 @@ final class FileSearch {
         return index.isEmpty()
                 ? List.of("index.html")
                 : index.stream()
-                        .flatMap(each -> each.args().stream())
+                        .flatMap(each -> each.readAll().stream())
                         .map(name -> name.replaceFirst("^/(?=[^/]+$)", ""))
                         .toList();
     }

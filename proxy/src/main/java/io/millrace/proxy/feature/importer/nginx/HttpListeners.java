@@ -54,6 +54,7 @@ final class HttpListeners {
             listener.child("http2").put("enabled", socket.has("http2") ? "on" : "off");
         }
         new ConnectionSettings(context, socket.servers()).writeTo(listener);
+        context.accounts().addServers(socket);
         realAddress(socket, listener);
         accessLog(out, socket, listener, "clf");
         keepQueriesOutOfLog(socket, listener);
@@ -82,11 +83,13 @@ final class HttpListeners {
     /** Millrace's user cannot write to nginx's log directory, and both may run for a while. */
     static void accessLog(Translation out, ListenSocket socket, Mapping listener, String format) {
         for (NginxScope server : socket.servers()) {
-            Directive log = server.enabled("access_log");
-            if (log != null) {
-                listener.child("access-log").put("to", "stdout").put("format", format);
-                out.alwaysDiffers(log);
-            }
+            Stream.concat(server.all("access_log").stream(), server.descendants())
+                    .filter(log ->
+                            log.name().equals("access_log") && !log.arg(0).equals("off"))
+                    .forEach(log -> {
+                        listener.child("access-log").put("to", "stdout").put("format", format);
+                        out.alwaysDiffers(log);
+                    });
         }
     }
 
@@ -189,6 +192,8 @@ final class HttpListeners {
                     socket.listen(),
                     "address rules see the address in the PROXY header, and in nginx they do not; check them");
         }
+        // The PROXY header has one address, so real_ip_recursive has no effect on it.
+        boolean isRecursive = server != null && server.isOn("real_ip_recursive");
         if (server == null || server.value("real_ip_header", "").equals("proxy_protocol")) {
             return;
         }
@@ -210,13 +215,13 @@ final class HttpListeners {
                     header,
                     "all servers of the listener take the client's address from"
                             + " X-Forwarded-For; check that your proxies append to it");
-        } else if (!server.isOn("real_ip_recursive")
+        } else if (!isRecursive
                 && socket.hasAddressRules()
                 && trusted.stream().anyMatch(block -> block.contains("/"))) {
             out.refusedGuard(
                     header,
                     "Millrace skips all trusted addresses, as with real_ip_recursive; check that no client is in trusted-proxies");
-        } else if (!isSame || !server.isOn("real_ip_recursive")) {
+        } else if (!isSame || !isRecursive) {
             out.differs(
                     header,
                     listener.child("forwarded"),

@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each directive its first outcome, by its name. The translation can only make it worse. A directive that is not
- * listed gets none, and so is refused as a possible guard.
+ * Gives each directive its first outcome, by its name. A known one must still be read to count as translated. One that
+ * is not listed gets no outcome, and so is refused as a possible guard.
  */
 @NullMarked
 final class KnownDirectives {
@@ -48,10 +48,10 @@ final class KnownDirectives {
             vhost_traffic_status_zone lua_(?:package_c?path|shared_dict|code_cache) status_zone
             """);
 
-    private static final Pattern TRANSLATED = names("""
+    private static final Pattern KNOWN = names("""
             http stream server upstream location listen server_name map geo split_clients entry if set rewrite return break
             root alias index try_files internal default_type error_page limit_except satisfy allow deny
-            auth_basic auth_basic_user_file auth_request auth_request_set limit_(?:req|conn)(?:_zone|_status|_dry_run)?
+            auth_basic auth_basic_user_file auth_request auth_request_set limit_(?:req|conn)(?:_zone|_dry_run)?
             client_header_buffer_size http2_max_concurrent_streams ssl_session_timeout ssl_handshake_timeout
             (?:proxy_)?limit_rate limit_rate_after client_max_body_size client_header_timeout keepalive_timeout underscores_in_headers
             ignore_invalid_headers large_client_header_buffers set_real_ip_from real_ip_header real_ip_recursive access_log
@@ -60,8 +60,8 @@ final class KnownDirectives {
             (?:proxy|grpc)_(?:pass|set_header|hide_header|pass_header|connect_timeout|read_timeout|next_upstream(?:_tries)?)
             (?:proxy|grpc)_ssl_(?:verify|verify_depth|name|server_name|certificate|certificate_key|trusted_certificate)
             proxy_(?:http_version|redirect|cookie_(?:domain|path|flags)|intercept_errors|bind|method|set_body|pass_request_(?:body|headers)|no_cache)
-            proxy_cache_(?:key|bypass|valid|use_stale|methods|min_uses|revalidate|background_update|convert_head|max_range_offset)
-            proxy_cache proxy_cache_lock(?:_age|_timeout)? proxy_ignore_headers proxy_(?:ssl|timeout|protocol|responses|requests)
+            proxy_cache_(?:key|bypass|valid|use_stale)
+            proxy_cache proxy_ignore_headers proxy_(?:ssl|timeout|protocol|responses|requests)
             ssl_(?:certificate|certificate_key|password_file|protocols|session_tickets|reject_handshake|preread|alpn)
             ssl_(?:verify_client|verify_depth|client_certificate|trusted_certificate|crl)
             proxy_(?:(?:request_)?buffering|max_temp_file_size) least_conn least_time fair random ip_hash hash sticky
@@ -71,6 +71,11 @@ final class KnownDirectives {
 
     private static final List<Rule> DIFFERENT = rules("""
             ssl_conf_command (?:proxy|grpc)_ssl_(?:ciphers|protocols|conf_command) : Millrace uses the ciphers of its TLS profile
+            limit_(?:req|conn)_status = 429 : a request above the limit gets 429
+            proxy_cache_(?:methods|convert_head) : only GET and HEAD are served from the cache
+            proxy_cache_min_uses = 1 : a response is stored at its first use
+            proxy_cache_(?:revalidate|background_update|max_range_offset|lock\\w*) : \
+            Millrace's cache decides by itself when it revalidates, and which requests wait for one fetch
             ssl_stapling = off : no OCSP response is fetched; a certificate's ocsp can name a file
             ssl_stapling_file : not stapled until you name it in the certificate's ocsp
             ssl_early_data = off : clients cannot send early data
@@ -170,12 +175,12 @@ final class KnownDirectives {
         } else if (name.equals("max_ranges") && directive.arg(0).equals("0")) {
             out.refusedGuard(directive, "Millrace serves single ranges; add a route that denies requests with Range");
         } else if (name.equals("types") && FileTypes.isStandard(directive)) {
-            out.translated(directive);
-            directive.children().forEach(out::translated);
+            out.covered(directive);
+            directive.children().forEach(out::covered);
         } else if (name.equals("set") && directive.arg(0).equals("$args")) {
             out.refusedGuard(directive, "Millrace keeps the client's query; rewrite.to can add to it");
-        } else if (TRANSLATED.matcher(name).matches()) {
-            out.translated(directive);
+        } else if (KNOWN.matcher(name).matches()) {
+            out.known(directive);
             if (directive.args().stream().anyMatch(arg -> arg.matches("(?s).*\\$\\{[A-Z_].*"))) {
                 out.needsAction(
                         directive,
@@ -189,7 +194,7 @@ final class KnownDirectives {
         } else if (TUNING.matcher(name).matches()) {
             out.ignored(directive);
         } else if (apply(DIFFERENT, directive, out, out::differs)) {
-            directive.children().forEach(out::translated);
+            directive.children().forEach(out::covered);
         } else {
             apply(REFUSED, directive, out, out::refusedGuard);
         }
@@ -212,7 +217,7 @@ final class KnownDirectives {
         for (Rule rule : rules) {
             if (rule.names().matcher(directive.name()).matches()) {
                 if (!rule.harmlessValue().isEmpty() && directive.arg(0).equalsIgnoreCase(rule.harmlessValue())) {
-                    out.translated(directive);
+                    out.covered(directive);
                 } else {
                     outcome.accept(directive, rule.text());
                 }

@@ -4,9 +4,12 @@ import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -23,7 +26,7 @@ final class ListenerTls {
         Mapping tls = listener.child("tls");
         NginxScope first = socket.servers().get(0);
         boolean isModern = TlsRestrictions.isModern(first, "ssl");
-        Set<Mapping> certificates = new LinkedHashSet<>();
+        Map<NginxScope, List<Mapping>> byServer = new LinkedHashMap<>();
         Set<Mapping> clientAuths = new LinkedHashSet<>();
         for (NginxScope server : socket.servers()) {
             TlsRestrictions.check(server, "ssl", server.isOn("ssl_verify_client"), out);
@@ -35,8 +38,9 @@ final class ListenerTls {
             List<Directive> keys = server.all("ssl_certificate_key");
             List<Directive> chains = server.isOn("ssl_reject_handshake") ? List.of() : server.all("ssl_certificate");
             Directive password = server.find("ssl_password_file");
+            List<Mapping> own = byServer.computeIfAbsent(server, key -> new ArrayList<>());
             for (int i = 0; i < chains.size(); i++) {
-                certificates.add(Mapping.of("certificate", context.values().file(chains.get(i)))
+                own.add(Mapping.of("certificate", context.values().file(chains.get(i)))
                         .put("key", i < keys.size() ? context.values().file(keys.get(i)) : null)
                         .put(
                                 "password-file",
@@ -46,11 +50,10 @@ final class ListenerTls {
                 clientAuths.add(clientAuth(context, server));
             }
         }
+        List<Mapping> certificates = new CertificateOrder(byServer, out).list(tls);
         if (certificates.isEmpty()) {
             certificates.add(Mapping.of("certificate", "fullchain.pem").put("key", "privkey.pem"));
             out.needsAction(socket.listen(), tls, "the input names no certificate; correct these file names");
-        } else if (certificates.size() > 1 && socket.servers().size() > 1) {
-            out.alwaysDiffers(socket.listen());
         }
 
         Directive handshake = first.find("ssl_handshake_timeout");
@@ -93,9 +96,10 @@ final class ListenerTls {
     /** A ticket is valid for two rotations, of at least a minute each and by default of twelve hours. */
     private static @Nullable Object tickets(ListenSocket socket) {
         Duration lifetime = socket.servers().stream()
-                .map(server -> server.value("ssl_session_tickets", "on").equalsIgnoreCase("off")
-                        ? Duration.ZERO
-                        : NginxValues.time(server.value("ssl_session_timeout", "1d")))
+                .map(server -> {
+                    Duration timeout = NginxValues.time(server.value("ssl_session_timeout", "1d"));
+                    return server.value("ssl_session_tickets", "on").equalsIgnoreCase("off") ? Duration.ZERO : timeout;
+                })
                 .map(time -> Objects.requireNonNullElse(time, Duration.ZERO))
                 .min(Comparator.naturalOrder())
                 .orElseThrow();

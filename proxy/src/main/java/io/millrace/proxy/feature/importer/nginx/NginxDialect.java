@@ -72,12 +72,18 @@ public final class NginxDialect implements Dialect {
     private static void translate(Directive block, NginxValues values, WorkLimit limit, Translation out) {
         NginxScope scope = new NginxScope(null, block);
         NginxContext context = new NginxContext(
-                out, values, new NginxVariables(scope, limit), new Upstreams(scope, out, values), limit);
+                out,
+                values,
+                new NginxVariables(scope, limit),
+                new Upstreams(scope, out, values),
+                limit,
+                new WithoutEffect());
         List<ListenSocket> sockets =
                 ListenSocket.of(scope.own("server").stream().map(scope::enter).toList(), out);
         sockets.forEach(
                 block.name().equals("http") ? new HttpListeners(context)::write : new StreamListeners(context)::write);
         context.upstreams().noteUnused();
+        context.accounts().finish(block, context.upstreams(), out);
     }
 
     /** Puts lone locations into a server, and gives a lone upstream one. */

@@ -44,7 +44,7 @@ final class NginxErrorPages {
         boolean forwards = draft.end().kind() == Kind.PROXY;
         boolean intercepts = forwards && draft.scope().isOn("proxy_intercept_errors");
         for (Directive page : draft.scope().all("error_page")) {
-            List<String> statuses = page.args().stream()
+            List<String> statuses = page.readAll().stream()
                     .filter(arg -> arg.matches("[3-5][0-9][0-9]"))
                     .toList();
             List<FlowEnding> ends = ends(draft, page);

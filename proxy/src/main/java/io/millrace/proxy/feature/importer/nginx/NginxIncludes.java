@@ -96,7 +96,7 @@ final class NginxIncludes {
             List<SourceFile> files = read(candidate);
             files.removeIf(file -> SourceFiles.isPattern(name) && file.path().equals(mainFile.path()));
             if (!files.isEmpty()) {
-                out.translated(include);
+                out.covered(include);
                 return files;
             }
         }
@@ -111,7 +111,7 @@ final class NginxIncludes {
         if (WITHOUT_EFFECT.matcher(name).matches() || include.arg(0).matches(MODULES)) {
             out.ignored(include);
         } else if (SourceFiles.isPattern(include.arg(0)) && !dumped.isEmpty()) {
-            out.translated(include);
+            out.covered(include);
         } else if (SourceFiles.isPattern(include.arg(0)) && hasDirectory) {
             out.needsAction(include, "no file matches here; if some do on the server, import the output of nginx -T");
         } else {

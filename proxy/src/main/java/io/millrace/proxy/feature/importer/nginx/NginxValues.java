@@ -58,8 +58,7 @@ final class NginxValues {
 
     /** The value of an argument such as {@code weight=2}. */
     static String option(Directive directive, String name, String otherwise) {
-        return directive.args().stream()
-                .filter(arg -> arg.startsWith(name + "="))
+        return directive.readMatching("(?s)" + name + "=.*").stream()
                 .map(arg -> arg.substring(name.length() + 1))
                 .findFirst()
                 .orElse(otherwise);

@@ -129,13 +129,14 @@ final class ProxyRoutes {
 
     private void retries() {
         Directive next = scope.find(target.module() + "_next_upstream");
-        List<String> causes = next == null ? List.of() : next.args();
+        List<String> causes = next == null ? List.of() : next.readAll();
         List<Integer> statuses = causes.stream()
                 .filter(cause -> cause.matches("http_[45][0-9][0-9]"))
                 .map(cause -> Integer.valueOf(cause.substring("http_".length())))
                 .distinct()
                 .toList();
-        String tries = causes.contains("off") ? "1" : scope.value(target.module() + "_next_upstream_tries", "0");
+        String limit = scope.value(target.module() + "_next_upstream_tries", "0");
+        String tries = causes.contains("off") ? "1" : limit;
         Mapping retries = Mapping.of(
                         "count", tries.matches("[1-9]") ? Integer.valueOf(Integer.parseInt(tries) - 1) : null)
                 .put("statuses", statuses.isEmpty() ? null : statuses)

@@ -55,7 +55,10 @@ final class ResponseEdits {
         List<String> arguments = new ArrayList<>(List.of(RATE_VARIABLE));
         for (NginxScope scope :
                 List.of(flow.scope, firstScope(flow), flow.page == null ? flow.scope : flow.page.location())) {
-            addedHeaders(scope).forEach(header -> arguments.add(header.arg(1)));
+            addedHeaders(scope).forEach(header -> {
+                header.readAll();
+                arguments.add(header.arg(1));
+            });
             scope.accumulated("more_set_headers").forEach(header -> arguments.addAll(header.args()));
             Stream.of("expires", "limit_rate", "proxy_limit_rate")
                     .forEach(name -> arguments.add(scope.value(name, "")));
@@ -293,6 +296,7 @@ final class ResponseEdits {
             put(false, "set", "Cache-Control", value.startsWith("-") ? "no-cache" : "max-age=" + time.toSeconds());
             draft.alwaysDiffers(expires);
         } else {
+            expires.readAll();
             draft.differs(
                     expires,
                     "left out, because it depends on the response or" + " the time of day; set Cache-Control instead");
@@ -304,7 +308,7 @@ final class ResponseEdits {
             draft.refuse(more, "options are not translated; write response-headers with a status");
             return;
         }
-        for (String argument : more.args()) {
+        for (String argument : more.readAll()) {
             String name = argument.replaceFirst("(?s)\\s*:.*", "");
             List<NginxText> parts = more.name().equals("more_set_headers")
                     ? draft.text(argument).cut(':')
@@ -330,7 +334,7 @@ final class ResponseEdits {
                         Stream.of("text/html"),
                         modules.stream()
                                 .flatMap(module -> scope.all(module + "_types").stream())
-                                .flatMap(list -> list.args().stream()))
+                                .flatMap(list -> list.readAll().stream()))
                 .map(type -> type.equals("*") ? "*/*" : type.toLowerCase(Locale.ROOT))
                 .filter(type -> type.matches("\\*/\\*|[\\w.+-]+/[\\w.+-]+"))
                 .distinct()

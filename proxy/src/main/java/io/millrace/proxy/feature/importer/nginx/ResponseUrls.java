@@ -45,6 +45,7 @@ final class ResponseUrls {
 
     private List<Directive> rules(String name) {
         List<Directive> all = scope.all(name);
+        all.forEach(Directive::readAll);
         return all.stream().anyMatch(rule -> rule.args().equals(List.of("off"))) ? List.of() : all;
     }
 

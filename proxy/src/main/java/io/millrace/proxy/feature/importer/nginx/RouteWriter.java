@@ -39,6 +39,7 @@ final class RouteWriter {
                 RouteDraft draft = new RouteDraft(context, end, flow, texts, new Mapping());
                 if (action(draft) && RouteGuards.write(draft)) {
                     policies(draft, typed.getValue());
+                    context.accounts().addRoute(draft);
                     flow.end(draft.route());
                     written.add(draft);
                 }

@@ -110,7 +110,12 @@ final class StaticRoutes {
         }
         files.put(
                         "precompressed",
-                        (first.scope().isOn("gzip_static") || first.scope().isOn("brotli_static")) ? true : null)
+                        Stream.of("gzip_static", "brotli_static")
+                                        .filter(first.scope()::isOn)
+                                        .toList()
+                                        .isEmpty()
+                                ? null
+                                : true)
                 .put("follow-links", first.scope().isOn("disable_symlinks") ? null : true)
                 .put(
                         "optional",

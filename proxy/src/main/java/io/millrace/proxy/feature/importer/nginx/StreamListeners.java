@@ -62,7 +62,7 @@ final class StreamListeners {
         if (socket.has("ssl")) {
             ListenerTls.write(context, socket, listener);
             Directive alpn = server.find("ssl_alpn");
-            listener.child("tls").put("alpn", alpn == null ? null : alpn.args());
+            listener.child("tls").put("alpn", alpn == null ? null : alpn.readAll());
         }
         if (socket.has("udp")) {
             datagrams(server, listener.child("udp"));
@@ -75,6 +75,7 @@ final class StreamListeners {
         ZoneLimit.enforced(server, "limit_conn").forEach(limit -> limitConnections(socket, limit, listener));
         HttpListeners.accessLog(out, socket, listener, "json");
         listener.putAll(keys);
+        context.accounts().addStream(socket);
     }
 
     private void limitConnections(ListenSocket socket, Directive limit, Mapping listener) {

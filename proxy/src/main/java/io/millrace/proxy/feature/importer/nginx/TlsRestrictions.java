@@ -21,7 +21,7 @@ final class TlsRestrictions {
     static boolean isModern(NginxScope scope, String prefix) {
         Directive protocols = scope.find(prefix + "_protocols");
         return protocols != null
-                && protocols.args().stream().anyMatch("TLSv1.3"::equalsIgnoreCase)
+                && protocols.readAll().stream().anyMatch("TLSv1.3"::equalsIgnoreCase)
                 && protocols.args().stream().noneMatch("TLSv1.2"::equalsIgnoreCase);
     }
 
@@ -49,7 +49,7 @@ final class TlsRestrictions {
             out.refusedGuard(directive, "it allows none of Millrace's " + key + "; choose tls." + key);
         } else {
             tls.put(key, List.copyOf(allowed));
-            out.translated(directive);
+            out.covered(directive);
         }
     }
 

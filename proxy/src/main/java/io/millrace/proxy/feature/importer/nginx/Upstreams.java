@@ -76,6 +76,10 @@ final class Upstreams {
                 scope);
     }
 
+    boolean isUsed(Directive upstream) {
+        return used.contains(upstream);
+    }
+
     void noteUnused() {
         defined.values().stream()
                 .filter(upstream -> !used.contains(upstream))
@@ -85,7 +89,7 @@ final class Upstreams {
     private @Nullable Mapping pool(
             Directive pass, String authority, int defaultPort, Mapping settings, NginxScope scope) {
         Directive bind = scope.enabled("proxy_bind");
-        if (bind != null && bind.args().equals(List.of("$remote_addr", "transparent"))) {
+        if (bind != null && bind.readAll().equals(List.of("$remote_addr", "transparent"))) {
             settings.put("transparent", true);
         } else if (bind != null) {
             out.refusedGuard(bind, "define a link with this source, and name it in the pool's via");
@@ -230,7 +234,7 @@ final class Upstreams {
     }
 
     private void serverOptions(Directive server, Mapping pool, int count) {
-        if (!server.args().stream().skip(1).allMatch(option -> option.matches(SERVER_OPTIONS))) {
+        if (!server.readFrom(1).stream().allMatch(option -> option.matches(SERVER_OPTIONS))) {
             out.refusedGuard(server, "an option such as service or route is not translated; delete it");
         }
         int connections = values.number(server, NginxValues.option(server, "max_conns", "0"), 0, 1_000_000);
@@ -241,7 +245,13 @@ final class Upstreams {
         }
         Duration slowStart = NginxValues.time(NginxValues.option(server, "slow_start", "0"));
         if (count > 1) {
-            pool.child("failover").put("slow-start", slowStart == null || slowStart.toHours() > 0 ? null : slowStart);
+            // The pool has the longest of any server.
+            if (slowStart != null
+                    && slowStart.toHours() == 0
+                    && !(pool.child("failover").get("slow-start") instanceof Duration other
+                            && other.compareTo(slowStart) > 0)) {
+                pool.child("failover").put("slow-start", slowStart);
+            }
             if (NginxValues.option(server, "max_fails", "").equals("0")
                     || NginxValues.option(server, "fail_timeout", "").matches("0s?")) {
                 pool.put("ejection", "off");
@@ -254,6 +264,10 @@ final class Upstreams {
     private void balance(Directive upstream, Mapping pool, int count, boolean isStream) {
         pool.put("balance", count > 1 ? "round-robin" : null);
         for (Directive method : upstream.children()) {
+            // The options of a method only tune it, except for those of a cookie, which the report mentions.
+            if (method.name().matches("least_conn|fair|least_time|random|ip_hash|hash|sticky")) {
+                method.readAll();
+            }
             switch (method.name()) {
                 case "least_conn", "fair" -> pool.put("balance", "least-connections");
                 case "least_time" -> pool.put("balance", "peak-ewma");
@@ -295,7 +309,7 @@ final class Upstreams {
         Directive ownName = scope.find(module + "_ssl_name");
         String name = (ownName == null || ownName.arg(0).equals("$proxy_host") ? host : ownName.arg(0))
                 .replaceFirst(":[0-9]+$", "");
-        boolean isUsed = verifies || scope.isOn(module + "_ssl_server_name");
+        boolean isUsed = scope.isOn(module + "_ssl_server_name") || verifies;
         if (isUsed && ownName != null && name.contains("$")) {
             out.refusedGuard(ownName, "a pool has one server name; set tls.server-name");
         }

@@ -56,7 +56,11 @@ record ZoneLimit(Directive zone, String partition, Mapping policy, long allowanc
     }
 
     static List<Directive> enforced(NginxScope scope, String name) {
-        return scope.value(name + "_dry_run", "").equalsIgnoreCase("on") ? List.of() : scope.all(name);
+        if (scope.value(name + "_dry_run", "").equalsIgnoreCase("on")) {
+            scope.all(name).forEach(Directive::readAll);
+            return List.of();
+        }
+        return scope.all(name);
     }
 
     static @Nullable Directive zoneOf(NginxScope scope, Directive limit) {
@@ -93,7 +97,7 @@ record ZoneLimit(Directive zone, String partition, Mapping policy, long allowanc
         }
         long perMinute = Long.parseLong(rate.replaceFirst("r.*", "")) * (rate.endsWith("s") ? 60 : 1);
         int burst = values.number(limit, NginxValues.option(limit, "burst", "0"), 0, 999_999_999);
-        int undelayed = limit.args().contains("nodelay")
+        int undelayed = limit.readFlag("nodelay")
                 ? burst
                 : values.number(limit, NginxValues.option(limit, "delay", "0"), 0, 999_999_999);
 

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -42,10 +43,10 @@ class HaproxyComparisonIT {
     private static final String BACKENDS =
             "backend a\nserver s @A@\nbackend b\nserver s @B@\nbackend c\nserver s @C@\n";
     private static final int FRONTENDS_PER_FILE = 12;
+    private static final int FILES_PER_SEED = 10;
 
     private static final String ALWAYS = "#what-always-differs";
-    private static final Reported FORWARDED =
-            new Reported(ALWAYS, difference -> difference.aspect().matches("request x-(forwarded-.*|request-id)"));
+
     private static final Reported AMBIGUOUS = new Reported(
             ALWAYS,
             difference -> difference.millrace().equals("400")
@@ -76,6 +77,7 @@ class HaproxyComparisonIT {
                 """ + BACKENDS,
                 requests,
                 AMBIGUOUS,
+                PeerComparison.OWN_ADDRESS,
                 new Reported(
                         ALWAYS,
                         each -> each.request().method().equals("get")
@@ -280,6 +282,7 @@ class HaproxyComparisonIT {
                         get("/").from("127.0.0.9"),
                         get("/").withHeader("X-Forwarded-For: 127.0.0.8"),
                         get("/").withHeader("X-Forwarded-For: 127.0.0.9")),
+                new Reported(ALWAYS, difference -> difference.millrace().equals("127.0.0.8, 127.0.0.1")),
                 new Reported(
                         "also get 403",
                         difference -> difference.request().headers().contains("X-Forwarded-For: 127.0.0.9")
@@ -557,6 +560,73 @@ class HaproxyComparisonIT {
         }
     }
 
+    @Test
+    @Tag("import")
+    void randomSettingsBehaveAlikeOrAreReported(@TempDir Path directory) throws Exception {
+        for (int seed = 0; seed < FILES_PER_SEED * Integer.getInteger("millrace.test.seeds", 2); seed++) {
+            RandomRules random = new RandomRules(seed);
+            String source = "# seed " + seed + "\n" + random.withSettings(PeerComparison.PORT);
+            List<SampleRequest> requests = new ArrayList<>();
+            for (int i = 0; i < 12; i++) {
+                SampleRequest request = random.request(PeerComparison.PORT);
+                requests.add(request.withHeader(i % 3 == 0 ? "Want-Status: 404" : "X-Forwarded-For: 198.51.100.7"));
+            }
+            Predicate<PeerComparison.Difference> address =
+                    each -> each.aspect().matches("request x-(forwarded-for|client)");
+            boolean passesAddress = source.contains("forwardfor header")
+                    || !source.matches("(?s)[^\n]*\ndefaults.*forwardfor.*use_backend.*");
+            compare(
+                    directory,
+                    source,
+                    requests,
+                    new Reported(
+                            ALWAYS,
+                            each -> passesAddress
+                                    && PeerComparison.OWN_ADDRESS.covers().test(each)),
+                    new Reported("except is left out", address),
+                    new Reported("the address is always sent", address),
+                    new Reported(
+                            "no server has a cookie value", each -> each.peer().startsWith("S=; Expires=")),
+                    // With errorloc, a denial is a redirect.
+                    new Reported(
+                            "a guard also covers its path",
+                            each -> each.millrace().equals("302")
+                                    && source.contains("errorloc 403")
+                                    && !each.peer().equals("403")),
+                    new Reported(
+                            "X-Original-To is not sent", each -> each.aspect().equals("request x-original-to")),
+                    new Reported(
+                            "the server's name is not sent",
+                            each -> each.aspect().equals("request x-server")));
+        }
+    }
+
+    @Test
+    @Tag("import")
+    void forwardforSendsTheAddressThatSetSrcHasTaken(@TempDir Path directory) throws Exception {
+        compare(
+                directory,
+                FRONTEND
+                        + "http-request set-src hdr(x-forwarded-for) if { src 127.0.0.1 }\n"
+                        + "option forwardfor\ndefault_backend a\n"
+                        + BACKENDS,
+                List.of(get("/").withHeader("X-Forwarded-For: 198.51.100.7")));
+    }
+
+    @Test
+    @Tag("import")
+    void theExceptOfEitherSectionKeepsTheAddressThatAProxyReports(@TempDir Path directory) throws Exception {
+        String except = "option forwardfor except 127.0.0.1\n";
+        SampleRequest request = get("/").withHeader("X-Forwarded-For: 198.51.100.7");
+        for (List<String> own : List.of(List.of(except, ""), List.of("", except))) {
+            compare(
+                    directory,
+                    DEFAULTS + "option forwardfor\nfrontend web\nbind 127.0.0.1:8080\n" + own.get(0)
+                            + "default_backend a\nbackend a\nserver s @A@\n" + own.get(1),
+                    List.of(request, request.from("127.0.0.2")));
+        }
+    }
+
     /** Waits until exactly these backends serve eight connections in a row. */
     private static void awaitServing(PeerComparison comparison, String... letters) {
         Await.until("only " + List.of(letters) + " serve", () -> {
@@ -593,7 +663,7 @@ class HaproxyComparisonIT {
         try (PeerComparison comparison = new PeerComparison(PeerProgram.HAPROXY, directory, source)) {
             comparison.assertSameBehaviour(
                     requests,
-                    Stream.concat(Stream.of(FORWARDED, LOCAL_HEADERS), Stream.of(reported))
+                    Stream.concat(Stream.of(PeerComparison.FORWARDED, LOCAL_HEADERS), Stream.of(reported))
                             .toArray(Reported[]::new));
         }
     }

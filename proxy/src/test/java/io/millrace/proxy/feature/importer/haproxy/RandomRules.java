@@ -40,6 +40,63 @@ final class RandomRules {
     private static final List<String> PATHS = List.of(
             "/", "/a", "/ab", "/a/", "/A/b", "/a/b", "/a/b/x.js", "/c", "/c/x", "/c/x.js", "/x.JS", "/b/a?q=/a");
 
+    /** The sections that may have a line (defaults, frontend, backend), and the line. */
+    private static final List<String> SETTINGS = """
+            dfb option forwardfor
+            dfb option forwardfor
+            dfb option forwardfor except 127.0.0.2
+            dfb option forwardfor except 127.0.0.2/31
+            dfb option forwardfor if-none
+            dfb option forwardfor header X-Client
+            dfb option forwardfor header X-Client except 127.0.0.3
+            dfb option originalto
+            dfb option http-buffer-request
+            dfb no option http-buffer-request
+            dfb option http-server-close
+            dfb option http-keep-alive
+            dfb option tcpka
+            dfb compression algo gzip
+            dfb compression type text/plain
+            dfb timeout http-request 9s
+            dfb timeout http-keep-alive 9s
+            dfb http-error status 403 content-type text/plain string no hdr X-Page @N@
+            dfb errorloc 403 /denied@N@
+            dfb errorloc303 503 /down@N@
+            dfb http-request set-header X-Order @N@
+            dfb http-request add-header X-Order @N@
+            dfb http-response set-header X-Reply @N@
+            dfb http-response add-header X-Reply @N@ if { status 404 }
+            dfb http-response del-header Server
+            dfb http-after-response add-header X-After @N@
+            -fb http-request set-header X-Client @N@
+            -fb http-request deny if { path /a }
+            -fb http-request auth realm r@N@ if { path /c }
+            df- monitor-uri /ab
+            df- maxconn 10@N@
+            df- timeout client 2@N@s
+            df- unique-id-header X-Id
+            df- option httplog
+            df- log 127.0.0.1:514 local0
+            -f- capture request header X-A len 9
+            d-b balance leastconn
+            d-b balance uri
+            d-b hash-type consistent
+            d-b retries @N@
+            d-b option redispatch
+            d-b option allbackups
+            d-b option httpchk GET /up
+            d-b http-reuse never
+            d-b http-reuse always
+            d-b http-send-name-header X-Server
+            d-b cookie S insert indirect nocache
+            d-b default-server inter 1@N@s weight 1@N@
+            d-b source 127.0.0.1@N@
+            d-b timeout queue 9s
+            d-b timeout check 9s
+            d-b timeout tunnel 1h
+            --b stick-table type ip size 1k
+            """.lines().toList();
+
     private final Random random;
 
     RandomRules(long seed) {
@@ -59,6 +116,40 @@ final class RandomRules {
             text.append(random.nextBoolean() ? rule() : "");
         }
         return text.toString();
+    }
+
+    /** A whole file with one frontend, whose sections inherit settings and override them. */
+    String withSettings(int port) {
+        // Only named defaults can have rules, and frontends and backends cannot share those.
+        boolean named = random.nextBoolean();
+        String base = "mode http\ntimeout connect 5s\ntimeout client 30s\ntimeout server 30s\n";
+        StringBuilder text =
+                new StringBuilder("defaults" + (named ? " f\n" : "\n") + base + settings(named ? "df." : "d..", named));
+        text.append("frontend web\nbind 127.0.0.1:" + port + "\n" + settings(".f.", true));
+        text.append(random.nextInt(3) == 0 ? acls() + rule() : "");
+        text.append("use_backend B if { hdr(x-b) 1 }\ndefault_backend A\n");
+        text.append(named ? "defaults b\n" + base + settings("d.b", true) : "");
+        for (String letter : List.of("A", "B")) {
+            text.append("backend " + letter + "\n" + settings("..b", true) + "server s @" + letter + "@");
+            text.append(pick(List.of("\n", " check\n", " maxconn 9\n", "\nserver t @C@ backup\n")));
+        }
+        return text.toString();
+    }
+
+    private String settings(String sections, boolean withRules) {
+        List<String> allowed = SETTINGS.stream()
+                .filter(line ->
+                        line.matches(sections + " .*") && (withRules || !line.matches("... http-(re[qs]|after).*")))
+                .toList();
+        // These interact across sections, so they are drawn more often.
+        List<String> shared =
+                allowed.stream().filter(line -> line.contains("forwardfor")).toList();
+        return Stream.concat(
+                        Stream.generate(() -> pick(shared)).limit(random.nextInt(2)),
+                        Stream.generate(() -> pick(allowed)).limit(random.nextInt(6)))
+                .distinct()
+                .map(line -> line.substring(4).replace("@N@", String.valueOf(random.nextInt(10))) + "\n")
+                .collect(Collectors.joining());
     }
 
     SampleRequest request(int port) {

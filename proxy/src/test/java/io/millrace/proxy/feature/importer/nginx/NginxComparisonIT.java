@@ -9,6 +9,7 @@ import io.millrace.proxy.feature.importer.PeerComparison.Reported;
 import io.millrace.proxy.feature.importer.PeerProgram;
 import io.millrace.proxy.feature.importer.SampleRequest;
 import io.millrace.proxy.testing.OwnNetwork;
+import io.millrace.proxy.testing.tls.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -22,6 +23,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,10 +39,12 @@ class NginxComparisonIT {
     private static final String UPSTREAMS =
             "upstream a { server @A@; } upstream b { server @B@; } upstream c { server @C@; }\n";
     private static final int SERVERS_PER_FILE = 8;
+    private static final int FILES_PER_SEED = 4;
 
     /** The differences of most imports. Those without a text of the report are in the manual. */
     private static final List<Reported> USUAL = List.of(
-            new Reported("", it -> it.aspect().matches("request x-(forwarded-.*|request-id)")),
+            PeerComparison.FORWARDED,
+            PeerComparison.OWN_ADDRESS,
             new Reported("again and again", it -> it.millrace().equals("500")),
             new Reported(
                     "with a value that fails this test",
@@ -645,6 +651,59 @@ class NginxComparisonIT {
                 requests.addAll(random.requests("s" + i + ".test"));
             }
             compare(directory, source.toString(), requests);
+        }
+    }
+
+    @Test
+    @Tag("import")
+    void randomSettingsBehaveTheSame(@TempDir Path directory) throws Exception {
+        List<String> names = List.of("one.test", "two.test", "three.test");
+        for (int seed = 0; seed < FILES_PER_SEED * Integer.getInteger("millrace.test.seeds", 2); seed++) {
+            RandomServers random = new RandomServers(seed);
+            String source = "# seed " + seed + "\n" + random.withSettings(names);
+            compare(
+                    directory,
+                    source,
+                    names.stream()
+                            .flatMap(name ->
+                                    random.requests(name + ":8070").stream().limit(15))
+                            .map(request -> request.withHeader("X-Forwarded-For: 198.51.100.7")
+                                    .withHeader("Want-Header: X-Own: 1")
+                                    .withHeader("Want-Header: Location: /old/x")
+                                    .withHeader("Want-Header: Set-Cookie: a=1; Path=/old/; Domain=old.test"))
+                            .toList());
+        }
+    }
+
+    @Test
+    @Tag("import")
+    void aForwardedHostOfHostHasNoPort(@TempDir Path directory) throws Exception {
+        compareServer(
+                directory,
+                "location / { proxy_pass http://a; proxy_set_header X-Forwarded-Host $host; }",
+                List.of(get("/").withHost("Shop.test:8070")));
+    }
+
+    @Test
+    @Tag("import")
+    void eachServerNameKeepsItsCertificate(@TempDir Path directory) throws Exception {
+        String source = "server { listen 8080; }\n"
+                + CertificateOrderTest.server(directory, "www.test", Certificates.ecdsa("www.test", "api.test"))
+                + CertificateOrderTest.server(directory, "api.test", Certificates.ecdsa("api.test"));
+        try (PeerComparison comparison = comparison(directory, source)) {
+            assertBoth(
+                    comparison,
+                    List.of("CN=www.test", "CN=api.test"),
+                    () -> List.of(subject("www.test"), subject("api.test")));
+        }
+    }
+
+    private static String subject(String name) throws Exception {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {Certificates.authority().toTrustManager()}, null);
+        try (SSLSocket socket = (SSLSocket) context.getSocketFactory()
+                .createSocket(new Socket(InetAddress.getLoopbackAddress(), 8443), name, 8443, true)) {
+            return socket.getSession().getPeerPrincipal().getName();
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Generates servers whose locations, conditions and rewrites overlap, and requests for them. */
@@ -31,6 +32,51 @@ final class RandomServers {
             "$remote_addr = 127.0.1.1",
             "$mark = 1");
 
+    /** Settings for the http block, a server or a location. A block gets at most one of each name. */
+    private static final List<String> SETTINGS = """
+            proxy_set_header X-Forwarded-Host $host;
+            proxy_set_header X-Forwarded-Host $http_host;
+            proxy_set_header X-Forwarded-Host $server_name;
+            proxy_set_header X-Forwarded-For $remote_addr; proxy_set_header Host $host;
+            proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; proxy_set_header X-Forwarded-Proto $scheme;
+            proxy_set_header X-Forwarded-Proto https; proxy_set_header X-Forwarded-Port $server_port;
+            proxy_set_header Host $http_host; proxy_set_header X-Real-IP $remote_addr;
+            proxy_set_header X-Flag ""; proxy_set_header Connection "";
+            proxy_set_header X-Set @N@$request_method;
+            proxy_hide_header X-Own;
+            proxy_pass_header Server;
+            proxy_redirect /old/ /new@N@/;
+            proxy_cookie_path /old/ /new@N@/;
+            proxy_cookie_domain old.test new@N@.test;
+            proxy_cookie_flags ~ secure;
+            proxy_http_version 1.1;
+            proxy_read_timeout 1@N@s;
+            proxy_buffering off;
+            proxy_request_buffering off;
+            proxy_max_temp_file_size 0;
+            proxy_next_upstream error http_503;
+            proxy_next_upstream_tries 2;
+            proxy_intercept_errors off;
+            proxy_ssl_server_name on;
+            proxy_cache_valid 200 1m;
+            add_header X-Mark @N@;
+            add_header X-Mark @N@ always; add_header X-Own @N@;
+            expires max;
+            expires off;
+            allow 127.0.1.1; deny 127.0.1.0/24;
+            allow all;
+            satisfy any;
+            client_max_body_size 4;
+            client_max_body_size 0;
+            default_type text/x-@N@;
+            gzip on;
+            gzip_types text/plain;
+            limit_rate 10m;
+            limit_rate_after 1m;
+            root /nowhere;
+            index a.html;
+            """.lines().toList();
+
     private final Random random;
 
     RandomServers(long seed) {
@@ -47,6 +93,31 @@ final class RandomServers {
                 return server;
             }
         }
+    }
+
+    /** The content of an http block whose servers and locations inherit settings and override them. */
+    String withSettings(List<String> names) {
+        StringBuilder text = new StringBuilder(settings());
+        for (String name : names) {
+            text.append("server { listen 8080; server_name " + name + ";\n" + settings());
+            text.append("location / { " + settings() + "proxy_pass http://a; }\n");
+            text.append("location /a { " + settings() + "proxy_pass http://b;\n");
+            text.append("location /a/b { " + settings() + "proxy_pass http://c; } }\n");
+            text.append("location /b { " + settings()
+                    + pick(List.of(
+                            "return 200 here;", "proxy_pass http://c; if ($http_x_flag = on) { add_header X-If 1; }"))
+                    + " } }\n");
+        }
+        return text.toString();
+    }
+
+    private String settings() {
+        Set<String> names = new HashSet<>();
+        return Stream.generate(() -> pick(SETTINGS))
+                .limit(random.nextInt(6))
+                .filter(line -> names.add(line.substring(0, line.indexOf(' '))))
+                .map(line -> line.replace("@N@", String.valueOf(random.nextInt(10))) + "\n")
+                .collect(Collectors.joining());
     }
 
     List<SampleRequest> requests(String host) {
