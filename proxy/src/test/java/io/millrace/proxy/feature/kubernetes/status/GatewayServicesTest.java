@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.feature.kubernetes.Manifests;
 import io.millrace.proxy.feature.kubernetes.TestCluster;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
+import io.millrace.proxy.feature.kubernetes.ingress.HealthzRoutes;
 import io.millrace.proxy.feature.kubernetes.model.GatewayService;
 import io.millrace.proxy.feature.kubernetes.model.ObjectNames;
 import java.io.IOException;
@@ -183,6 +185,8 @@ class GatewayServicesTest {
                 "~alibaba-cloud-loadbalancer-id",
                 "metallb.io/loadBalancerIPs",
                 "load-balancer.hetzner.cloud/name",
+                "~do-loadbalancer-certificate-id",
+                "~do-loadbalancer-certificate-name",
                 "~aws-load-balancer-scheme-of-tomorrow",
                 "cloud.test/external-dns.alpha.kubernetes.io"
             })
@@ -219,6 +223,16 @@ class GatewayServicesTest {
             ~azure-load-balancer-internal, true
             ~load-balancer-source-ranges, true
             metallb.io/address-pool, true
+            ~do-loadbalancer-network, true
+            ~aws-load-balancer-connection-idle-timeout, true
+            networking.gke.io/load-balancer-subnet, true
+            networking.gke.io/backend-service, false
+            networking.gke.io/target-pool, false
+            kubectl.kubernetes.io/last-applied-configuration, false
+            kustomize.toolkit.fluxcd.io/prune, false
+            config.kubernetes.io/origin, false
+            kubernetes.io/change-cause, false
+            field.cattle.io/publicEndpoints, false
             ~aws-load-balancer-name, false
             ~aws-load-balancer-eip-allocations, false
             ~azure-pip-name-ipv6, false
@@ -277,6 +291,16 @@ class GatewayServicesTest {
     }
 
     @Test
+    void aRollbackOfTheChartsAnnotationsRestoresTheService() {
+        apply(SECOND);
+        JsonNode before = serviceOf("second").deepCopy();
+        apply(publishedWith("cloud.test/a: x, millrace.io/copy-annotations: cloud.test/a"));
+        assertThat(annotationsOf("second").has("cloud.test/a")).isTrue();
+        apply(PUBLISHED);
+        assertThat(serviceOf("second")).isEqualTo(before);
+    }
+
+    @Test
     void aServiceBecomesNoLoadBalancerBesideAnUnknownAnnotation() {
         apply(PUBLISHED.replace("type: LoadBalancer", "type: ClusterIP"), SECOND);
         apply(publishedWith("cloud.test/private: x"));
@@ -302,6 +326,19 @@ class GatewayServicesTest {
                 .hasSize(1)
                 .isEqualTo(cluster.listener("web").routes());
         assertThat(cluster.listener("gateway.shop.second_443").routes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/healthz"})
+    void aRouteOfTheGatewayGoesBeforeTheHealthCheck(String path) {
+        apply(SECOND, """
+                { kind: HTTPRoute, metadata: { namespace: shop, name: app }, spec: {
+                  parentRefs: [ { name: second } ], rules: [ { matches: [ { path: { value: %s } } ] } ] } }
+                """.formatted(path));
+        assertThat(cluster.listener("gateway.shop.second_80").routes())
+                .map(RouteConfig::name)
+                .hasSize(2)
+                .endsWith(HealthzRoutes.NAME);
     }
 
     @Test
