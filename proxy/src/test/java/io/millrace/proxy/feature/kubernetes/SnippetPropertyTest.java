@@ -196,8 +196,6 @@ class SnippetPropertyTest {
         Map.of(
                         "#".repeat(40_000),
                         "longer than",
-                        "if ($http_a) {}".repeat(6) + "proxy_redirect '~a{900}' /;".repeat(30),
-                        "MiB",
                         "if ($args ~ 'a{900}') { return 403;}".repeat(20),
                         "MiB",
                         "add_header A $http_a$http_a;".repeat(9),
@@ -216,5 +214,8 @@ class SnippetPropertyTest {
                         .singleElement()
                         .asString()
                         .contains("503", reason));
+        String rules = "if ($http_a) {}".repeat(6) + "proxy_redirect '~a{900}' /;".repeat(30);
+        cluster.apply(ingress("app", "a.test", "configuration-snippet=" + rules, "Prefix / s0"));
+        assertThat(cluster.warnings()).singleElement().asString().contains("503", "MiB");
     }
 }

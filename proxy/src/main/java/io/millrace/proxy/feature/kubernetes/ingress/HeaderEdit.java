@@ -29,6 +29,8 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
         INPUT,
         REQUEST,
         GRPC_REQUEST,
+        /** A further value of a header that an earlier directive sets for the backend. */
+        REPEATED,
         HIDE,
         GRPC_HIDE,
         /** Exempts a header from those that are hidden. */
@@ -43,7 +45,7 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
         ADD;
 
         boolean isOfRequest() {
-            return this == INPUT || this == REQUEST || this == GRPC_REQUEST;
+            return this == INPUT || this == REQUEST || this == GRPC_REQUEST || this == REPEATED;
         }
     }
 
@@ -148,7 +150,11 @@ record HeaderEdit(Kind kind, String name, String value, String regex, List<Strin
     }
 
     private Map<String, Object> operation(String text) {
-        if (kind == Kind.ADD && !name.matches("(?i)content-type|etag|last-modified")) {
+        if (kind == Kind.EXPIRES) {
+            // nginx replaces the backend's Expires with a date, which clients ignore beside Cache-Control.
+            return Map.of("set", Map.of(name, text, "Expires", ""));
+        }
+        if (kind == Kind.REPEATED || (kind == Kind.ADD && !name.matches("(?i)content-type|etag|last-modified"))) {
             return Map.of("add", Map.of(name, text));
         }
         return text.isEmpty() ? Map.of("remove", List.of(name)) : Map.of("set", Map.of(name, text));

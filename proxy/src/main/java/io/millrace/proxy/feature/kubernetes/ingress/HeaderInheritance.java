@@ -1,8 +1,10 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
 import io.millrace.proxy.feature.kubernetes.ingress.HeaderEdit.Kind;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,12 +18,6 @@ final class HeaderInheritance {
         PROXY,
         GRPC
     }
-
-    /** In ingress-nginx, these become directives of the path's location. */
-    private static final Map<String, Kind> ANNOTATIONS = Map.of(
-            "proxy-redirect-from", Kind.REDIRECT,
-            "proxy-cookie-domain", Kind.COOKIE_DOMAIN,
-            "proxy-cookie-path", Kind.COOKIE_PATH);
 
     private HeaderInheritance() {}
 
@@ -38,14 +34,9 @@ final class HeaderInheritance {
                 .toList();
     }
 
-    /** The edits of a host without those that the annotations of a path hide. */
+    /** The edits of a host that reach a path. For a login, ingress-nginx gives the path an {@code add_header}. */
     static List<HeaderEdit> inherit(List<HeaderEdit> ofHost, Annotations annotations) {
-        return inherit(
-                ofHost,
-                ANNOTATIONS.entrySet().stream()
-                        .filter(each -> annotations.has(each.getKey()))
-                        .map(each -> HeaderEdit.off(each.getValue()))
-                        .toList());
+        return annotations.has("auth-url") ? inherit(ofHost, List.of(HeaderEdit.off(Kind.ADD))) : ofHost;
     }
 
     /** Those that change a message of this handler. The edits of a request keep their order, whatever the module. */
@@ -56,22 +47,34 @@ final class HeaderInheritance {
         List<HeaderEdit> passed = own.stream()
                 .filter(edit -> edit.kind() == Kind.PASS || edit.kind() == Kind.GRPC_PASS)
                 .toList();
-        return own.stream()
+        return withRepeats(own.stream()
                 .filter(edit -> switch (edit.kind()) {
                     case PASS, GRPC_PASS -> false;
                     case HIDE, GRPC_HIDE ->
                         passed.stream().noneMatch(each -> each.name().equalsIgnoreCase(edit.name()));
                     default -> true;
                 })
-                .map(edit -> edit.kind() == Kind.GRPC_REQUEST
-                        ? new HeaderEdit(Kind.REQUEST, edit.name(), edit.value())
-                        : edit)
-                .toList();
+                .toList());
+    }
+
+    /** nginx sends the value of every directive that names a header. A request can have only one Host. */
+    private static List<HeaderEdit> withRepeats(List<HeaderEdit> edits) {
+        Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        List<HeaderEdit> all = new ArrayList<>();
+        for (HeaderEdit edit : edits) {
+            if (edit.kind() == Kind.REQUEST || edit.kind() == Kind.GRPC_REQUEST) {
+                boolean replaces = names.add(edit.name()) || edit.covers("Host");
+                all.add(new HeaderEdit(replaces ? Kind.REQUEST : Kind.REPEATED, edit.name(), edit.value()));
+            } else {
+                all.add(edit);
+            }
+        }
+        return all;
     }
 
     private static boolean applies(Kind kind, Handler handler) {
         return switch (kind) {
-            case INPUT, SET, EXPIRES, ADD -> true;
+            case INPUT, REPEATED, SET, EXPIRES, ADD -> true;
             case REQUEST, HIDE, PASS, REDIRECT, COOKIE_DOMAIN, COOKIE_PATH, COOKIE_FLAGS -> handler == Handler.PROXY;
             case GRPC_REQUEST, GRPC_HIDE, GRPC_PASS -> handler == Handler.GRPC;
         };

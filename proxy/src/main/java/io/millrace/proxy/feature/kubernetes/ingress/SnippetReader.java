@@ -103,7 +103,8 @@ final class SnippetReader {
     private Snippet block(List<Directive> directives, Context context) throws InvalidException {
         Snippet block = Snippet.blank();
         for (Directive each : directives) {
-            place = "line " + each.line() + ", " + each.name() + ": ";
+            String here = "line " + each.line() + ", " + each.name() + ": ";
+            place = here;
             count += each.name().startsWith("more_") ? each.args().size() : 1;
             require(count <= MAX_DIRECTIVES, "there are more than " + MAX_DIRECTIVES + " directives");
             require(
@@ -118,24 +119,53 @@ final class SnippetReader {
                             || each.arg(2).equals("always"),
                     "a semicolon is missing");
             String whole = each.name() + " " + String.join(" ", each.args());
-            boolean isKnown = DEFAULTS.matcher(whole).matches()
-                    || addEnding(whole, block.headers())
+            if (DEFAULTS.matcher(whole).matches()) {
+                continue;
+            }
+            boolean isKnown = addEnding(whole, block.headers())
                     || (annotation.equals(Snippet.OF_LOGIN)
                             ? LOGIN_HEADERS.matcher(whole).matches()
                                     || each.name()
                                             .matches("auth_request_set|grpc_set_header|(?:proxy|grpc)_pass_header")
                                     || (each.name().equals("proxy_set_header")
                                             && !EditableHeaders.describesRequest(each.arg(0))
-                                            && addHeaders(each, block.headers()))
+                                            && addLoginHeader(each, block.headers()))
                             : addRule(each, block, context)
                                     || addHeaders(each, block.headers())
                                     || addSetting(each, block.settings()));
-            if (!isKnown) {
+            place = here;
+            if (isKnown) {
+                require(!context.inIf() || isAllowedInIf(each.name(), context), "nginx does not allow it in this if");
+            } else {
                 require(TUNING.matcher(each.name()).matches(), "it could be a guard");
                 ignored.add(each.name());
             }
         }
         return block;
+    }
+
+    private boolean isAllowedInIf(String name, Context context) {
+        boolean inLocation = context.inLocation() || annotation.equals(Snippet.OF_PATH);
+        return name.matches("return|rewrite") || (inLocation && name.matches("add_header|expires|more_\\w+"));
+    }
+
+    /** A login service gets one value of a header, where nginx would send each. */
+    private boolean addLoginHeader(Directive directive, List<HeaderEdit> edits) throws InvalidException {
+        require(
+                edits.stream()
+                        .noneMatch(edit ->
+                                edit.covers(directive.arg(0)) && !edit.value().equals(directive.arg(1))),
+                "it sets a header twice");
+        return addHeaders(directive, edits);
+    }
+
+    /** Every location of ingress-nginx has such a directive, and so inherits none from its host. */
+    private void addUnlessOfHost(Directive directive, List<HeaderEdit> own, List<HeaderEdit> edits) {
+        if (annotation.equals(Snippet.OF_HOST)) {
+            ignored.add(directive.name());
+        } else {
+            edits.addAll(own);
+        }
     }
 
     private boolean addEnding(String directive, List<HeaderEdit> edits) {
@@ -147,9 +177,6 @@ final class SnippetReader {
     }
 
     private boolean addRule(Directive directive, Snippet block, Context context) throws InvalidException {
-        require(
-                !context.inIf() || !directive.name().matches("allow|deny|if|location|auth_request_set"),
-                "it is inside an if");
         switch (directive.name()) {
             case "allow", "deny" ->
                 block.access()
@@ -239,12 +266,7 @@ final class SnippetReader {
                         isGrpc ? Kind.GRPC_REQUEST : Kind.REQUEST,
                         first,
                         arguments(directive, 2, 2).get(1));
-                if (annotation.equals(Snippet.OF_HOST)) {
-                    // Every location of ingress-nginx sets headers, and so inherits none.
-                    ignored.add(directive.name());
-                } else {
-                    edits.add(edit);
-                }
+                addUnlessOfHost(directive, List.of(edit), edits);
             }
             case "proxy_hide_header", "grpc_hide_header" ->
                 edits.add(new HeaderEdit(
@@ -295,11 +317,11 @@ final class SnippetReader {
                         first.startsWith("~") ? "^(.+)" : "(?i)^(" + Pcre.quote(first) + " *=.*)",
                         "$1; " + String.join("; ", flags)));
             }
-            case "proxy_cookie_path", "proxy_cookie_domain", "proxy_redirect" ->
-                edits.addAll(HeaderEdit.replacing(
-                        directive.name().replaceFirst(".*_", ""),
-                        first,
-                        arguments(directive, 2, 2).get(1)));
+            case "proxy_cookie_path", "proxy_cookie_domain", "proxy_redirect" -> {
+                String part = directive.name().replaceFirst(".*_", "");
+                String to = arguments(directive, 2, 2).get(1);
+                addUnlessOfHost(directive, HeaderEdit.replacing(part, first, to), edits);
+            }
             default -> {
                 return false;
             }

@@ -83,7 +83,7 @@ record Variables(HostShare.Entry entry, Map<String, String> authHeaders) {
             case "args", "query_string" -> "%{query}";
             case "is_args$args", "is_args$query_string" -> "%{query_suffix}";
             case "request_method" -> "%{method}";
-            case "remote_addr", "the_real_ip", "proxy_add_x_forwarded_for" -> "%{real_client}";
+            case "remote_addr", "the_real_ip", "proxy_add_x_forwarded_for", "http_x_forwarded_for" -> "%{real_client}";
             case "server_protocol" -> "%{protocol}";
             case "remote_user" -> "%{user}";
             case "req_id", "request_id" -> "%{backend_header.x-request-id}";

@@ -24,7 +24,7 @@ class AnnotationsIT extends IngressFixture {
 
     private static final List<String> SHOWN = Annotations.words("""
             Host Origin X-A X-B X-User X-Forwarded-Prefix X-Forwarded-Proto Location Set-Cookie Cache-Control Content-Type
-            X-Forwarded-User Access-Control-Allow-Origin Access-Control-Allow-Credentials""");
+            Expires X-Forwarded-User Access-Control-Allow-Origin Access-Control-Allow-Credentials""");
 
     private static String show(String mark, Function<String, List<String>> headers) {
         return SHOWN.stream()
@@ -166,16 +166,27 @@ class AnnotationsIT extends IngressFixture {
     }
 
     /** {@link SnippetComparisonIT} compares the snippets without annotations with nginx. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"", "cache: {}"})
     @ExpectedLog("kubernetes: ")
-    void anInnerBlockReplacesTheSettingsOfAnOuterOne() throws Exception {
-        check("""
+    void anInnerBlockReplacesTheSettingsOfAnOuterOne(String cache) throws Exception {
+        check(cache, """
+                server-snippet=add_header Cache-Control public;more_set_headers "X-A: host";; \
+                auth-url=http://sso.shop.svc/
+                  / Cookie: s -> 200, <X-A: host, !public
+                  / -> 401
+                configuration-snippet=more_set_headers "Expires: 0";expires 1h;
+                  / -> <Cache-Control: max-age=3600, !Expires
+                  /fail -> <Expires: 0
+                configuration-snippet=proxy_set_header X-A a;proxy_set_header x-a b;proxy_set_header X-A "";\
+                proxy_set_header Host a.test;proxy_set_header Host b.test;
+                  / X-A: client -> >X-A: a >X-A: b, !client, >Host: b.test, !a.test
                 server-snippet=expires 1y;proxy_hide_header Set-Cookie;; \
                 configuration-snippet=expires off;proxy_pass_header Set-Cookie;
                   / -> <Set-Cookie:, !Cache-Control
-                server-snippet=proxy_redirect http://inner/ /host/;proxy_cookie_path /in /host;; \
-                proxy-redirect-from=off; proxy-cookie-path=/a /b
-                  / -> <Location: http://inner/x, !host
+                server-snippet=proxy_redirect http://inner/ /host/;proxy_cookie_path /in /host;\
+                proxy_cookie_domain inner host.test;proxy_cookie_flags s httponly;
+                  / -> <Location: http://inner/x, !host, httponly
                 proxy-redirect-from=http://inner/; proxy-redirect-to=/app/; \
                 configuration-snippet=return 301 http://inner/own;
                   / -> <Location: http://inner/own
@@ -189,6 +200,14 @@ class AnnotationsIT extends IngressFixture {
                   /f -> <Content-Type: a/b
                 configuration-snippet=return 200 a; @ Exact /a.json echo
                   /a.json -> <Content-Type: application/json
+                """);
+    }
+
+    @Test
+    void theForwardedAddressIsThatWhichATrustedLoadBalancerReports() throws Exception {
+        check("forwarded: { trusted-proxies: [ 127.0.0.1 ] }", """
+                configuration-snippet=proxy_set_header X-A $http_x_forwarded_for;
+                  / X-Forwarded-For: 192.0.2.1 -> >X-A: 192.0.2.1, !127.0.0.1
                 """);
     }
 

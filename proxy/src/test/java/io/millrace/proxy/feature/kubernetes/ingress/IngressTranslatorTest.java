@@ -151,6 +151,12 @@ class IngressTranslatorTest {
             configuration-snippet=if (-f /HASH) { return 403;} | condition
             server-snippet=location /x { proxy_pass http://HASH;} | proxy_pass
             server-snippet=satisfy any; | other Ingresses
+            configuration-snippet=if ($args) { client_max_body_size 1k;} | client_max_body_size: nginx does not allow it
+            configuration-snippet=if ($args) { proxy_set_header X-A HASH;} | proxy_set_header: nginx does not allow it
+            configuration-snippet=if ($args) { if ($uri) { return 403;}} | if: nginx does not allow it
+            configuration-snippet=if ($args) { deny all;} | deny: nginx does not allow it
+            server-snippet=if ($args) { add_header X-A HASH;} | add_header: nginx does not allow it
+            auth-snippet=proxy_set_header X-A HASH;proxy_set_header x-a b; | twice
             auth-snippet=proxy_set_header X_Forwarded_Host HASH; | could be a guard
             rewrite-target=/x?a=1? | final ?
             limit-rps=off | whole number

@@ -51,11 +51,14 @@ class SnippetComparisonIT {
             }
             """;
 
-    /** As in ingress-nginx, the location of a path sets a header of its own. */
+    /** The defaults are ingress-nginx's. They have a block of their own, or a snippet's rule would be a duplicate. */
     private static final String SERVER = """
             server {
               listen 127.0.0.1:%d; server_name h%d.test; %s
-              location / { proxy_set_header Host $http_host; %s proxy_pass http://%s; }
+              location / {
+                proxy_redirect off; proxy_cookie_path off; proxy_cookie_domain off;
+                location / { proxy_set_header Host $http_host; %s proxy_pass http://%s; }
+              }
             }
             """;
 
@@ -85,6 +88,7 @@ class SnippetComparisonIT {
             proxy_pass_header Set-Cookie | proxy_pass_header x-a
             grpc_hide_header X-B | grpc_pass_header X-A | grpc_set_header X-A @
             proxy_set_header X-A @ | proxy_set_header X-B $http_x_forwarded_proto
+            proxy_set_header x-a again | proxy_set_header X-A "" | proxy_set_header X-B again
             proxy_redirect http://inner/ /@/ | proxy_redirect http://other/ /@/ | proxy_redirect off
             proxy_cookie_path /in/ /@/ | proxy_cookie_path /other/ /@/ | proxy_cookie_path off
             proxy_cookie_domain inner @.test | proxy_cookie_domain other @.test | proxy_cookie_domain off
