@@ -33,6 +33,7 @@ import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the requests of an OpenTelemetry exporter through the node's HTTP client, with the retries of OTLP/HTTP.
@@ -45,6 +46,10 @@ final class ExportSender implements HttpSender, ComponentLoader {
     private static final int MAX_RESPONSE_BYTES = 4 << 20;
     private static final Set<Integer> RETRYABLE = Set.of(429, 502, 503, 504);
     private static final Backoff RETRY = new Backoff(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(3));
+
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_MESSAGE_CHARS = 500;
+    private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(ExportSender.class);
 
     /** The exporter would print each failure to standard error. The JDK forgets the level of an unreferenced logger. */
     private static final Logger LIBRARY = Logger.getLogger("io.opentelemetry");
@@ -64,13 +69,20 @@ final class ExportSender implements HttpSender, ComponentLoader {
 
     private final OutgoingHttp http;
     private final URI url;
+    private final String items;
     private final RetryAfter retryAfter = new RetryAfter();
     private final Map<String, String> headers = new LinkedHashMap<>();
     private final RandomGenerator random = new SplittableRandom(Seeds.next());
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Thread sending;
+    private long nextLogNanos = NanoClock.now();
 
-    ExportSender(OutgoingHttp http, URI url) {
+    /** Since the last warning. */
+    private long rejected;
+
+    /** @param items what a request holds, for the log */
+    ExportSender(OutgoingHttp http, URI url, String items) {
+        this.items = items;
         this.http = http;
         this.url = url;
     }
@@ -115,6 +127,7 @@ final class ExportSender implements HttpSender, ComponentLoader {
             try {
                 OutgoingResponse response = request.send();
                 if (response.status() / 100 == 2) {
+                    report(PartialSuccess.of(response.readAllBytes()));
                     return new Accepted(response.status(), "");
                 }
                 busy = RETRYABLE.contains(response.status());
@@ -130,6 +143,23 @@ final class ExportSender implements HttpSender, ComponentLoader {
             }
         }
         throw new InterruptedException("stopped");
+    }
+
+    /** OTLP forbids a retry after a partial success. */
+    private void report(PartialSuccess partial) {
+        rejected += partial.rejected();
+        if (partial.equals(PartialSuccess.NONE) || NanoClock.now() - nextLogNanos < 0) {
+            return;
+        }
+        nextLogNanos = NanoClock.now() + LOG_INTERVAL_NANOS;
+        String message = partial.message().isEmpty() ? "no reason given" : partial.message();
+        message = message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)).replaceAll("\\p{Cc}", " ");
+        if (rejected == 0) {
+            LOG.warn("the collector {} accepted all {}, with a warning: {}", url.getHost(), items, message);
+        } else {
+            LOG.warn("the collector {} rejected {} {}: {}", url.getHost(), rejected, items, message);
+        }
+        rejected = 0;
     }
 
     @Override

@@ -25,7 +25,7 @@ final class MeterExport implements Export {
         Map<String, String> headers = ExportHeaders.of(to, "METRICS", System.getenv());
         this.exporter = OtlpHttpMetricExporter.builder()
                 .setEndpoint(to.url().toString())
-                .setComponentLoader(new ExportSender(http, to.url()))
+                .setComponentLoader(new ExportSender(http, to.url(), "data points"))
                 .setHeaders(() -> headers)
                 .build();
         this.points = new MeterPoints(Origin.of(node), processStartEpochNanos());

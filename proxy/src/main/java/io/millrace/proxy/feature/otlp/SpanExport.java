@@ -20,7 +20,7 @@ final class SpanExport implements Export {
         Map<String, String> headers = ExportHeaders.of(to, "TRACES", System.getenv());
         this.exporter = OtlpHttpSpanExporter.builder()
                 .setEndpoint(to.url().toString())
-                .setComponentLoader(new ExportSender(http, to.url()))
+                .setComponentLoader(new ExportSender(http, to.url(), "spans"))
                 .setHeaders(() -> headers)
                 .build();
         this.maker = new SpanMaker(Origin.of(node));

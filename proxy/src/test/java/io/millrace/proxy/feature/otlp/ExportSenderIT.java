@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.healthcheck.http.OutgoingHttp;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.common.CompletableResultCode;
@@ -25,7 +26,7 @@ final class ExportSenderIT {
         URI url = URI.create("http://" + collector.address() + "/v1/traces");
         return OtlpHttpSpanExporter.builder()
                 .setEndpoint(url.toString())
-                .setComponentLoader(new ExportSender(new OutgoingHttp(), url))
+                .setComponentLoader(new ExportSender(new OutgoingHttp(), url, "spans"))
                 .build();
     }
 
@@ -42,6 +43,25 @@ final class ExportSenderIT {
         try (RecordingBackend collector = RecordingBackend.start(failsOnce)) {
             assertThat(exporter(collector).export(List.of()).isSuccess()).isEqualTo(retried);
             assertThat(calls).hasValue(retried ? 2 : 1);
+        }
+    }
+
+    @Test
+    void logsAPartialSuccessOnceAndDoesNotRetry() throws Exception {
+        AtomicInteger calls = new AtomicInteger();
+        BackendScript rejects = BackendScript.http(request -> {
+            calls.incrementAndGet();
+            return "HTTP/1.1 200 OK\r\nContent-Length: 13\r\n\r\n\012\013\010\144\022\007too\nold";
+        });
+        try (RecordingBackend collector = RecordingBackend.start(rejects)) {
+            CapturedLog log = CapturedLog.attached();
+            int earlier = log.lines().size();
+            OtlpHttpSpanExporter exporter = exporter(collector);
+            assertThat(exporter.export(List.of()).isSuccess()).isTrue();
+            assertThat(exporter.export(List.of()).isSuccess()).isTrue();
+            assertThat(calls).hasValue(2);
+            assertThat(log.lines().stream().skip(earlier).map(CapturedLog.Line::message))
+                    .containsOnlyOnce("the collector 127.0.0.1 rejected 100 spans: too old");
         }
     }
 
