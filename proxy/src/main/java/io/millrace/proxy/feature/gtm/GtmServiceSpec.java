@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,12 +160,19 @@ final class GtmServiceSpec {
         }
     }
 
+    private record Families(boolean ipv4, boolean ipv6) {}
+
     /** The policies of one service. */
     private final class Policies {
         private final Values service;
         private final List<AccessPolicy> built = new ArrayList<>();
         private final Map<Optional<QuerySource>, Integer> sourceLines = new HashMap<>();
         private final Map<String, Integer> nameLines = new HashMap<>();
+
+        /** The first policy with each set of address families, in its default or backup pools. */
+        private final Map<Families, String> policyByFamilies = new LinkedHashMap<>();
+
+        private boolean warned;
 
         Policies(Values service) {
             this.service = service;
@@ -195,6 +203,30 @@ final class GtmServiceSpec {
                     GtmDefaults.FAILBACK.in(policy, service, gtm) == GtmDefaults.FailbackMode.MANUAL,
                     defaultWeights,
                     backupWeights));
+            compareFamilies(item.spot(), name, defaults);
+            compareFamilies(item.spot(), name, backups);
+        }
+
+        /** A resolver may cache NODATA for all networks, whatever its scope (RFC 7871, section 7.4). */
+        private void compareFamilies(Spot spot, String policy, List<String> poolNames) {
+            List<AddressPoolSpec.Declared> list = poolNames.stream().map(pools::get).toList();
+            if (warned || list.isEmpty() || list.getFirst().hostNames()) {
+                return;
+            }
+            Families families = new Families(
+                    list.stream().anyMatch(AddressPoolSpec.Declared::ipv4),
+                    list.stream().anyMatch(AddressPoolSpec.Declared::ipv6));
+            policyByFamilies.forEach((other, first) -> {
+                if (!warned && !other.equals(families) && !first.equals(policy)) {
+                    warned = true;
+                    reading.warn(
+                            spot,
+                            "policies " + first + " and " + policy + " have different address families, and some"
+                                    + " resolvers give the empty answer of one to the clients of both"
+                                    + " (expected: IPv4, IPv6 or both in all of them)");
+                }
+            });
+            policyByFamilies.putIfAbsent(families, policy);
         }
 
         /** The first source as it is written, so that the name stays when a network's blocks change. */
