@@ -41,7 +41,7 @@ final class StorageClientsIT {
             if (fields.has("If-Match") && !fields.one("If-Match").equals(etag)) {
                 return "HTTP/1.1 412 Precondition Failed\r\nContent-Length: 0\r\n\r\n";
             }
-            return fields.all("If-None-Match").contains(etag)
+            return String.join(",", fields.all("If-None-Match")).contains(etag)
                     ? "HTTP/1.1 304 Not Modified\r\nETag: " + etag + "\r\n\r\n"
                     : Answers.ok("text ".repeat(400), "Content-Type: text/plain\r\nETag: " + etag + "\r\n");
         }));
@@ -81,6 +81,28 @@ final class StorageClientsIT {
         }
         etag = "\"2\"";
         assertThat(send("PUT /doc", conditions).status()).isEqualTo(412);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "cache: { default-ttl: 1h }"})
+    void aReadNeverTakesThePlainBytesForTheCompressedOnes(String keys) throws Exception {
+        start(keys);
+        String tag = send("GET /doc", GZIP).fields().one("ETag");
+        String both = "If-None-Match: " + tag + ", " + etag + "\r\n";
+        for (String plain : List.of("Accept-Encoding: identity\r\n", GZIP + "Range: bytes=5-\r\n")) {
+            WireResponse unchanged = send("GET /doc", plain + both);
+            assertThat(unchanged.status()).isEqualTo(304);
+            assertThat(unchanged.fields().one("ETag")).isEqualTo(etag);
+            assertThat(send("GET /doc", plain + "If-None-Match: " + tag + "\r\n").status()).isIn(200, 206);
+        }
+        assertThat(send("GET /doc", GZIP + both).fields().one("ETag")).isEqualTo(tag);
+
+        String range = GZIP + "Range: bytes=5-\r\n";
+        assertThat(send("GET /doc", range + "If-Range: " + tag + "\r\n").status()).isEqualTo(200);
+        assertThat(send("GET /doc", range + "If-Match: " + tag + "\r\n").status()).isEqualTo(200);
+        assertThat(received.fields().has("Range")).isFalse();
+        send("GET /doc", range + "If-Match: " + etag + "\r\n");
+        assertThat(received.fields().has("Range")).isTrue();
     }
 
     @ParameterizedTest

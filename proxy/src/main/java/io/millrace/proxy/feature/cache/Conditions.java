@@ -64,8 +64,11 @@ final class Conditions {
         String tags = request.list(IF_NONE_MATCH);
         if (!tags.isEmpty()) {
             String own = response.etag == null ? "*" : opaque(response.etag);
+            // The backend may be another Millrace, whose suffix the request has lost here.
+            String restored = EntityTags.restore(own);
             return Directives.split(tags).stream()
-                    .anyMatch(tag -> tag.equals("*") || opaque(tag).equals(own));
+                    .map(Conditions::opaque)
+                    .anyMatch(tag -> tag.equals("*") || tag.equals(own) || tag.equals(restored));
         }
         String since = request.list(IF_MODIFIED_SINCE);
         if (since.isEmpty() || response.lastModified == null) {
@@ -77,9 +80,8 @@ final class Conditions {
         return known != null && modified != null && !modified.isAfter(known);
     }
 
-    /** The backend may be another Millrace, whose suffix the request has lost here. */
     private static String opaque(String tag) {
-        return EntityTags.restore(EntityTags.isWeak(tag) ? tag.substring(2) : tag);
+        return EntityTags.isWeak(tag) ? tag.substring(2) : tag;
     }
 
     /** The part to send; null for the whole response. */

@@ -23,6 +23,7 @@ import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
 import io.millrace.proxy.traffic.l4.DetachedConnection.TunnelRequest;
 import io.millrace.proxy.traffic.l4.Relay;
+import io.millrace.proxy.traffic.policy.AcceptedEncodings;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.Forwarding;
 import io.millrace.proxy.traffic.policy.Interceptor;
@@ -210,7 +211,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             ForwardedPolicy.dropProxyReports(head);
         }
         // On every route, because a client may read through one that compresses and write through another.
-        EntityTags.restore(head);
+        EntityTags.restore(head, AcceptedEncodings::any);
         if (head.expectContinueEmpty() && !downstream.spoken().multiplexed()) {
             // Without it, the AWS SDK for Python misreads the connection's next response.
             responder.sendContinue();

@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.policy;
 import io.millrace.proxy.traffic.wire.Head;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.Octets;
+import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,11 @@ public final class AcceptedEncodings {
     private static final int FULL_WEIGHT = 1000;
 
     private AcceptedEncodings() {}
+
+    /** Whether the request accepts one of the codings that a node can produce. */
+    public static boolean any(RequestHead head) {
+        return best(head, List.of(ContentCoding.values())) != null;
+    }
 
     /**
      * The offered coding with the highest weight, or null if the client accepts none or prefers {@code identity}.

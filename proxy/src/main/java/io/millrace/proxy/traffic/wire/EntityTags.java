@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.wire;
 
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,9 +18,12 @@ public final class EntityTags {
     private static final String WEAK = "W/";
     private static final HeaderName AUTHORIZATION = HeaderName.of("Authorization");
 
+    private static final HeaderName IF_NONE_MATCH = HeaderName.of("If-None-Match");
+    private static final HeaderName RANGE = HeaderName.of("Range");
+
     /** Not If-Range: the client has compressed bytes, which a range of the original cannot continue. */
     private static final HeaderName[] CONDITIONS = {
-        HeaderName.of("If-Match"), HeaderName.of("If-None-Match"), HeaderName.of("If")
+        HeaderName.of("If-Match"), IF_NONE_MATCH, HeaderName.of("If")
     };
 
     private EntityTags() {}
@@ -57,18 +61,36 @@ public final class EntityTags {
         return restored.append(value, copied, value.length()).toString();
     }
 
-    /** Gives the conditions of a request the backend's own tags. Allocates only if there is one to restore. */
-    public static void restore(RequestHead head) {
+    /**
+     * Gives the conditions of a request the backend's own tags. Allocates only if there is one to restore.
+     *
+     * @param acceptsCompression whether a request may get a compressed response
+     */
+    public static void restore(RequestHead head, Predicate<RequestHead> acceptsCompression) {
         for (int field = 0, count = head.fieldCount(); field < count; field++) {
             if (Octets.lower(head.bytes()[head.nameStart(field)]) != 'i' || head.dropped(field)) {
                 continue;
             }
             for (HeaderName name : CONDITIONS) {
                 if (name.matches(head, field) && hasSuffix(head, field) && !isSigned(head)) {
-                    head.replace(field, name, restore(head.value(field)));
+                    restore(head, field, name, acceptsCompression);
                 }
             }
         }
+    }
+
+    /** A read must not take the plain bytes for the compressed ones that the tag names. A write concerns both. */
+    private static void restore(RequestHead head, int field, HeaderName name, Predicate<RequestHead> acceptsCompression) {
+        if (head.method() == Method.GET || head.method() == Method.HEAD) {
+            if (!IF_NONE_MATCH.matches(head, field)) {
+                for (int range = head.find(RANGE); range >= 0; range = head.find(RANGE)) {
+                    head.drop(range);
+                }
+            } else if (head.find(RANGE) >= 0 || !acceptsCompression.test(head)) {
+                return;
+            }
+        }
+        head.replace(field, name, restore(head.value(field)));
     }
 
     private static boolean hasSuffix(RequestHead head, int field) {

@@ -65,9 +65,15 @@ final class Compression implements ResponseFilter {
             return;
         }
         addVary(response);
+        if (!isWhole(request, response) || forbidsTransform(request.head())) {
+            return;
+        }
         if (response.status() == 304) {
-            repeatWeakEtag(request, response);
-        } else if (response.hasBody() && isWhole(request, response) && !forbidsTransform(request.head())) {
+            // It has the tag that a 200 would have (RFC 9110 section 15.4.5).
+            if (AcceptedEncodings.best(request.head(), offered) != null) {
+                repeatWeakEtag(request, response);
+            }
+        } else if (response.hasBody()) {
             negotiate(request, response);
         }
     }
