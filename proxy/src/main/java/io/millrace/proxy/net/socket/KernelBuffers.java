@@ -43,8 +43,8 @@ final class KernelBuffers extends Deadline {
     private final TcpSocket owner;
     private final Socket socket;
     private final SocketInfo info;
+    private final ReceiveRoundTrip roundTrip = new ReceiveRoundTrip();
 
-    private long roundTripMicros;
     private long heldBytes;
     private long progressMark;
     private long progressNanos;
@@ -109,18 +109,21 @@ final class KernelBuffers extends Deadline {
     /** Follows reads, because that is when the kernel enlarges the buffer. */
     void limitReceiveBuffer(int receivedBytes) {
         try {
-            if (roundTripMicros == 0) {
-                roundTripMicros = Math.max(1, info.roundTripMicros(socket));
-            }
-            if (lock != SOCK_RCVBUF_LOCK) {
+            boolean due = roundTrip.isDue(worker.ranNanos());
+            if (due || lock != SOCK_RCVBUF_LOCK) {
                 info.readMemory(socket);
                 // Growth counts as used until the next sample, so that a burst of transfers sees its own effect.
                 int grownBytes = receiveBufferBytes == 0 ? 0 : info.receiveBufferBytes() - receiveBufferBytes;
                 receiveBufferBytes = info.receiveBufferBytes();
                 hold(heldBytes + Math.max(0, grownBytes));
             }
+            if (due) {
+                boolean backlog = (long) info.receiveQueueBytes() + receivedBytes > receiveBufferBytes / 2;
+                info.readRoundTrips(socket);
+                roundTrip.sample(info.minRttMicros(), info.receiveRttMicros(), backlog, worker.ranNanos());
+            }
             int earnedBytes = countTraffic(receivedBytes);
-            boolean grows = receiveBufferBytes < memory().receiveLimitBytes(roundTripMicros);
+            boolean grows = receiveBufferBytes < memory().receiveLimitBytes(roundTrip.micros());
             if (!grows && receiveBufferBytes < earnedBytes) {
                 // Only a splice takes so much at once. Other reads gain nothing from a larger buffer.
                 boolean spliced = receivedBytes >= CHECK_BYTES + EpollShare.RECEIVE_BYTES;

@@ -21,6 +21,9 @@ final class SocketInfo implements AutoCloseable {
     private static final int SNDBUF = 12;
     private static final int WMEM_QUEUED = 20;
 
+    /** The offset of tcpi_rcv_rtt. */
+    private static final int RCV_RTT = 92;
+
     /** The offset of tcpi_min_rtt, which follows what {@link TcpCounts} reads. */
     private static final int MIN_RTT = TcpCounts.BYTES;
 
@@ -69,9 +72,19 @@ final class SocketInfo implements AutoCloseable {
         return readTcp(listening).getInt(TcpCounts.UNACKED_SEGMENTS);
     }
 
-    /** The shortest recent round trip; over an hour if none was measured. */
-    long roundTripMicros(Socket socket) throws IOException {
-        return Integer.toUnsignedLong(readTcp(socket).getInt(MIN_RTT));
+    /** Sets the next two figures. */
+    void readRoundTrips(Socket socket) throws IOException {
+        readTcp(socket);
+    }
+
+    /** The shortest recent round trip of what the socket has sent; over an hour if none was measured. */
+    long minRttMicros() {
+        return Integer.toUnsignedLong(tcp.getInt(MIN_RTT));
+    }
+
+    /** The kernel's estimate from received data; 0 if it has none. */
+    long receiveRttMicros() {
+        return Integer.toUnsignedLong(tcp.getInt(RCV_RTT));
     }
 
     private ByteBuffer readTcp(Socket socket) throws IOException {
