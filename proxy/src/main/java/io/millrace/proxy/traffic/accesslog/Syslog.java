@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.accesslog;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -8,6 +9,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.channels.WritableByteChannel;
 import java.time.InstantSource;
 
@@ -31,7 +33,12 @@ final class Syslog implements Destination {
     /** Facility local0, severity informational. */
     private static final int PRIORITY = 16 * 8 + 6;
 
-    private final String host;
+    /** The addresses of the server; at least one. */
+    interface Host {
+        InetAddress[] addresses() throws UnknownHostException;
+    }
+
+    private final Host host;
     private final int port;
     private final boolean tcp;
     private final InstantSource clock;
@@ -45,8 +52,15 @@ final class Syslog implements Destination {
     private long triedNanos;
     private boolean tried;
 
+    /** Which of the addresses of the host is tried first; a failure moves on to the next. */
+    private int turn;
+
     /** @param node the name of this node, which messages carry as that of their host */
     Syslog(String host, int port, boolean tcp, String node, InstantSource clock) {
+        this(() -> InetAddress.getAllByName(host), port, tcp, node, clock);
+    }
+
+    Syslog(Host host, int port, boolean tcp, String node, InstantSource clock) {
         this.host = host;
         this.port = port;
         this.tcp = tcp;
@@ -67,11 +81,18 @@ final class Syslog implements Destination {
     }
 
     private WritableByteChannel connected() throws IOException {
-        InetSocketAddress address = new InetSocketAddress(host, port);
-        if (address.isUnresolved()) {
-            throw new UnknownHostException(host);
+        InetAddress[] addresses = host.addresses();
+        for (int left = addresses.length - 1; ; left--) {
+            InetSocketAddress address = new InetSocketAddress(addresses[Math.floorMod(turn, addresses.length)], port);
+            try {
+                return tcp ? overTcp(address) : overUdp(address);
+            } catch (IOException | UnsupportedAddressTypeException e) {
+                turn++;
+                if (left == 0 || closed) {
+                    throw e instanceof IOException failure ? failure : new SocketException("this host has no IPv6");
+                }
+            }
         }
-        return tcp ? overTcp(address) : overUdp(address);
     }
 
     private static DatagramChannel overUdp(InetSocketAddress address) throws IOException {
@@ -123,6 +144,8 @@ final class Syslog implements Destination {
                 sendDatagram();
             }
         } catch (IOException e) {
+            // Over UDP, only a send shows that the port is closed.
+            turn += tcp ? 0 : 1;
             lose();
             throw new LineLostException(e);
         }

@@ -83,6 +83,25 @@ class SyslogTest {
     }
 
     @Test
+    void goesOnToTheNextAddressOfItsHost() throws IOException {
+        InetAddress[] addresses = {InetAddress.ofLiteral("127.0.0.2"), LOOPBACK};
+        try (ServerSocket server = new ServerSocket(0, 5, LOOPBACK)) {
+            Syslog log = new Syslog(() -> addresses, server.getLocalPort(), true, "lb-1", CLOCK);
+            assertThat(log.ready(0)).isTrue();
+            log.close();
+        }
+        try (DatagramSocket server = new DatagramSocket(0, LOOPBACK)) {
+            Syslog log = new Syslog(() -> addresses, server.getLocalPort(), false, "lb-1", CLOCK);
+            assertThat(log.ready(0)).isTrue();
+            assertThatThrownBy(() -> log.write(lines("lost\n".repeat(1000)))).isInstanceOf(LineLostException.class);
+            assertThat(log.ready(0)).isTrue();
+            log.write(lines("one\n"));
+            assertThat(received(server)).isEqualTo(HEADER + "one");
+            log.close();
+        }
+    }
+
+    @Test
     void aServerThatIsNotThereIsTriedAgainAfterAWhile() throws IOException {
         InetSocketAddress address;
         try (ServerSocket reserved = new ServerSocket(0, 5, LOOPBACK)) {
