@@ -14,6 +14,7 @@ final class Asked {
     final NameMemory memory = new NameMemory();
     final AddressHold held4 = new AddressHold();
     final AddressHold held6 = new AddressHold();
+    final AddressHold heldFallback = new AddressHold();
 
     /** The full name that last had addresses: the name itself, or the name with a search domain; null until one had. */
     String resolvedAs;

@@ -4,6 +4,7 @@ import io.millrace.healthcheck.probe.Wire;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.resolver.dns.DnsNameResolverChannelStrategy;
@@ -30,11 +31,15 @@ final class Inquiry {
     private final List<InetSocketAddress> servers;
     private final DnsNameResolver resolver;
 
+    /** At the server that gave the latest addresses, so that a fallback lookup does not wait for a dead one again. */
+    private ServerCursor answering;
+
     Inquiry(Wire wire, NamePolicy policy, SystemNames system) {
         this.policy = policy;
         this.system = system;
         this.servers = policy.servers().isEmpty() ? system.servers() : policy.servers();
         this.resolver = newResolver(wire);
+        this.answering = new ServerCursor(resolver, servers);
     }
 
     /*
@@ -84,7 +89,15 @@ final class Inquiry {
         }
         List<String> domains = policy.search() == null ? system.search() : policy.search();
         SearchList candidates = SearchList.of(name, domains, resolvedAs);
-        new Resolution(new ServerCursor(resolver, servers), candidates, policy.families(), whenDone).start();
+        ServerCursor cursor = new ServerCursor(resolver, servers);
+        Consumer<Resolution.Result> remember = result -> answering = result.usable() ? cursor : answering;
+        new Resolution(cursor, candidates, policy.families(), remember.andThen(whenDone)).start();
+    }
+
+    /** Looks up the family that is not preferred, for a name that has resolved as {@code fullName}. */
+    void askFallback(String fullName, Consumer<Answer> whenDone) {
+        DnsRecordType type = policy.families() == NamePolicy.Families.IPV6_FIRST ? DnsRecordType.A : DnsRecordType.AAAA;
+        new Lookup(answering.copy(), answering.cycleLength(), fullName, type, whenDone).start();
     }
 
     void close() {

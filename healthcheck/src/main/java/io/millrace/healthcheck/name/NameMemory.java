@@ -38,6 +38,7 @@ final class NameMemory {
     private List<InetAddress> ipv4 = List.of();
     private List<InetAddress> ipv6 = List.of();
     private List<InetAddress> addresses = List.of();
+    private List<InetAddress> fallback = List.of();
     private String trouble = "";
     private long troubleSinceNanos;
     private int failuresInARow;
@@ -60,6 +61,8 @@ final class NameMemory {
         }
         restored = false;
         if (gone) {
+            // Nothing watches an unused address, so another service could get it unnoticed.
+            fallback = List.of();
             String reason = a4.kind() == Answer.Kind.FAILED ? a4.reason() : a6.reason();
             onTrouble(reason.isEmpty() ? "no address of a machine" : reason, nowNanos);
             return;
@@ -69,6 +72,7 @@ final class NameMemory {
         List<InetAddress> chosen = chosen(families);
         leftOut = Math.max(0, chosen.size() - Names.MAX_ADDRESSES);
         addresses = chosen.stream().limit(Names.MAX_ADDRESSES).toList();
+        dropFallbackInUse();
         ttlSeconds = Math.min(ttl(a4), ttl(a6));
         Answer failed = failedAndUsed(a4, a6);
         if (failed == null) {
@@ -77,6 +81,20 @@ final class NameMemory {
             failuresInARow = missesWantedFamily(a4, a6, families) ? failuresInARow + 1 : 0;
         } else {
             onTrouble(failed.reason(), nowNanos);
+        }
+    }
+
+    /** Takes in the answer for the family that is not preferred. */
+    void onFallback(Answer answer) {
+        if (!gone) {
+            fallback = remembered(fallback, answer).stream().limit(Names.MAX_ADDRESSES).toList();
+            dropFallbackInUse();
+        }
+    }
+
+    private void dropFallbackInUse() {
+        if (!fallback.isEmpty() && addresses.stream().anyMatch(fallback.getFirst().getClass()::isInstance)) {
+            fallback = List.of();
         }
     }
 
@@ -171,7 +189,7 @@ final class NameMemory {
     }
 
     KnownName known() {
-        return new KnownName(addresses, trouble, troubleSinceNanos);
+        return new KnownName(addresses, trouble, troubleSinceNanos, fallback);
     }
 
     /**

@@ -33,9 +33,9 @@ public record NamePolicy(
      * <p>Why: most servers with addresses of both families are one machine, which would count twice.
      */
     public enum Families {
-        /** IPv6 addresses only when there is none of IPv4. */
+        /** IPv6 addresses count if there is none of IPv4, and are otherwise the {@link KnownName#fallback}. */
         IPV4_FIRST,
-        /** IPv4 addresses only when there is none of IPv6. */
+        /** The reverse. */
         IPV6_FIRST,
         BOTH
     }

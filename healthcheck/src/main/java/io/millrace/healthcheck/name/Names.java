@@ -48,6 +48,9 @@ public final class Names {
     /** Long enough for a second name server to answer where the first is silent. */
     private static final long STORED_AFTER_MILLIS = 2_500;
 
+    /** How long {@link #apply} waits for the fallback addresses of a name that has its preferred ones. */
+    private static final long FALLBACK_WAIT_MILLIS = 250;
+
     private static final Logger LOG = LoggerFactory.getLogger(Names.class);
 
     /** Who wants to know. Threading: the loop; must not block. Errors: what it throws is logged. */
@@ -72,6 +75,7 @@ public final class Names {
     private final Deque<Asked> waiting = new ArrayDeque<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private final Map<String, List<InetAddress>> inherited = new HashMap<>();
+    private final FallbackLookups fallbacks;
     private Inquiry inquiry;
     private int underWay;
     private boolean gathering;
@@ -93,6 +97,7 @@ public final class Names {
         this.nanoClock = nanoClock;
         this.random = new SplittableRandom(seed);
         this.listener = listener;
+        this.fallbacks = new FallbackLookups(task -> wire.loop().execute(task), this::onFallback);
     }
 
     /**
@@ -177,8 +182,7 @@ public final class Names {
             restore(name);
             addressesChanged = true;
             gather();
-            waiters.forEach(waiter -> waiter.names().remove(name.name));
-            tellWaiters();
+            release(name);
         }
     }
 
@@ -307,6 +311,11 @@ public final class Names {
                 name.held6.extend(result.ipv6(), policy.holdObsolete(), nowNanos),
                 policy.families(),
                 nowNanos);
+        Answer other = policy.families() == NamePolicy.Families.IPV6_FIRST ? result.ipv4() : result.ipv6();
+        boolean asksFallback = other.equals(Resolution.NOT_NEEDED);
+        if (!asksFallback) {
+            name.memory.onFallback(other);
+        }
         name.answered = true;
         name.answeredNanos = nowNanos;
         noteFullName(name, result);
@@ -327,7 +336,7 @@ public final class Names {
                 }
             });
         }
-        if (!before.addresses().equals(after.addresses())) {
+        if (!before.addresses().equals(after.addresses()) || !before.fallback().equals(after.fallback())) {
             counters.changes().increment();
             addressesChanged = true;
         }
@@ -335,6 +344,28 @@ public final class Names {
             gather();
         }
         askLater(name, withJitter(name.memory.untilNext(policy)));
+        if (asksFallback) {
+            fallbacks.add(name, inquiry);
+        }
+        if (asksFallback && !waiters.isEmpty()) {
+            wire.loop().schedule(() -> release(name), FALLBACK_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            release(name);
+        }
+    }
+
+    private void onFallback(Asked name, Answer answer) {
+        KnownName before = name.memory.known();
+        name.memory.onFallback(name.heldFallback.extend(answer, inquiry.policy().holdObsolete(), nanoClock.getAsLong()));
+        if (!before.equals(name.memory.known())) {
+            addressesChanged = true;
+            gather();
+        }
+        release(name);
+    }
+
+    /** No {@link #apply} waits for this name any longer. */
+    private void release(Asked name) {
         waiters.forEach(waiter -> waiter.names().remove(name.name));
         tellWaiters();
     }

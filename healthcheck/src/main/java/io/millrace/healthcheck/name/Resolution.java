@@ -9,13 +9,14 @@ import org.jspecify.annotations.NullMarked;
  * Resolves one host name once: walks its {@link SearchList} and looks up the address families that are needed.
  *
  * <p>The preferred family is looked up first, and the other only if its addresses would be used. A name server that drops AAAA
- * queries therefore does not delay a name with IPv4 addresses.
+ * queries therefore does not delay a name with IPv4 addresses. {@link FallbackLookups} asks for the other afterwards.
  *
  * <p>Threading: the event loop of the resolver.
  */
 @NullMarked
 final class Resolution {
-    private static final Answer NOT_NEEDED = Answer.none("");
+    /** Stands for the family that was not looked up. */
+    static final Answer NOT_NEEDED = Answer.none("");
 
     /** The answers for the full name at which the search ended. */
     record Result(String fullName, Answer ipv4, Answer ipv6) {

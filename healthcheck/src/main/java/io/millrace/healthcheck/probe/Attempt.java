@@ -16,6 +16,11 @@ public interface Attempt {
     /** Nobody wants its result any more: it ends and tells nobody. No effect on an ended one. */
     void cancel();
 
+    /** Whether it still waits for its TCP handshake. */
+    default boolean isConnecting() {
+        return false;
+    }
+
     /** Who waits for a result. */
     interface Listener {
         /** Told once, on the loop, never before the call that started the attempt has returned. */

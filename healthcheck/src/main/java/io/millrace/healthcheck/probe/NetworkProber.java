@@ -44,8 +44,8 @@ public final class NetworkProber implements Prober {
 
     @Override
     public Attempt start(Probe probe, Target target, Attempt.Listener listener) {
-        if (target.fallback() != null) {
-            return new FallbackAttempt(this, probe, target, target.fallback(), listener).start();
+        if (target.fallback() != null && !(probe instanceof Probe.Command)) {
+            return new FallbackAttempt(wire.loop(), this, probe, target, target.fallback(), listener).start();
         }
         if (plainSockets != null && PlainAttempt.supports(probe, target)) {
             return new PlainAttempt(probe, target, listener).start(plainSockets, wire.loop());

@@ -130,6 +130,11 @@ final class PlainAttempt implements Attempt, ProbeOutcome, ProbeSockets.Handler 
     }
 
     @Override
+    public boolean isConnecting() {
+        return !ended && response == null;
+    }
+
+    @Override
     public boolean isEnded() {
         return ended;
     }

@@ -178,6 +178,11 @@ final class StreamAttempt extends ChannelInboundHandlerAdapter implements Attemp
     }
 
     @Override
+    public boolean isConnecting() {
+        return state == State.CONNECTING;
+    }
+
+    @Override
     public boolean isEnded() {
         return state == State.ENDED;
     }

@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
  * @param hostName the name it was resolved from; null for an endpoint given by address
  * @param source address to send from; null for any
  * @param proxyHeader what is said before the first byte of a TCP probe, as the endpoint expects of its proxy
- * @param fallback probed at the same port when {@code address} refuses; null for none
+ * @param fallback probed at the same port when {@code address} cannot be connected to; null for none
  * @param egress the link that the probe is sent over; null for the default routes
  */
 public record Target(
@@ -18,7 +18,7 @@ public record Target(
         String hostName,
         InetAddress source,
         ProxyHeader proxyHeader,
-        InetAddress fallback,
+        Fallback fallback,
         Egress egress) {
 
     /** A target that is reached over the default routes. */
@@ -27,7 +27,7 @@ public record Target(
             String hostName,
             InetAddress source,
             ProxyHeader proxyHeader,
-            InetAddress fallback) {
+            Fallback fallback) {
         this(address, hostName, source, proxyHeader, fallback, null);
     }
 

@@ -200,7 +200,26 @@ final class ResolutionIT {
             return fromZone(name, type, tcp);
         });
         assertThat(resolve("api")).containsExactly("10.0.0.2");
-        assertThat(dropped).containsExactly("api");
+        assertThat(dropped).filteredOn(name -> !name.equals("api.two.test")).containsExactly("api");
+    }
+
+    @Test
+    void keepsTheOtherFamilyAsAFallbackUntilTheNameIsGone() throws Exception {
+        zone.put("api.one.test", List.of("10.0.0.1", IPV6));
+        assertThat(resolve("api")).containsExactly("10.0.0.1");
+        Await.until("it has a fallback", () -> !names.known().get("api").fallback().isEmpty());
+        assertThat(names.known().get("api").fallback()).containsExactly(InetAddress.ofLiteral(IPV6));
+        zone.remove("api.one.test");
+        resolve("api");
+        awaitLost("api");
+        assertThat(names.known().get("api").fallback()).isEmpty();
+    }
+
+    @Test
+    void takesAFallbackFromTheHostsFile() throws Exception {
+        Files.writeString(hosts, "10.0.0.4 api\n" + IPV6 + " api\n");
+        assertThat(resolve("api")).containsExactly("10.0.0.4");
+        assertThat(names.known().get("api").fallback()).containsExactly(InetAddress.ofLiteral(IPV6));
     }
 
     @Test

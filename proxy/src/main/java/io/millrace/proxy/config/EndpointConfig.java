@@ -1,7 +1,7 @@
 package io.millrace.proxy.config;
 
 import io.millrace.healthcheck.AdminState;
-import io.millrace.proxy.config.value.Localhost;
+import io.millrace.healthcheck.probe.Fallback;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Predicate;
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * @param state the stronger of its own and its zone's
  * @param ownState its own alone
  * @param healthCheck replaces the pool's health check for an endpoint that sets {@code check-port}; else null
- * @param localhost whether {@code ::1} is tried when the address refuses; see {@link Localhost}
+ * @param fallback the addresses of its host name in the other family; null for none
  * @param reportedDown whether the registry that it was discovered in reports it as failing
  * @param cookie its value in the pool's affinity cookie; null for a signed one
  * @param allowed the addresses that an untrusted host name may have; null for a trusted one
@@ -29,7 +29,7 @@ public record EndpointConfig(
         AdminState state,
         AdminState ownState,
         HealthCheckConfig healthCheck,
-        boolean localhost,
+        Fallback fallback,
         boolean reportedDown,
         String cookie,
         Predicate<InetAddress> allowed) {
@@ -48,15 +48,23 @@ public record EndpointConfig(
 
     /** This endpoint at one of the addresses of its host name. */
     public EndpointConfig at(InetAddress known) {
+        return copy(new InetSocketAddress(known, address.getPort()), null);
+    }
+
+    public EndpointConfig with(Fallback other) {
+        return copy(address, other);
+    }
+
+    private EndpointConfig copy(InetSocketAddress otherAddress, Fallback otherFallback) {
         return new EndpointConfig(
-                new InetSocketAddress(known, address.getPort()),
+                otherAddress,
                 hostName,
                 resolve,
                 weight,
                 state,
                 ownState,
                 healthCheck,
-                false,
+                otherFallback,
                 reportedDown,
                 cookie,
                 allowed);

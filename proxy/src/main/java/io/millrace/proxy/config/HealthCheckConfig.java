@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import io.millrace.healthcheck.probe.Fallback;
 import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.probe.Target;
 import io.millrace.healthcheck.probe.Target.ProxyHeader;
@@ -7,7 +8,6 @@ import io.millrace.healthcheck.probe.TlsMaterial;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.verdict.CheckTiming;
 import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.config.value.Localhost;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;
@@ -40,7 +40,7 @@ public record HealthCheckConfig(
         InetSocketAddress own = endpoint.address();
         InetSocketAddress asked =
                 new InetSocketAddress(address == null ? own.getAddress() : address, port == 0 ? own.getPort() : port);
-        InetAddress fallback = endpoint.localhost() && address == null && source == null ? Localhost.IPV6 : null;
+        Fallback fallback = address == null && source == null ? endpoint.fallback() : null;
         Probe sent = inheritance != null && asked.equals(own) ? inheritance.applyTo(probe, poolTls) : probe;
         return new Check(sent, new Target(asked, endpoint.hostName(), source, proxyHeader, fallback), timing);
     }

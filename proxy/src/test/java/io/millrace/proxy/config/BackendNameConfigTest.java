@@ -22,7 +22,7 @@ final class BackendNameConfigTest {
     void tellsLocalhostFromItsAddress(String written, boolean localhost) {
         EndpointConfig endpoint = endpoint(config("{}", written));
         assertThat(IpLiteral.textWithPort(endpoint.address())).isEqualTo("127.0.0.1:80");
-        assertThat(endpoint.localhost()).isEqualTo(localhost);
+        assertThat(endpoint.fallback() != null).isEqualTo(localhost);
     }
 
     @Test

@@ -53,6 +53,10 @@ public final class RecordingBackend implements AutoCloseable {
         return new RecordingBackend(InetAddress.getByName("::1"), 0, script);
     }
 
+    public static RecordingBackend startAt(String address, int port, BackendScript script) throws IOException {
+        return new RecordingBackend(InetAddress.getByName(address), port, script);
+    }
+
     /** Behind TLS; its scripts and its record are of what is said inside. */
     public static RecordingBackend startTls(SSLContext tls, BackendScript script) throws IOException {
         return new RecordingBackend(InetAddress.getByName("127.0.0.1"), 0, tls, script);

@@ -1,6 +1,7 @@
 package io.millrace.proxy.backend.name;
 
 import io.millrace.healthcheck.name.KnownName;
+import io.millrace.healthcheck.probe.Fallback;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Resolve;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -24,12 +26,20 @@ import java.util.TreeSet;
  *
  * @param pools in the same order; a zone may be without endpoints
  * @param complaints what had to be left out, in words
+ * @param preferred the state of the names that have fallback addresses, for the next expansion
  */
-record Expansion(List<PoolConfig> pools, List<String> complaints) {
+record Expansion(List<PoolConfig> pools, List<String> complaints, Map<Use, Fallback.Preferred> preferred) {
     static final int MAX_ENDPOINTS = 50_000;
 
+    /** A host name with its port in one pool. */
+    record Use(String pool, InetSocketAddress name) {}
+
     static Expansion of(List<PoolConfig> pools, Map<String, KnownName> known) {
-        return new Making(known).all(pools);
+        return of(pools, known, Map.of());
+    }
+
+    static Expansion of(List<PoolConfig> pools, Map<String, KnownName> known, Map<Use, Fallback.Preferred> before) {
+        return new Making(known, before).all(pools);
     }
 
     /** The host names that pools hold, each with the names of those pools. */
@@ -74,9 +84,12 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
     private static final class Making {
         private final Map<String, KnownName> known;
         private final List<String> complaints = new ArrayList<>();
+        private final Map<Use, Fallback.Preferred> preferredBefore;
+        private final Map<Use, Fallback.Preferred> preferred = new HashMap<>();
         private int endpoints;
 
-        Making(Map<String, KnownName> known) {
+        Making(Map<String, KnownName> known, Map<Use, Fallback.Preferred> preferredBefore) {
+            this.preferredBefore = preferredBefore;
             this.known = known;
         }
 
@@ -85,7 +98,7 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
             for (PoolConfig pool : pools) {
                 expanded.add(hasName(pool) ? pool(pool) : counted(pool));
             }
-            return new Expansion(List.copyOf(expanded), List.copyOf(complaints));
+            return new Expansion(List.copyOf(expanded), List.copyOf(complaints), preferred);
         }
 
         private PoolConfig counted(PoolConfig pool) {
@@ -119,7 +132,34 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
                 members.add(endpoint);
                 return;
             }
-            for (InetAddress address : addresses(pool, endpoint)) {
+            KnownName name = known.get(endpoint.hostName());
+            if (name != null) {
+                int first = members.size();
+                addEach(pool, endpoint, usable(pool, endpoint, name.addresses()), members, taken);
+                List<InetAddress> others = usable(pool, endpoint, name.fallback()).stream()
+                        .filter(other -> !taken.containsKey(endpoint.at(other).address()))
+                        .toList();
+                if (!others.isEmpty()) {
+                    addFallback(new Use(pool, endpoint.address()), members.subList(first, members.size()), others);
+                }
+            }
+        }
+
+        private void addFallback(Use use, List<EndpointConfig> members, List<InetAddress> others) {
+            Fallback.Preferred state = Objects.requireNonNullElseGet(preferredBefore.get(use), Fallback.Preferred::new);
+            preferred.put(use, state);
+            List<InetAddress> own = members.stream().map(member -> member.address().getAddress()).toList();
+            Map<InetAddress, Fallback> dealt = Fallback.deal(own, others, state);
+            members.replaceAll(member -> member.with(dealt.get(member.address().getAddress())));
+        }
+
+        private void addEach(
+                String pool,
+                EndpointConfig endpoint,
+                List<InetAddress> addresses,
+                List<EndpointConfig> members,
+                Map<InetSocketAddress, String> taken) {
+            for (InetAddress address : addresses) {
                 EndpointConfig member = endpoint.at(address);
                 String before = taken.putIfAbsent(member.address(), endpoint.hostName());
                 if (before != null) {
@@ -141,9 +181,7 @@ record Expansion(List<PoolConfig> pools, List<String> complaints) {
             }
         }
 
-        private List<InetAddress> addresses(String pool, EndpointConfig endpoint) {
-            KnownName name = known.get(endpoint.hostName());
-            List<InetAddress> addresses = name == null ? List.of() : name.addresses();
+        private List<InetAddress> usable(String pool, EndpointConfig endpoint, List<InetAddress> addresses) {
             if (endpoint.allowed() != null) {
                 addresses.stream()
                         .filter(endpoint.allowed().negate())

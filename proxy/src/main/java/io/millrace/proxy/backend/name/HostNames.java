@@ -10,6 +10,7 @@ import io.millrace.healthcheck.name.KnownName;
 import io.millrace.healthcheck.name.NameCounters;
 import io.millrace.healthcheck.name.NamePolicy;
 import io.millrace.healthcheck.name.Names;
+import io.millrace.healthcheck.probe.Fallback;
 import io.millrace.healthcheck.probe.Wire;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.backend.health.NodeHealth;
@@ -73,6 +74,7 @@ public final class HostNames implements AutoCloseable {
     private volatile Set<String> unchecked = Set.of();
     private volatile List<PoolConfig> followed = List.of();
     private Set<String> complaints = Set.of();
+    private Map<Expansion.Use, Fallback.Preferred> preferred = Map.of();
     private Expanded last = Expanded.NONE;
 
     /** Null while the configuration has no host names. */
@@ -249,7 +251,8 @@ public final class HostNames implements AutoCloseable {
     /** The pools with the addresses that are known now. */
     private synchronized List<PoolConfig> expanded(List<PoolConfig> pools) {
         Map<String, KnownName> known = names.known();
-        Expansion expansion = Expansion.of(pools, known);
+        Expansion expansion = Expansion.of(pools, known, preferred);
+        preferred = expansion.preferred();
         last = poolsByName.isEmpty() ? Expanded.NONE : new Expanded(pools, known, expansion.pools());
         expansion.complaints().stream()
                 .filter(complaint -> !complaints.contains(complaint))

@@ -243,6 +243,7 @@ public final class Pools {
                 Endpoint found =
                         known.computeIfAbsent(identity(config, zone, each), added -> new Endpoint(added, workers));
                 Endpoint endpoint = byPlace.computeIfAbsent(found.nameInPool(), name -> found);
+                endpoint.fallback(each.fallback());
                 members.add(endpoint);
                 plans.add(reused(plan(config, zone, each, endpoint, tls), before, endpoint));
             }
@@ -280,7 +281,7 @@ public final class Pools {
     }
 
     private static Endpoint.Identity identity(PoolConfig pool, ZoneConfig zone, EndpointConfig endpoint) {
-        Endpoint.Way way = new Endpoint.Way(pool.upstream(), endpoint.serverName(), endpoint.localhost());
+        Endpoint.Way way = new Endpoint.Way(pool.upstream(), endpoint.serverName());
         return new Endpoint.Identity(pool.name(), zone.name(), endpoint.address(), way);
     }
 

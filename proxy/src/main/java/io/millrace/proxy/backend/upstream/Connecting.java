@@ -87,8 +87,8 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     private long limitNanos;
     private int bufferBytes;
 
-    /** Whether the endpoint's address has refused, and its fallback address is tried. */
-    private boolean atFallback;
+    /** Null unless the endpoint has fallback addresses. */
+    private FallbackConnector overFamilies;
 
     /** Whether {@link #start} has not returned yet. */
     private boolean starting;
@@ -119,17 +119,16 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         this.bufferBytes = bufferBytes;
         starting = true;
         EndpointLinks links = endpoint.linksOrNull();
+        FallbackRoute fallback = endpoint.fallbackOrNull();
         if (links != null) {
             connectOver(links, timeoutNanos);
-            starting = false;
-            return;
+        } else if (fallback != null) {
+            overFamilies = new FallbackConnector(worker, fallback, bufferBytes, timeoutNanos, this);
+            overFamilies.start();
+        } else {
+            socket = Sockets.connect(worker, endpoint.address(), bufferBytes, binding, null, this);
         }
-        TcpSocket opened = Sockets.connect(worker, endpoint.address(), bufferBytes, binding, null, this);
         starting = false;
-        // An immediate refusal has started the fallback within that call.
-        if (!atFallback) {
-            socket = opened;
-        }
     }
 
     private void connectOver(EndpointLinks links, long timeoutNanos) {
@@ -151,6 +150,9 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     private void closeSockets() {
         if (overLinks != null) {
             overLinks.cancel();
+        }
+        if (overFamilies != null) {
+            overFamilies.cancel();
         }
         if (socket != null) {
             socket.close();
@@ -277,15 +279,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         if (ofUnixSocket == Errno.EACCES && NO_PERMISSION_LOG.tryTake(worker.nowNanos())) {
             LOG.warn("endpoint {}: permission denied (expected: write access to the socket file)", endpoint);
         }
-        // The fallback may be of an address family that this host lacks; the first refusal is the cause then too.
-        ConnectFailure failure = atFallback ? ConnectFailure.REFUSED : ConnectFailure.of(cause);
-        if (failure == ConnectFailure.REFUSED
-                && !atFallback
-                && overLinks == null
-                && endpoint.fallbackOrNull() != null) {
-            connectToFallback();
-            return;
-        }
+        ConnectFailure failure = ConnectFailure.of(cause);
         if (failure == ConnectFailure.NO_SOURCE_ADDRESS) {
             logNoSourceAddress(cause);
         }
@@ -312,14 +306,6 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         if (listener != null) {
             fail(failure);
         }
-    }
-
-    private void connectToFallback() {
-        atFallback = true;
-        if (socket != null) {
-            socket.close();
-        }
-        socket = Sockets.connect(worker, endpoint.fallbackOrNull(), bufferBytes, this);
     }
 
     /** Once for each connect backoff. */

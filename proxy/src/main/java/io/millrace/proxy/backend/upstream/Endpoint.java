@@ -3,6 +3,7 @@ package io.millrace.proxy.backend.upstream;
 import io.millrace.healthcheck.PassOver;
 import io.millrace.healthcheck.outlier.News;
 import io.millrace.healthcheck.outlier.Traffic;
+import io.millrace.healthcheck.probe.Fallback;
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.healthcheck.slow.EndpointSampler;
 import io.millrace.proxy.backend.overload.LearnedLimit;
@@ -10,7 +11,6 @@ import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.tls.PoolTlsConfig;
 import io.millrace.proxy.config.value.IpLiteral;
-import io.millrace.proxy.config.value.Localhost;
 import io.millrace.proxy.net.egress.EndpointLinks;
 import io.millrace.proxy.net.egress.LinkLease;
 import io.millrace.proxy.net.egress.LinkedUdpSocket;
@@ -79,13 +79,8 @@ public final class Endpoint {
      * How an endpoint is spoken to.
      *
      * @param hostName that its certificate must be for; null for its address, for the name that the pool says, and without TLS
-     * @param localhost whether {@code ::1} is tried when the address refuses
      */
-    public record Way(UpstreamConfig upstream, String hostName, boolean localhost) {
-        public Way(UpstreamConfig upstream, String hostName) {
-            this(upstream, hostName, false);
-        }
-
+    public record Way(UpstreamConfig upstream, String hostName) {
         public Way {
             PoolTlsConfig tls = upstream.tls();
             hostName = tls == null || tls.serverName() != null ? null : hostName;
@@ -103,7 +98,7 @@ public final class Endpoint {
     private final String nameInPool;
     private final byte[] addressText;
     private final byte[] hostText;
-    private final FallbackUdpLink.Peer fallback;
+    private volatile FallbackRoute fallback;
     private final PassOver passOver = new PassOver();
     private final Outage outage = new Outage();
     private final Traffic traffic;
@@ -134,11 +129,6 @@ public final class Endpoint {
         this.addressText = identity.hostAndPort().getBytes(StandardCharsets.US_ASCII);
         this.hostText =
                 UnixAddress.isUnix(address()) ? UnixAddress.HOST.getBytes(StandardCharsets.US_ASCII) : addressText;
-        this.fallback = identity.way().localhost() && !transparent()
-                ? new FallbackUdpLink.Peer(
-                        address(),
-                        new InetSocketAddress(Localhost.IPV6, address().getPort()))
-                : null;
         this.traffic = new Traffic(workers);
         this.timesGone = new int[workers];
         this.idle = new IdleUpstreams[workers];
@@ -224,9 +214,20 @@ public final class Endpoint {
         return lease == null ? links == null : lease.reusable();
     }
 
-    /** Where a connection goes when {@link #address} refuses it; null for all endpoints but {@code localhost}. */
-    InetSocketAddress fallbackOrNull() {
-        return fallback == null ? null : fallback.fallback();
+    /** Null if it is reached only at its own address. */
+    FallbackRoute fallbackOrNull() {
+        return fallback;
+    }
+
+    /** Sets the addresses that new connections may fall back to; null for none. */
+    public void fallback(Fallback next) {
+        FallbackRoute before = fallback;
+        if (before == null || !before.fallback().equals(next)) {
+            fallback = next == null ? null : new FallbackRoute(this, next);
+            if (before != null) {
+                before.leave();
+            }
+        }
     }
 
     /** Opens a UDP link to the endpoint, as {@link Sockets#connectUdp} does. */
@@ -235,9 +236,10 @@ public final class Endpoint {
         if (via != null) {
             return LinkedUdpSocket.connect(worker, via, handler);
         }
-        return fallback == null
+        FallbackRoute route = fallback;
+        return route == null
                 ? Sockets.connectUdp(worker, address(), bindingOrNull(client), handler)
-                : FallbackUdpLink.connect(worker, fallback, handler);
+                : FallbackUdpLink.connect(worker, route.udpPeer(), handler);
     }
 
     /** Takes over a predecessor's UDP socket to the endpoint, as {@link Sockets#adoptUdpLink} does. */
@@ -246,9 +248,10 @@ public final class Endpoint {
         if (via != null && !egressName.isEmpty()) {
             return LinkedUdpSocket.adopt(worker, via, egressName, descriptor, handler);
         }
-        return fallback == null
+        FallbackRoute route = fallback;
+        return route == null
                 ? Sockets.adoptUdpLink(worker, descriptor, handler)
-                : FallbackUdpLink.adopt(worker, fallback, descriptor, handler);
+                : FallbackUdpLink.adopt(worker, route.udpPeer(), descriptor, handler);
     }
 
     /** The Host header for a request that has none. */

@@ -35,7 +35,7 @@ final class DnsSpec {
             "families",
             Scalars.oneOf(Families.class),
             "ipv4-first",
-            "Address families to use; ipv4-first uses IPv6 only if the name has no IPv4 address");
+            "Address families to use; ipv4-first uses IPv6 while no IPv4 address of the name can be connected to");
     private static final Key<Duration> TIMEOUT = Key.withDefault(
             "timeout",
             Scalars.duration("10ms", "30s"),

@@ -334,7 +334,7 @@ public final class PoolSpec {
                 endpoint.says(CheckPortSpec.CHECK_PORT)
                         ? healthCheckOrNull(pool, CheckPortSpec.applyTo(pool.of(HEALTH_CHECK), endpoint))
                         : null,
-                Localhost.isAt(address),
+                Localhost.fallbackOf(address),
                 false,
                 endpoint.of(AffinitySpec.VALUE),
                 null);

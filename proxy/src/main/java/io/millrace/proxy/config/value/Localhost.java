@@ -1,12 +1,16 @@
 package io.millrace.proxy.config.value;
 
+import io.millrace.healthcheck.probe.Fallback;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoint host {@code localhost}. It is one endpoint with the address 127.0.0.1, and {@code ::1} is tried when that address refuses:
+ * The endpoint host {@code localhost}. It is one endpoint with the address 127.0.0.1, whose {@link Fallback} is {@code ::1}:
  * many servers that are told to listen on localhost bind only one of the two.
  */
 @NullMarked
@@ -14,9 +18,7 @@ public final class Localhost {
     private static final String NAME = "localhost";
     private static final byte[] IPV4 = {127, 0, 0, 1};
 
-    /** The address that is tried second. */
-    public static final InetAddress IPV6 =
-            IpLiteral.ofBytes(new byte[] {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1});
+    private static final Fallback FALLBACK = new Fallback(List.of(NetUtil.LOCALHOST6), new Fallback.Preferred());
 
     private Localhost() {}
 
@@ -27,6 +29,11 @@ public final class Localhost {
         } catch (UnknownHostException wrongLength) {
             throw new AssertionError(wrongLength);
         }
+    }
+
+    /** Null for every other address. */
+    public static @Nullable Fallback fallbackOf(InetSocketAddress address) {
+        return isAt(address) ? FALLBACK : null;
     }
 
     /** Whether this is 127.0.0.1 by the name {@code localhost}, from {@link #at} or from the hosts file. */

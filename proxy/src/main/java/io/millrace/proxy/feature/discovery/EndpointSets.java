@@ -8,7 +8,6 @@ import io.millrace.proxy.config.Role;
 import io.millrace.proxy.config.ViaConfig;
 import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.config.spec.PoolSpec;
-import io.millrace.proxy.config.value.Localhost;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -147,7 +146,7 @@ final class EndpointSets {
                     own.compareTo(state) > 0 ? own : state,
                     own,
                     null,
-                    Localhost.isAt(each.address()),
+                    each.fallback(),
                     each.state() == Instance.State.FAILING,
                     null,
                     null));

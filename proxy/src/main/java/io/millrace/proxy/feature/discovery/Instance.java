@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.AdminState;
+import io.millrace.healthcheck.probe.Fallback;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.ScalarType;
 import io.millrace.proxy.config.spec.PoolSpec;
@@ -19,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param hostName for TLS and health checks; null for a plain address
  * @param weight up to 65,535; a set is scaled to the range of a pool
  * @param tier of its zone, unless the pool sets one
+ * @param fallback the addresses of its host name in the other family. They are not stored
  */
 @NullMarked
-record Instance(InetSocketAddress address, @Nullable String hostName, int weight, String zone, int tier, State state) {
+record Instance(InetSocketAddress address, @Nullable String hostName, int weight, String zone, int tier, State state, @Nullable Fallback fallback) {
     private static final int MAX_ZONE_LENGTH = 64;
     private static final ScalarType<InetSocketAddress> ADDRESS = Addresses.endpoint();
     private static final Pattern NOT_IN_ZONE_NAME = Pattern.compile("^[^A-Za-z0-9]|[^A-Za-z0-9._-]");
@@ -59,6 +61,10 @@ record Instance(InetSocketAddress address, @Nullable String hostName, int weight
         }
     }
 
+    Instance(InetSocketAddress address, @Nullable String hostName, int weight, String zone, int tier, State state) {
+        this(address, hostName, weight, zone, tier, state, Localhost.fallbackOf(address));
+    }
+
     /** An endpoint of a primary zone. A character that zone names cannot have becomes an x. */
     static Instance of(InetSocketAddress address, int weight, String zone, State state) {
         String name = NOT_IN_ZONE_NAME
@@ -87,11 +93,11 @@ record Instance(InetSocketAddress address, @Nullable String hostName, int weight
     }
 
     Instance withTier(int other) {
-        return new Instance(address, hostName, weight, zone, other, state);
+        return new Instance(address, hostName, weight, zone, other, state, fallback);
     }
 
     Instance withWeight(int other) {
-        return new Instance(address, hostName, other, zone, tier, state);
+        return new Instance(address, hostName, other, zone, tier, state, fallback);
     }
 
     /** In the form that {@link #address(String)} reads. */

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.discovery;
 
 import io.millrace.healthcheck.name.NamePolicy;
+import io.millrace.healthcheck.probe.Fallback;
 import io.millrace.proxy.config.spec.PoolSpec;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,17 +39,22 @@ final class SrvSource implements EndpointSource {
 
     private record SrvTarget(Name name, int port) {}
 
+    /** After a failed lookup of fallback addresses, so that a server that drops AAAA queries delays few polls. */
+    private static final long FALLBACK_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     /** @param missed the responses since the last one that had it */
     private record Seen(SRVRecord record, int missed) {}
 
-    private record Resolved(List<InetAddress> addresses, long untilNanos) {}
+    private record Resolved(List<InetAddress> addresses, List<InetAddress> fallback, long untilNanos) {}
 
     private final SourceConfig.OfSrv config;
     private final Duration confirmEvery;
     private final DnsQueries dns;
     private Map<SrvTarget, Seen> records = Map.of();
     private Map<Name, Resolved> hosts = Map.of();
+    private Map<SrvTarget, Fallback.Preferred> preferred = Map.of();
     private long dueNanos;
+    private long fallbackDueNanos = NanoClock.now();
 
     SrvSource(SourceConfig.OfSrv config, Duration confirmEvery) {
         this.config = config;
@@ -140,24 +148,48 @@ final class SrvSource implements EndpointSource {
                 families == NamePolicy.Families.IPV6_FIRST ? List.of(Type.AAAA, Type.A) : List.of(Type.A, Type.AAAA)) {
             if (families == NamePolicy.Families.BOTH || found.stream().allMatch(each -> addressOf(each) == null)) {
                 found.addAll(dns.ask(name, type).message().getSection(Section.ANSWER));
+            } else {
+                List<Record> others = fallbackOrNull(name, type);
+                if (others == null) {
+                    Resolved fresh = resolved(found);
+                    Resolved before = hosts.get(name);
+                    return before == null ? fresh : new Resolved(fresh.addresses(), before.fallback(), fresh.untilNanos());
+                }
+                found.addAll(others);
             }
         }
         return resolved(found);
+    }
+
+    /** Null if the lookup fails, which does not make the target fail. */
+    private @Nullable List<Record> fallbackOrNull(Name name, int type) {
+        try {
+            return NanoClock.now() - fallbackDueNanos < 0 ? null : dns.ask(name, type).message().getSection(Section.ANSWER);
+        } catch (IOException e) {
+            fallbackDueNanos = NanoClock.now() + FALLBACK_PAUSE_NANOS;
+            return null;
+        }
     }
 
     private Resolved resolved(List<Record> found) {
         List<InetAddress> all = found.stream()
                 .map(SrvSource::addressOf)
                 .filter(Objects::nonNull)
+                .distinct()
+                .sorted(Comparator.comparing(InetAddress::getAddress, Arrays::compareUnsigned))
                 .toList();
-        List<InetAddress> preferred = all.stream()
+        List<InetAddress> wanted = all.stream()
                 .filter(address -> switch (config.dns().families()) {
                     case IPV4_FIRST -> address instanceof Inet4Address;
                     case IPV6_FIRST -> !(address instanceof Inet4Address);
                     case BOTH -> true;
                 })
                 .toList();
-        return new Resolved(preferred.isEmpty() ? all : preferred, NanoClock.now() + lifetimeNanos(found));
+        List<InetAddress> addresses = wanted.isEmpty() ? all : wanted;
+        List<InetAddress> fallback = all.stream()
+                .filter(address -> !addresses.contains(address) && Instance.address(address.getHostAddress(), 1) != null)
+                .toList();
+        return new Resolved(addresses, fallback, NanoClock.now() + lifetimeNanos(found));
     }
 
     private static @Nullable InetAddress addressOf(Record record) {
@@ -173,10 +205,18 @@ final class SrvSource implements EndpointSource {
                 .sorted()
                 .toList();
         List<Instance> all = new ArrayList<>();
+        Map<SrvTarget, Fallback.Preferred> nextPreferred = new HashMap<>();
         for (Seen seen : records.values()) {
             SRVRecord srv = seen.record();
             int port = Objects.requireNonNullElse(config.port(), srv.getPort());
             Resolved host = hosts.get(srv.getTarget());
+            Map<InetAddress, Fallback> dealt = Map.of();
+            if (host != null && !host.fallback().isEmpty()) {
+                Fallback.Preferred state = nextPreferred.computeIfAbsent(
+                        new SrvTarget(srv.getTarget(), port),
+                        target -> preferred.getOrDefault(target, new Fallback.Preferred()));
+                dealt = Fallback.deal(host.addresses(), host.fallback(), state);
+            }
             InetSocketAddress named = Instance.address(srv.getTarget().toString(true), port);
             for (InetAddress each : host == null ? List.<InetAddress>of() : host.addresses()) {
                 InetSocketAddress address = Instance.address(each.getHostAddress(), port);
@@ -188,11 +228,13 @@ final class SrvSource implements EndpointSource {
                             Math.max(1, srv.getWeight()),
                             "priority-" + srv.getPriority(),
                             Math.min(priorities.indexOf(srv.getPriority()), PoolSpec.MAX_TIER),
-                            Instance.State.READY));
+                            Instance.State.READY,
+                            dealt.get(each)));
                 }
             }
             EndpointSource.requireWithinLimit(all.size());
         }
+        preferred = nextPreferred;
         return all;
     }
 }

@@ -1,21 +1,28 @@
 package io.millrace.proxy.feature.forwarding;
 
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.KernelListeners;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** The services of a file, each with the name of its listener. */
 @NullMarked
-record ForwardingConfig(Map<Service, String> listeners) {
+record ForwardingConfig(Map<Service, String> listeners) implements KernelListeners {
     /** A service with its settings. */
     record Binding(Service service, ListenerConfig listener, PoolConfig pool) {
         Policy policy() {
             return Policy.of(listener, pool);
         }
+    }
+
+    @Override
+    public Collection<String> names() {
+        return listeners.values();
     }
 
     static List<Binding> bindings(Config config) {

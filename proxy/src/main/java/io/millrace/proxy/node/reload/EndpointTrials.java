@@ -6,6 +6,7 @@ import io.millrace.healthcheck.probe.Target;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.verdict.CheckTiming;
 import io.millrace.healthcheck.verdict.ProbeResult;
+import io.millrace.proxy.backend.name.SingleFamilyPools;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.EndpointConfig;
@@ -14,13 +15,11 @@ import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.config.value.IpLiteral;
-import io.millrace.proxy.config.value.Localhost;
 import io.millrace.proxy.control.report.PreviewReport.TrialResult;
 import io.millrace.proxy.net.tls.CheckMaterial;
 import io.millrace.proxy.net.tls.ClientTls;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.TlsSetup;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +81,7 @@ final class EndpointTrials {
         for (Pool pool : node.inForce().pools()) {
             inService(pool.config()).forEach(endpoint -> known.add(Candidate.of(pool.config(), endpoint)));
         }
-        List<PoolConfig> resolved = node.hostNames().resolveOnce(next, NAME_PATIENCE);
+        List<PoolConfig> resolved = SingleFamilyPools.withoutFallback(next, node.hostNames().resolveOnce(next, NAME_PATIENCE));
         for (int i = 0; i < resolved.size(); i++) {
             PoolConfig pool = resolved.get(i);
             reportUnresolved(next.pools().get(i), pool);
@@ -146,8 +145,7 @@ final class EndpointTrials {
     }
 
     private static Check connect(EndpointConfig endpoint) {
-        InetAddress fallback = endpoint.localhost() ? Localhost.IPV6 : null;
-        Target target = new Target(endpoint.address(), endpoint.hostName(), null, Target.ProxyHeader.NONE, fallback);
+        Target target = new Target(endpoint.address(), endpoint.hostName(), null, Target.ProxyHeader.NONE, endpoint.fallback());
         return new Check(new Probe.Tcp(), target, CONNECT_TIMING);
     }
 }

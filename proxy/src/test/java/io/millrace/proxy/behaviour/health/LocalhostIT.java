@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Health;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.value.Localhost;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -103,7 +102,7 @@ class LocalhostIT {
 
     /** The kernel keeps the port until the backend's thread has left its receive. */
     private static void stop(UdpBackend backend) {
-        InetSocketAddress address = new InetSocketAddress(Localhost.IPV6, backend.port());
+        InetSocketAddress address = new InetSocketAddress("::1", backend.port());
         backend.close();
         Await.until("the port is free", () -> {
             try (DatagramSocket socket = new DatagramSocket(address)) {

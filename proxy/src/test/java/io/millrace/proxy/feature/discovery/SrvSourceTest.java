@@ -144,6 +144,18 @@ class SrvSourceTest {
     }
 
     @Test
+    void aTargetHasItsOtherFamilyAsAFallbackWithAndWithoutGlue() throws Exception {
+        serve("@ SRV 1 1 80 a.test.", "a.test. A 10.0.0.1", "a.test. AAAA fd00::1");
+        for (boolean withGlue : List.of(true, false)) {
+            glue = withGlue;
+            EndpointSource source = source(null);
+            List<Instance> found = source.next();
+            assertThat(found).flatMap(each -> each.fallback().addresses()).containsExactly(InetAddress.ofLiteral("fd00::1"));
+            assertThat(source.next()).isEqualTo(found);
+        }
+    }
+
+    @Test
     void overUdpAloneAShortResponseThatHasShrunkIsComplete() throws Exception {
         serve("@ SRV 1 1 80 a.test.", "@ SRV 1 1 80 b.test.", "a.test. A 10.0.0.1", "b.test. A 10.0.0.2");
         EndpointSource source = source(null);

@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A name server on loopback that knows IPv4 addresses of some names, and calls every other name unknown. */
+/** A name server on loopback that knows addresses of some names, and calls every other name unknown. */
 public final class NameServer implements AutoCloseable {
     private static final int HEADER_BYTES = 12;
     private static final int TYPE_A = 1;
+    private static final int TYPE_AAAA = 28;
     private static final int ANSWER = 0x8180;
     private static final int SERVER_FAILURE = 0x8182;
     private static final int NO_SUCH_NAME = 0x8183;
@@ -41,8 +42,8 @@ public final class NameServer implements AutoCloseable {
     }
 
     /** From now on. */
-    public void knows(String name, String... ipv4) {
-        addresses.put(name, List.of(ipv4));
+    public void knows(String name, String... literals) {
+        addresses.put(name, List.of(literals));
         failingNames.remove(name);
     }
 
@@ -101,7 +102,7 @@ public final class NameServer implements AutoCloseable {
         byte[] question = Arrays.copyOfRange(query.array(), HEADER_BYTES, query.position());
         List<String> known = addresses.get(name);
         boolean fails = failing || failingNames.contains(name);
-        List<String> answers = fails || known == null || type != TYPE_A ? List.of() : known;
+        List<String> answers = fails || known == null ? List.of() : known.stream().filter(each -> type == (each.contains(":") ? TYPE_AAAA : TYPE_A)).toList();
         ByteBuffer reply = ByteBuffer.allocate(4096)
                 .putShort(id)
                 .putShort((short) (fails ? SERVER_FAILURE : known == null ? NO_SUCH_NAME : ANSWER))
@@ -111,10 +112,10 @@ public final class NameServer implements AutoCloseable {
                 .put(question);
         for (String answer : answers) {
             reply.putShort((short) (0xc000 | HEADER_BYTES))
-                    .putShort((short) TYPE_A)
+                    .putShort((short) type)
                     .putShort((short) 1)
                     .putInt(ttlSeconds)
-                    .putShort((short) 4)
+                    .putShort((short) (type == TYPE_A ? 4 : 16))
                     .put(InetAddress.getByName(answer).getAddress());
         }
         return reply;

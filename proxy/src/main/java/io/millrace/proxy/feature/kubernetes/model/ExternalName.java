@@ -116,7 +116,7 @@ record ExternalName(String name, int port, boolean isListed) {
                 AdminState.READY,
                 AdminState.READY,
                 null,
-                false,
+                null,
                 false,
                 null,
                 allowed);

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.policy.rewrite;
 
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.Localhost;
 import java.net.InetAddress;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -49,7 +50,7 @@ record UrlHost(String name, int port) {
 
     /** Whether this is the name or address of the endpoint, whatever the port. */
     boolean names(EndpointConfig endpoint) {
-        if (name.equals(endpoint.serverName()) || (endpoint.localhost() && name.equals("localhost"))) {
+        if (name.equals(endpoint.serverName()) || (Localhost.isAt(endpoint.address()) && name.equals("localhost"))) {
             return true;
         }
         InetAddress address = IpLiteral.parseOrNull(name.replace("[", "").replace("]", ""));

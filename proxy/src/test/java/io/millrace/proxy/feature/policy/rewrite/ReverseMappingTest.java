@@ -28,7 +28,7 @@ final class ReverseMappingTest {
                 null,
                 null,
                 null,
-                Localhost.isAt(new InetSocketAddress(IpLiteral.parseOrNull(address), 8080)),
+                Localhost.fallbackOf(new InetSocketAddress(IpLiteral.parseOrNull(address), 8080)),
                 false,
                 null,
                 null);
