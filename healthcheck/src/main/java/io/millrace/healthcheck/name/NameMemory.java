@@ -87,13 +87,16 @@ final class NameMemory {
     /** Takes in the answer for the family that is not preferred. */
     void onFallback(Answer answer) {
         if (!gone) {
-            fallback = remembered(fallback, answer).stream().limit(Names.MAX_ADDRESSES).toList();
+            fallback = remembered(fallback, answer).stream()
+                    .limit(Names.MAX_ADDRESSES)
+                    .toList();
             dropFallbackInUse();
         }
     }
 
     private void dropFallbackInUse() {
-        if (!fallback.isEmpty() && addresses.stream().anyMatch(fallback.getFirst().getClass()::isInstance)) {
+        if (!fallback.isEmpty()
+                && addresses.stream().anyMatch(fallback.getFirst().getClass()::isInstance)) {
             fallback = List.of();
         }
     }

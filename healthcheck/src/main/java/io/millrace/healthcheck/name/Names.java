@@ -356,7 +356,8 @@ public final class Names {
 
     private void onFallback(Asked name, Answer answer) {
         KnownName before = name.memory.known();
-        name.memory.onFallback(name.heldFallback.extend(answer, inquiry.policy().holdObsolete(), nanoClock.getAsLong()));
+        name.memory.onFallback(
+                name.heldFallback.extend(answer, inquiry.policy().holdObsolete(), nanoClock.getAsLong()));
         if (!before.equals(name.memory.known())) {
             addressesChanged = true;
             gather();

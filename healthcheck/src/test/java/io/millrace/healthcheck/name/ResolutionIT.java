@@ -207,7 +207,8 @@ final class ResolutionIT {
     void keepsTheOtherFamilyAsAFallbackUntilTheNameIsGone() throws Exception {
         zone.put("api.one.test", List.of("10.0.0.1", IPV6));
         assertThat(resolve("api")).containsExactly("10.0.0.1");
-        Await.until("it has a fallback", () -> !names.known().get("api").fallback().isEmpty());
+        Await.until(
+                "it has a fallback", () -> !names.known().get("api").fallback().isEmpty());
         assertThat(names.known().get("api").fallback()).containsExactly(InetAddress.ofLiteral(IPV6));
         zone.remove("api.one.test");
         resolve("api");

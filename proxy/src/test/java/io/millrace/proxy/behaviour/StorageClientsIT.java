@@ -93,13 +93,17 @@ final class StorageClientsIT {
             WireResponse unchanged = send("GET /doc", plain + both);
             assertThat(unchanged.status()).isEqualTo(304);
             assertThat(unchanged.fields().one("ETag")).isEqualTo(etag);
-            assertThat(send("GET /doc", plain + "If-None-Match: " + tag + "\r\n").status()).isIn(200, 206);
+            assertThat(send("GET /doc", plain + "If-None-Match: " + tag + "\r\n")
+                            .status())
+                    .isIn(200, 206);
         }
         assertThat(send("GET /doc", GZIP + both).fields().one("ETag")).isEqualTo(tag);
 
         String range = GZIP + "Range: bytes=5-\r\n";
-        assertThat(send("GET /doc", range + "If-Range: " + tag + "\r\n").status()).isEqualTo(200);
-        assertThat(send("GET /doc", range + "If-Match: " + tag + "\r\n").status()).isEqualTo(200);
+        assertThat(send("GET /doc", range + "If-Range: " + tag + "\r\n").status())
+                .isEqualTo(200);
+        assertThat(send("GET /doc", range + "If-Match: " + tag + "\r\n").status())
+                .isEqualTo(200);
         assertThat(received.fields().has("Range")).isFalse();
         send("GET /doc", range + "If-Match: " + etag + "\r\n");
         assertThat(received.fields().has("Range")).isTrue();

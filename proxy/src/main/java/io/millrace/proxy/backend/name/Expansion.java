@@ -148,7 +148,9 @@ record Expansion(List<PoolConfig> pools, List<String> complaints, Map<Use, Fallb
         private void addFallback(Use use, List<EndpointConfig> members, List<InetAddress> others) {
             Fallback.Preferred state = Objects.requireNonNullElseGet(preferredBefore.get(use), Fallback.Preferred::new);
             preferred.put(use, state);
-            List<InetAddress> own = members.stream().map(member -> member.address().getAddress()).toList();
+            List<InetAddress> own = members.stream()
+                    .map(member -> member.address().getAddress())
+                    .toList();
             Map<InetAddress, Fallback> dealt = Fallback.deal(own, others, state);
             members.replaceAll(member -> member.with(dealt.get(member.address().getAddress())));
         }

@@ -43,7 +43,9 @@ public final class SingleFamilyPools {
 
     private static PoolConfig withoutFallback(PoolConfig pool) {
         return pool.with(pool.zones().stream()
-                .map(zone -> zone.with(zone.endpoints().stream().map(endpoint -> endpoint.with(null)).toList()))
+                .map(zone -> zone.with(zone.endpoints().stream()
+                        .map(endpoint -> endpoint.with(null))
+                        .toList()))
                 .toList());
     }
 }

@@ -55,7 +55,8 @@ final class FallbackConnector extends Deadline {
                 waiting.remove(address);
                 Connect connect = new Connect(address);
                 running.add(connect);
-                InetSocketAddress peer = new InetSocketAddress(address, route.own().getPort());
+                InetSocketAddress peer =
+                        new InetSocketAddress(address, route.own().getPort());
                 connect.socket = Sockets.connect(worker, peer, bufferBytes, connect);
                 return true;
             }

@@ -23,7 +23,14 @@ import org.jspecify.annotations.Nullable;
  * @param fallback the addresses of its host name in the other family. They are not stored
  */
 @NullMarked
-record Instance(InetSocketAddress address, @Nullable String hostName, int weight, String zone, int tier, State state, @Nullable Fallback fallback) {
+record Instance(
+        InetSocketAddress address,
+        @Nullable String hostName,
+        int weight,
+        String zone,
+        int tier,
+        State state,
+        @Nullable Fallback fallback) {
     private static final int MAX_ZONE_LENGTH = 64;
     private static final ScalarType<InetSocketAddress> ADDRESS = Addresses.endpoint();
     private static final Pattern NOT_IN_ZONE_NAME = Pattern.compile("^[^A-Za-z0-9]|[^A-Za-z0-9._-]");

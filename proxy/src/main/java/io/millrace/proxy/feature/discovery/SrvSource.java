@@ -153,7 +153,9 @@ final class SrvSource implements EndpointSource {
                 if (others == null) {
                     Resolved fresh = resolved(found);
                     Resolved before = hosts.get(name);
-                    return before == null ? fresh : new Resolved(fresh.addresses(), before.fallback(), fresh.untilNanos());
+                    return before == null
+                            ? fresh
+                            : new Resolved(fresh.addresses(), before.fallback(), fresh.untilNanos());
                 }
                 found.addAll(others);
             }
@@ -164,7 +166,9 @@ final class SrvSource implements EndpointSource {
     /** Null if the lookup fails, which does not make the target fail. */
     private @Nullable List<Record> fallbackOrNull(Name name, int type) {
         try {
-            return NanoClock.now() - fallbackDueNanos < 0 ? null : dns.ask(name, type).message().getSection(Section.ANSWER);
+            return NanoClock.now() - fallbackDueNanos < 0
+                    ? null
+                    : dns.ask(name, type).message().getSection(Section.ANSWER);
         } catch (IOException e) {
             fallbackDueNanos = NanoClock.now() + FALLBACK_PAUSE_NANOS;
             return null;
@@ -187,7 +191,8 @@ final class SrvSource implements EndpointSource {
                 .toList();
         List<InetAddress> addresses = wanted.isEmpty() ? all : wanted;
         List<InetAddress> fallback = all.stream()
-                .filter(address -> !addresses.contains(address) && Instance.address(address.getHostAddress(), 1) != null)
+                .filter(address ->
+                        !addresses.contains(address) && Instance.address(address.getHostAddress(), 1) != null)
                 .toList();
         return new Resolved(addresses, fallback, NanoClock.now() + lifetimeNanos(found));
     }

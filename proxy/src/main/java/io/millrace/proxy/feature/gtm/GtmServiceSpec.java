@@ -209,7 +209,8 @@ final class GtmServiceSpec {
 
         /** A resolver may cache NODATA for all networks, whatever its scope (RFC 7871, section 7.4). */
         private void compareFamilies(Spot spot, String policy, List<String> poolNames) {
-            List<AddressPoolSpec.Declared> list = poolNames.stream().map(pools::get).toList();
+            List<AddressPoolSpec.Declared> list =
+                    poolNames.stream().map(pools::get).toList();
             if (warned || list.isEmpty() || list.getFirst().hostNames()) {
                 return;
             }

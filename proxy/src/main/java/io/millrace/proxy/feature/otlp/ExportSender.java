@@ -153,7 +153,8 @@ final class ExportSender implements HttpSender, ComponentLoader {
         }
         nextLogNanos = NanoClock.now() + LOG_INTERVAL_NANOS;
         String message = partial.message().isEmpty() ? "no reason given" : partial.message();
-        message = message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)).replaceAll("\\p{Cc}", " ");
+        message = message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS))
+                .replaceAll("\\p{Cc}", " ");
         if (rejected == 0) {
             LOG.warn("the collector {} accepted all {}, with a warning: {}", url.getHost(), items, message);
         } else {

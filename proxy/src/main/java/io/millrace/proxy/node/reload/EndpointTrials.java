@@ -81,7 +81,8 @@ final class EndpointTrials {
         for (Pool pool : node.inForce().pools()) {
             inService(pool.config()).forEach(endpoint -> known.add(Candidate.of(pool.config(), endpoint)));
         }
-        List<PoolConfig> resolved = SingleFamilyPools.withoutFallback(next, node.hostNames().resolveOnce(next, NAME_PATIENCE));
+        List<PoolConfig> resolved =
+                SingleFamilyPools.withoutFallback(next, node.hostNames().resolveOnce(next, NAME_PATIENCE));
         for (int i = 0; i < resolved.size(); i++) {
             PoolConfig pool = resolved.get(i);
             reportUnresolved(next.pools().get(i), pool);
@@ -145,7 +146,8 @@ final class EndpointTrials {
     }
 
     private static Check connect(EndpointConfig endpoint) {
-        Target target = new Target(endpoint.address(), endpoint.hostName(), null, Target.ProxyHeader.NONE, endpoint.fallback());
+        Target target =
+                new Target(endpoint.address(), endpoint.hostName(), null, Target.ProxyHeader.NONE, endpoint.fallback());
         return new Check(new Probe.Tcp(), target, CONNECT_TIMING);
     }
 }

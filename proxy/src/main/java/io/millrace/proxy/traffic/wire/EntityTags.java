@@ -22,9 +22,7 @@ public final class EntityTags {
     private static final HeaderName RANGE = HeaderName.of("Range");
 
     /** Not If-Range: the client has compressed bytes, which a range of the original cannot continue. */
-    private static final HeaderName[] CONDITIONS = {
-        HeaderName.of("If-Match"), IF_NONE_MATCH, HeaderName.of("If")
-    };
+    private static final HeaderName[] CONDITIONS = {HeaderName.of("If-Match"), IF_NONE_MATCH, HeaderName.of("If")};
 
     private EntityTags() {}
 
@@ -80,7 +78,8 @@ public final class EntityTags {
     }
 
     /** A read must not take the plain bytes for the compressed ones that the tag names. A write concerns both. */
-    private static void restore(RequestHead head, int field, HeaderName name, Predicate<RequestHead> acceptsCompression) {
+    private static void restore(
+            RequestHead head, int field, HeaderName name, Predicate<RequestHead> acceptsCompression) {
         if (head.method() == Method.GET || head.method() == Method.HEAD) {
             if (!IF_NONE_MATCH.matches(head, field)) {
                 for (int range = head.find(RANGE); range >= 0; range = head.find(RANGE)) {

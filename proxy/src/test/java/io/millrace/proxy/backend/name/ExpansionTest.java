@@ -89,23 +89,40 @@ final class ExpansionTest {
 
     @Test
     void aFallbackIsNeitherAnotherEndpointNorAForbiddenAddress() {
-        List<InetAddress> others = Stream.of("fd00::1", "fd00::2", "fd00::3").map(InetAddress::ofLiteral).toList();
+        List<InetAddress> others = Stream.of("fd00::1", "fd00::2", "fd00::3")
+                .map(InetAddress::ofLiteral)
+                .toList();
         known.put("a.example", new KnownName(List.of(InetAddress.ofLiteral("10.0.0.1")), "", 0, others));
         PoolConfig pool = pools("a.example:80, \"[fd00::1]:80\"").getFirst();
         ZoneConfig zone = pool.zones().getFirst();
         EndpointConfig named = zone.endpoints().getFirst();
-        EndpointConfig untrusted = new EndpointConfig(named.address(), named.hostName(), named.resolve(), 1, named.state(),
-                named.ownState(), null, null, false, null, address -> !address.equals(others.get(1)));
-        List<PoolConfig> pools = List.of(pool.with(List.of(zone.with(List.of(untrusted, zone.endpoints().getLast())))));
+        EndpointConfig untrusted = new EndpointConfig(
+                named.address(),
+                named.hostName(),
+                named.resolve(),
+                1,
+                named.state(),
+                named.ownState(),
+                null,
+                null,
+                false,
+                null,
+                address -> !address.equals(others.get(1)));
+        List<PoolConfig> pools = List.of(
+                pool.with(List.of(zone.with(List.of(untrusted, zone.endpoints().getLast())))));
 
         Expansion expansion = Expansion.of(pools, known);
-        assertThat(endpoints(expansion).toList().getFirst().fallback().addresses()).containsExactly(others.get(2));
+        assertThat(endpoints(expansion).toList().getFirst().fallback().addresses())
+                .containsExactly(others.get(2));
         assertThat(Expansion.of(pools, known, expansion.preferred()).pools()).isEqualTo(expansion.pools());
     }
 
     @Test
     void aPoolThatKeepsClientAddressesHasNoFallback() {
-        known.put("a.example", new KnownName(List.of(InetAddress.ofLiteral("10.0.0.1")), "", 0, List.of(InetAddress.ofLiteral("fd00::1"))));
+        known.put(
+                "a.example",
+                new KnownName(
+                        List.of(InetAddress.ofLiteral("10.0.0.1")), "", 0, List.of(InetAddress.ofLiteral("fd00::1"))));
         Config config = ((ConfigReader.Valid) ConfigReader.read("t.yaml", """
                 listeners:
                   - { name: a, bind: "10.0.0.9:80", protocol: tcp, pool: relayed }
@@ -116,7 +133,8 @@ final class ExpansionTest {
                   - { name: transparent, transparent: true, endpoints: [ a.example:80 ] }
                   - { name: kernel, endpoints: [ a.example:80 ] }
                 """)).config();
-        assertThat(SingleFamilyPools.withoutFallback(config, Expansion.of(config.pools(), known).pools()))
+        assertThat(SingleFamilyPools.withoutFallback(
+                        config, Expansion.of(config.pools(), known).pools()))
                 .map(pool -> pool.zones().getFirst().endpoints().getFirst().fallback() != null)
                 .containsExactly(true, false, false);
     }

@@ -16,7 +16,8 @@ final class FallbackRouteTest {
     @Test
     void prefersAFallbackAddressAfterSeveralConnectsUntilATrialSucceeds() {
         Endpoint endpoint = Endpoints.at("app", "a", new InetSocketAddress(OWN, 80));
-        FallbackRoute route = new FallbackRoute(endpoint, new Fallback(List.of(FIRST, SECOND), new Fallback.Preferred()));
+        FallbackRoute route =
+                new FallbackRoute(endpoint, new Fallback(List.of(FIRST, SECOND), new Fallback.Preferred()));
         for (int i = 0; i < FallbackRoute.CONNECTS_TO_SWITCH; i++) {
             assertThat(route.order(0)).containsExactly(OWN, FIRST, SECOND);
             route.onConnected(SECOND);

@@ -123,8 +123,9 @@ final class AddressFamiliesIT {
     }
 
     private String config(String protocol, String check, int port) {
-        List<String> lines =
-                check.isEmpty() ? List.of() : List.of("health-check: { type: " + check + ", interval: 100ms, timeout: 2s }");
+        List<String> lines = check.isEmpty()
+                ? List.of()
+                : List.of("health-check: { type: " + check + ", interval: 100ms, timeout: 2s }");
         return "dns: { servers: [ \"" + names.address() + "\" ] }\n"
                 + Setup.listener("front", protocol, List.of())
                 + Setup.pool(lines, Setup.zone("a", "primary", NAME + ":" + port));

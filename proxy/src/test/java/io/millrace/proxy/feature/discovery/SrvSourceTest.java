@@ -150,7 +150,9 @@ class SrvSourceTest {
             glue = withGlue;
             EndpointSource source = source(null);
             List<Instance> found = source.next();
-            assertThat(found).flatMap(each -> each.fallback().addresses()).containsExactly(InetAddress.ofLiteral("fd00::1"));
+            assertThat(found)
+                    .flatMap(each -> each.fallback().addresses())
+                    .containsExactly(InetAddress.ofLiteral("fd00::1"));
             assertThat(source.next()).isEqualTo(found);
         }
     }

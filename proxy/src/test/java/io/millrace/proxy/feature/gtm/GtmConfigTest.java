@@ -226,14 +226,17 @@ final class GtmConfigTest {
         String pools = "addresses: 192.0.2.1 }, { name: dual, addresses: [ 192.0.2.2, \"2001:db8::2\" ]";
         String first = "{ name: office, from: 10.0.0.0/8, default: dual }, ";
         for (String unlike : List.of("default: east", "default: dual, backup: east")) {
-            assertThat(valid(file(pools, first + "{ name: rest, " + unlike + " }")).warnings())
+            assertThat(valid(file(pools, first + "{ name: rest, " + unlike + " }"))
+                            .warnings())
                     .singleElement()
                     .asString()
                     .contains("policies office and rest have different address families");
         }
-        assertThat(valid(file(pools, first + "{ default: [ east, dual ], backup: cdn }")).warnings())
+        assertThat(valid(file(pools, first + "{ default: [ east, dual ], backup: cdn }"))
+                        .warnings())
                 .isEmpty();
-        assertThat(valid(file(pools, "{ default: dual, backup: east }")).warnings()).isEmpty();
+        assertThat(valid(file(pools, "{ default: dual, backup: east }")).warnings())
+                .isEmpty();
     }
 
     @Test

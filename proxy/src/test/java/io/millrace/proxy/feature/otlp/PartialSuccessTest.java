@@ -14,7 +14,8 @@ final class PartialSuccessTest {
     void readsReportsAmongUnknownFieldsAndSurvivesDamage() {
         for (int seed = 0; seed < 2000; seed++) {
             Random random = new Random(seed);
-            PartialSuccess sent = new PartialSuccess(random.nextLong() >>> random.nextInt(1, 64), "é".repeat(random.nextInt(99)));
+            PartialSuccess sent =
+                    new PartialSuccess(random.nextLong() >>> random.nextInt(1, 64), "é".repeat(random.nextInt(99)));
             ByteArrayOutputStream report = new ByteArrayOutputStream();
             report.write(0x08);
             varint(report, sent.rejected());

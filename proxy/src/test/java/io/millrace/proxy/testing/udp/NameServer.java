@@ -102,7 +102,11 @@ public final class NameServer implements AutoCloseable {
         byte[] question = Arrays.copyOfRange(query.array(), HEADER_BYTES, query.position());
         List<String> known = addresses.get(name);
         boolean fails = failing || failingNames.contains(name);
-        List<String> answers = fails || known == null ? List.of() : known.stream().filter(each -> type == (each.contains(":") ? TYPE_AAAA : TYPE_A)).toList();
+        List<String> answers = fails || known == null
+                ? List.of()
+                : known.stream()
+                        .filter(each -> type == (each.contains(":") ? TYPE_AAAA : TYPE_A))
+                        .toList();
         ByteBuffer reply = ByteBuffer.allocate(4096)
                 .putShort(id)
                 .putShort((short) (fails ? SERVER_FAILURE : known == null ? NO_SUCH_NAME : ANSWER))
