@@ -1,7 +1,6 @@
 package io.millrace.proxy.config.value;
 
 import io.millrace.healthcheck.probe.Fallback;
-import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -18,7 +17,8 @@ public final class Localhost {
     private static final String NAME = "localhost";
     private static final byte[] IPV4 = {127, 0, 0, 1};
 
-    private static final Fallback FALLBACK = new Fallback(List.of(NetUtil.LOCALHOST6), new Fallback.Preferred());
+    private static final Fallback FALLBACK =
+            new Fallback(List.of(InetAddress.ofLiteral("::1")), new Fallback.Preferred());
 
     private Localhost() {}
 

@@ -118,9 +118,9 @@ final class KernelBuffers extends Deadline {
                 hold(heldBytes + Math.max(0, grownBytes));
             }
             if (due) {
-                boolean backlog = (long) info.receiveQueueBytes() + receivedBytes > receiveBufferBytes / 2;
                 info.readRoundTrips(socket);
-                roundTrip.sample(info.minRttMicros(), info.receiveRttMicros(), backlog, worker.ranNanos());
+                boolean keptUp = info.receiveQueueBytes() < CHECK_BYTES && info.dataJustArrived();
+                roundTrip.sample(info.minRttMicros(), info.receiveRttMicros(), keptUp, worker.ranNanos());
             }
             int earnedBytes = countTraffic(receivedBytes);
             boolean grows = receiveBufferBytes < memory().receiveLimitBytes(roundTrip.micros());

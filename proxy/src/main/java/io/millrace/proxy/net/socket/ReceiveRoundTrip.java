@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>Why: the kernel's minimum comes from what the socket sends. For an upload that is only the handshake, which a SYN
  * proxy nearby may have answered. The kernel's estimate from received data follows the real path, but also rises whenever
- * the reader pauses. So it counts only after a whole period in which the reader kept up.
+ * the reader pauses. So its lowest value in a period counts, and only if the reader was waiting for the network.
  *
  * <p>Threading: the socket's worker.
  */
@@ -27,20 +27,22 @@ final class ReceiveRoundTrip {
     private long lowestInPeriodMicros;
     private long periodBeganNanos;
     private long sampledNanos;
+    private boolean keptUpInPeriod;
 
     boolean isDue(long nowNanos) {
         return shortestMicros == 0 || nowNanos - sampledNanos >= SAMPLE_NANOS;
     }
 
-    /** @param backlog whether much of the receive buffer was waiting to be read */
-    void sample(long minRttMicros, long receiveRttMicros, boolean backlog, long nowNanos) {
+    /** @param keptUp whether the reader has emptied the socket as soon as the data arrived */
+    void sample(long minRttMicros, long receiveRttMicros, boolean keptUp, long nowNanos) {
         long reportedMicros = receiveRttMicros < NOISE_MICROS ? 0 : receiveRttMicros;
         estimateMicros = Math.min(estimateMicros, reportedMicros);
-        long trustedMicros = backlog ? estimateMicros : reportedMicros;
-        lowestInPeriodMicros = Math.min(lowestInPeriodMicros, trustedMicros);
+        keptUpInPeriod |= keptUp;
+        lowestInPeriodMicros = Math.min(lowestInPeriodMicros, reportedMicros);
         if (shortestMicros == 0 || nowNanos - periodBeganNanos >= PERIOD_NANOS) {
-            estimateMicros = lowestInPeriodMicros;
-            lowestInPeriodMicros = trustedMicros;
+            estimateMicros = keptUpInPeriod ? lowestInPeriodMicros : estimateMicros;
+            keptUpInPeriod = false;
+            lowestInPeriodMicros = reportedMicros;
             periodBeganNanos = nowNanos;
         }
         shortestMicros = Math.max(1, minRttMicros);

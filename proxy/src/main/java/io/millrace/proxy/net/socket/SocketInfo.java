@@ -21,6 +21,9 @@ final class SocketInfo implements AutoCloseable {
     private static final int SNDBUF = 12;
     private static final int WMEM_QUEUED = 20;
 
+    /** The offset of tcpi_last_data_recv, in milliseconds. */
+    private static final int LAST_DATA_RECV = 52;
+
     /** The offset of tcpi_rcv_rtt. */
     private static final int RCV_RTT = 92;
 
@@ -72,7 +75,7 @@ final class SocketInfo implements AutoCloseable {
         return readTcp(listening).getInt(TcpCounts.UNACKED_SEGMENTS);
     }
 
-    /** Sets the next two figures. */
+    /** Sets the next three figures. */
     void readRoundTrips(Socket socket) throws IOException {
         readTcp(socket);
     }
@@ -85,6 +88,11 @@ final class SocketInfo implements AutoCloseable {
     /** The kernel's estimate from received data; 0 if it has none. */
     long receiveRttMicros() {
         return Integer.toUnsignedLong(tcp.getInt(RCV_RTT));
+    }
+
+    /** Whether the latest data arrived within a quarter of {@link #receiveRttMicros}. */
+    boolean dataJustArrived() {
+        return Integer.toUnsignedLong(tcp.getInt(LAST_DATA_RECV)) * 1000 < receiveRttMicros() / 4;
     }
 
     private ByteBuffer readTcp(Socket socket) throws IOException {

@@ -11,10 +11,10 @@ final class ReceiveRoundTripTest {
     private long nowNanos;
 
     /** Samples at the start, in the middle and at the end of a period. */
-    private long afterPeriod(long receiveRttMicros, boolean backlogInTheMiddle) {
+    private long afterPeriod(long receiveRttMicros, boolean backlog) {
         for (int i = 0; i < 3; i++) {
             nowNanos += i == 0 ? 0 : ReceiveRoundTrip.PERIOD_NANOS / 2;
-            roundTrip.sample(HANDSHAKE_MICROS, receiveRttMicros, backlogInTheMiddle && i == 1, nowNanos);
+            roundTrip.sample(HANDSHAKE_MICROS, receiveRttMicros, !backlog && i == 1, nowNanos);
         }
         return roundTrip.micros();
     }
