@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.proxy.backend.name.SingleFamilyPools;
 import io.millrace.proxy.backend.pool.PoolCookies;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.session.Departures;
@@ -209,7 +210,8 @@ final class ActiveConfig {
     }
 
     /** Divides the heap between these pools and the clients. */
-    private void fit(Config config, List<PoolConfig> pools) {
+    private void fit(Config config, List<PoolConfig> expanded) {
+        List<PoolConfig> pools = SingleFamilyPools.withoutFallback(config, expanded);
         resolved = resolved.next(config, pools, node.configMemory());
         node.problems().endpointsLeftOut(resolved.problem());
         node.applyBudget(config, resolved.configBytes());

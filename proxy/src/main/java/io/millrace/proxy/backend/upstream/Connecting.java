@@ -234,7 +234,6 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         tlsChoice = TlsFallback.Choice.JDK_TRIAL;
         closeSockets();
         socket = null;
-        atFallback = false;
         start(bufferBytes, Math.max(1, limitNanos - (worker.nowNanos() - startedNanos)), prelude);
     }
 
