@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,7 +50,7 @@ public record PoolIdentities(Map<String, String> servers) {
     private static PoolIdentities of(List<PoolConfig> pools, Map<String, String> sources) {
         Map<String, String> servers = new LinkedHashMap<>();
         for (PoolConfig pool : pools) {
-            SortedSet<String> listed = new TreeSet<>();
+            Set<String> listed = new TreeSet<>();
             pool.zones().forEach(zone -> zone.endpoints().forEach(endpoint -> listed.add(text(endpoint))));
             Optional.ofNullable(sources.get(pool.name())).ifPresent(listed::add);
             servers.put(pool.name(), listed.stream().map(PoolIdentities::hash).collect(Collectors.joining(" ")));

@@ -37,7 +37,7 @@ class RenamedPoolsTest {
         return OverrideNode.file(Arrays.stream(pools.split(" "))
                 .map(pool -> pool.split("="))
                 .map(pool -> "{ name: %s, endpoints: [ %s ] }"
-                        .formatted(pool[0], pool[1].replaceAll(".", "'192.0.2.$0:80',")))
+                        .formatted(pool[0], pool[1].replaceAll("[0-9]", "'192.0.2.$0:80',")))
                 .collect(Collectors.joining(", ")));
     }
 

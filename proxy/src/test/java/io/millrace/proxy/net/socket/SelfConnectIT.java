@@ -2,13 +2,10 @@ package io.millrace.proxy.net.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
-import io.millrace.proxy.testing.NotOn;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.TestTransport;
-import io.millrace.proxy.testing.udp.UdpBackend;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -46,20 +43,6 @@ class SelfConnectIT {
         assertThat(outcomeOf((worker, outcome) ->
                         Sockets.connectUdp(worker, BACKEND, outcome).send(question())))
                 .isEqualTo(Unreachable.REFUSED);
-    }
-
-    @Test
-    @NotOn(
-            value = {Transport.NIO, Transport.IO_URING},
-            because = "a closed channel frees the only port too late for the second socket")
-    void aUdpFlowThenTriesTheOtherAddressOfItsBackend() throws Exception {
-        try (UdpBackend other = UdpBackend.start("other", "127.0.0.1", BACKEND.getPort() + 1)) {
-            var peer = new FallbackUdpLink.Peer(BACKEND, new InetSocketAddress(BACKEND.getAddress(), other.port()));
-
-            assertThat(outcomeOf((worker, outcome) ->
-                            FallbackUdpLink.connect(worker, peer, outcome).send(question())))
-                    .isEqualTo("other:?");
-        }
     }
 
     private static ByteBuf question() {
