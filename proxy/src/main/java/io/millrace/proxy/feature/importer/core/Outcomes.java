@@ -44,6 +44,9 @@ final class Outcomes {
     /** Those with a difference or a refusal that the report states. */
     private final Set<Directive> stated = new HashSet<>();
 
+    /** The directives that deny, limit or keep users apart. */
+    private final Set<Directive> guards = new HashSet<>();
+
     private final Map<SourceFile, List<String>> lines = new HashMap<>();
 
     void add(Directive directive, Outcome outcome, String text) {
@@ -68,6 +71,10 @@ final class Outcomes {
         expected.add(directive);
     }
 
+    void markGuard(Directive directive) {
+        guards.add(directive);
+    }
+
     Directive inherit(Directive directive) {
         Directive copy = new Directive(directive.file(), directive.line(), directive.name(), directive.args(), null);
         originals.put(copy, original(directive));
@@ -81,10 +88,10 @@ final class Outcomes {
         return originals.getOrDefault(directive, directive);
     }
 
-    /** Reports a directive that was read for some blocks, but not for one that inherits it. */
-    void missedByHeir(Directive directive) {
+    /** Reports a directive that may have been read for other places, but not for this one. */
+    void missed(Directive directive, String where) {
         if (expected.contains(directive)) {
-            leftOut(directive, "it is left out in some places that inherit it");
+            leftOut(directive, "it is left out " + where);
         }
     }
 
@@ -103,7 +110,12 @@ final class Outcomes {
     }
 
     void leftOut(Directive directive, String what) {
-        if (worst(original(directive)).compareTo(Outcome.REFUSED) < 0) {
+        if (worst(original(directive)).compareTo(Outcome.REFUSED) >= 0) {
+            return;
+        }
+        if (guards.contains(original(directive))) {
+            add(directive, Outcome.REFUSED_GUARD, what + LEFT_OUT);
+        } else {
             add(directive, Outcome.NEEDS_ACTION, what + LEFT_OUT);
             markGeneral(directive, what + LEFT_OUT);
         }

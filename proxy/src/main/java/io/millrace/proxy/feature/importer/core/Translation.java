@@ -70,6 +70,11 @@ public final class Translation {
         outcomes.expect(directive);
     }
 
+    /** The directive denies, limits or keeps users apart, so it is refused if any of it is left out. */
+    public void markGuard(Directive directive) {
+        outcomes.markGuard(directive);
+    }
+
     /** Millrace does the same, with a key or by default. Arguments that are not read still get a "To do". */
     public void translated(Directive directive) {
         directive.readName();
@@ -86,9 +91,9 @@ public final class Translation {
         return outcomes.inherit(directive);
     }
 
-    /** A block inherits the directive, and its translation did not read it. */
-    public void missedByHeir(Directive directive) {
-        outcomes.missedByHeir(directive);
+    /** The directive applies to a place whose translation did not read it. {@code where} follows "it is left out". */
+    public void missed(Directive directive, String where) {
+        outcomes.missed(directive, where);
     }
 
     /** No translation has read this option of the directive. Its name must be a keyword. */

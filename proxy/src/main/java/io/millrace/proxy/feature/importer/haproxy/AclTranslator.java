@@ -23,6 +23,10 @@ final class AclTranslator {
 
     private static final Pattern WITH_METHOD = Pattern.compile("(.*)_(beg|end|sub|reg|dir|dom|len)");
 
+    /** The sample fetches whose translation reads their argument. */
+    private static final Pattern WITH_ARGUMENT = Pattern.compile(
+            "env|str|int|bool|nbsrv|f?hdr.*|capture\\.req\\.hdr|cook|urlp|url_param|http_auth.*|sc[0-9_].*|src_.*");
+
     /** Requests with these headers twice get 400. */
     private static final Set<String> SINGLE_HEADERS = Set.of("host", "content-length");
 
@@ -169,6 +173,10 @@ final class AclTranslator {
             }
         }
         Condition condition = fetch(fetch, sample.argument(), patterns, state);
+        if (!sample.argument().isEmpty()
+                && !WITH_ARGUMENT.matcher(sample.fetch()).matches()) {
+            throw new Untranslatable("the argument of " + sample.fetch() + " has no equivalent; test without it");
+        }
         return inverted ? condition.negate() : condition;
     }
 

@@ -107,7 +107,7 @@ final class FormatText {
             throw PathRewrite.changed();
         }
         return switch (sample.fetch()) {
-            case "src" -> model.trustsProxies(bind.frontend()) ? "%{real_client}" : "%{client}";
+            case "src" -> HaproxyModel.setsSource(bind.frontend()) ? "%{real_client}" : "%{client}";
             case "src_port" -> "%{client_port}";
             case "dst_port" -> bind.port() == 0 ? "%{listener_port}" : String.valueOf(bind.port());
             case "ssl_fc" -> bind.tls() ? "1" : "0";

@@ -182,9 +182,13 @@ final class HaproxyModel {
                 && line.arg(0).matches("(?i)(req\\.)?hdr(_ip)?\\(x-forwarded-for(,-1)?\\)");
     }
 
+    /** Whether {@code src} is the address that a proxy reports. */
+    static boolean setsSource(ProxySection frontend) {
+        return frontend.all("http-request set-src").stream().anyMatch(HaproxyModel::namesProxies);
+    }
+
     boolean trustsProxies(ProxySection frontend) {
-        return frontend.all("http-request set-src").stream().anyMatch(HaproxyModel::namesProxies)
-                || !forwardFor(frontend).proxies().isEmpty();
+        return setsSource(frontend) || !forwardFor(frontend).proxies().isEmpty();
     }
 
     ForwardFor forwardFor(ProxySection frontend) {

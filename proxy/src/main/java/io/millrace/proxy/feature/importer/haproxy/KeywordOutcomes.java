@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class KeywordOutcomes {
 
+    /** Rule actions that have an effect, but none on a response. They are reported and left out. */
+    static final String UNSEEN_ACTIONS = "set-log-level|set-([fb]c-)?tos|set-priority-.*";
+
     private static final Set<String> KNOWN = names("""
             acl, bind, mode, balance, hash-type, hash-balance-factor, server, server-template, default-server, maxconn,
             default_backend, use_backend, use-server, redirect, block, reqadd, rspadd, reqdel, reqidel, rspdel, rspidel,
@@ -83,6 +86,9 @@ final class KeywordOutcomes {
             Pattern.compile("stats socket|timeout (client|server)-fin|ssl-security-level"
                     + "|ssl-default-(server-options|(bind|server)-(ciphers|ciphersuites|curves|(client-)?sigalgs))");
 
+    private static final Pattern GUARDS = Pattern.compile("block|maxconn|http-reuse"
+            + "|.* (allow|accept|deny|tarpit|reject|silent-drop|auth|return|track-sc.*|cache-.*)");
+
     /** Each line has keywords, and what differs without them. */
     private static final Map<String, String> DROPPED = table("""
             log-format, log-format-sd, error-log-format : the log has HAProxy's standard format; see access-log.format
@@ -125,6 +131,9 @@ final class KeywordOutcomes {
         String name = line.name();
         String difference = DROPPED.get(name);
         String guard = lostGuard(line);
+        if (GUARDS.matcher(name).matches()) {
+            out.markGuard(line);
+        }
         if (guard != null) {
             out.refusedGuard(line, guard);
         } else if (difference != null && name.matches("monitor fail|email-alert|issuers-chain-path|persist")) {
@@ -133,6 +142,8 @@ final class KeywordOutcomes {
             out.alwaysDiffers(line);
         } else if (difference != null) {
             out.differs(line, difference);
+        } else if (name.matches(".* (" + UNSEEN_ACTIONS + ")")) {
+            out.differs(line, "left out; all requests have the same log level, priority and TOS bits");
         } else if (isIgnored(line)) {
             out.ignored(line);
         } else if (KNOWN.contains(name)

@@ -125,6 +125,11 @@ final class PoolSettings {
             throw new Untranslatable("usesrc can only be the client's address; write transparent: true for that");
         }
         String address = server.has("source") ? server.option("source") : sharedAddress;
+        if (!address.isEmpty() && !HaproxyAddress.parse(address).port().matches("0?")) {
+            out.needsAction(
+                    server.has("source") || source == null ? server.line() : source,
+                    "the system chooses the source port; check that no firewall or server needs these ports");
+        }
         String host =
                 address.isEmpty() ? "" : HaproxyAddress.parse(address).host().replaceAll("^\\[(::])?|]$", "");
         return keys.put("transparent", spoofed == null ? null : true)
@@ -157,7 +162,12 @@ final class PoolSettings {
         Mapping tls = trust(server, "ca", server.has("sni"), model);
         String sni = server.option("sni");
         String name = sni.matches("str\\([\\w.-]+\\)") ? sni.substring(4, sni.length() - 1) : null;
-        tls.put("server-name", server.has("verifyhost") ? server.option("verifyhost") : name);
+        // HAProxy verifies the name that it sends, and verifyhost only if it sends none.
+        String fallback = server.options().get("verifyhost");
+        tls.put("server-name", name == null ? fallback : name);
+        if (name == null && fallback != null && !sni.isEmpty()) {
+            out.needsAction(server.line(), pool, "SNI is the name in verifyhost; check that the server accepts it");
+        }
         if (!tls.has("server-name")
                 && !sni.isEmpty()
                 && !tls.has("verify")

@@ -31,7 +31,7 @@ final class RuleActions {
 
     /** Whether a rule needs no place in the routes. The listener translates those that name trusted proxies. */
     boolean skips(ProxyRule rule) {
-        return rule.action().matches(WithoutEffect.ACTIONS)
+        return rule.action().matches(WithoutEffect.ACTIONS + "|" + KeywordOutcomes.UNSEEN_ACTIONS)
                 || (HaproxyModel.namesProxies(rule.line()) && rule.section().equals(bind.frontend()));
     }
 

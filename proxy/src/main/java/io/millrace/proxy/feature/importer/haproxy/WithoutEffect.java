@@ -15,9 +15,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class WithoutEffect {
 
-    /** Rule actions that change nothing for clients. */
-    static final String ACTIONS = "capture|set-log-level|set-nice|set-tos|set-priority-.*|do-log"
-            + "|set-[fb]c-tos|wait-for-handshake|strict-mode|sc-(inc|set|add)-.*";
+    /** Rule actions that only tune, or act through other lines. */
+    static final String ACTIONS = "capture|set-nice|do-log|wait-for-handshake|strict-mode|sc-(inc|set|add)-.*";
 
     /** A fact is a {@link Role} or a case of {@link #holds}. */
     private static final NoEffectTable LINES = new NoEffectTable("""
@@ -51,18 +50,19 @@ final class WithoutEffect {
     /** The options of bind and server lines. A fact is an option that the line must have, or a case of its test. */
     private static final NoEffectTable OPTIONS = new NoEffectTable("""
             # Tuning, names for statistics, and the negations of other options.
-            no-(?!tlsv13).*, id, guid.*, name, label, tfo, defer-accept, v4v6, backlog, mss, nice, process, thread, \
-              shards?, nbconn, tcp-ut, idle-ping, quic-.*, allow-0rtt, ssl-reuse, tls-ticket.*, renegotiate, npn, \
-              prefer-client-ciphers, ca-names, (check-)?sni-auto, stick, strict-maxconn, ws, log-proto, hash-key, \
-              (check-)?pool-.*, check-reuse-pool, max-reuse, init-addr, resolvers, resolve-opts, \
-              resolve-prefer ipv4 : never
-            .*crt.*, c(a|rl)-.*, verify.*, .*sni, .*alpn, cipher.*, curves, ecdhe, .*sigalgs, ssl-.*, .*tlsv1., \
+            no-(?!tlsv13|.*sni-auto).*, id, guid.*, name, label, tfo, defer-accept, v4v6, backlog, mss, nice, \
+              process, thread, shards?, nbconn, tcp-ut, idle-ping, quic-.*, allow-0rtt, ssl-reuse, tls-ticket.*, \
+              renegotiate, npn, prefer-client-ciphers, ca-names, (check-)?sni-auto, stick, strict-maxconn, ws auto, \
+              log-proto, hash-key, (check-)?pool-.*, check-reuse-pool, max-reuse, init-addr [a-z,]+, resolvers, \
+              resolve-opts \\w+-dup-ip, resolve-prefer ipv4 : never
+            .*crt.*, c(a|rl)-.*, verify.*, .*sni.*, .*alpn, cipher.*, curves, ecdhe, .*sigalgs, ssl-.*, .*tlsv1., \
               .*sslv3 : TLS
             ca-.*, crl-file, verifyhost : verified
             addr, port, .*inter, rise, fall, check-.*, observe, on-.*, error-limit : check
             on-error, error-limit : observe
             agent-.* : agent-check
             cookie : sticky
+            ws : HTTP/2
             """);
 
     private WithoutEffect() {}
@@ -120,6 +120,7 @@ final class WithoutEffect {
                 !options.getOrDefault("verify", line.name().equals("bind") ? "none" : "")
                         .equals("none");
             case "sticky" -> sticky;
+            case "HTTP/2" -> (options.getOrDefault("proto", "") + options.getOrDefault("alpn", "")).contains("h2");
             default -> options.lists(fact);
         };
         options.unread().forEach((name, text) -> {

@@ -42,6 +42,11 @@ final class ConnectionSettings {
                                 .min(Comparator.naturalOrder())
                                 .orElse(null))
                 .put("client-idle", values.timeout(first.find("keepalive_timeout"), 75));
+        all("keepalive_timeout")
+                .filter(each -> !values.timeout(each, 75)
+                        .equals(listener.child("timeouts").get("client-idle")))
+                .forEach(each ->
+                        context.out().differs(each, "a listener has one idle timeout, that of its default server"));
         if (servers.stream()
                 .flatMap(NginxScope::reachable)
                 .anyMatch(each -> each.name().equals("proxy_ignore_client_abort")

@@ -151,6 +151,35 @@ final class KnownDirectives {
             "limit_req_zone", Pattern.compile("(?!.* sync\\b).*"),
             "large_client_header_buffers", Pattern.compile("[0-9]+ [0-9]{1,9}[kKmM]?"));
 
+    /** The most arguments of the directives that are run or looked up, whose translation reads up to that many. */
+    private static final Map<String, Integer> MAX_ARGUMENTS = Map.of(
+            "return",
+            2,
+            "rewrite",
+            3,
+            "set",
+            2,
+            "break",
+            0,
+            "internal",
+            0,
+            "allow",
+            1,
+            "deny",
+            1,
+            "map",
+            2,
+            "geo",
+            2,
+            "entry",
+            2);
+
+    private static final Pattern GUARDS = names("""
+            allow deny satisfy auth_(?:basic|basic_user_file|request) limit_(?:req|conn|rate) client_max_body_size
+            ssl_(?:verify_client|client_certificate|crl) (?:proxy|grpc)_ssl_verify
+            proxy_(?:no_cache|cache_key|cache_bypass|method|set_body|pass_request_headers)
+            """);
+
     private static final Pattern SERVES_CONTENT = names(
             "\\w+_pass \\w*content\\w* stub_status \\w+_status_display echo\\w* empty_gif passenger_enabled perl dav_methods");
 
@@ -167,8 +196,14 @@ final class KnownDirectives {
             return;
         }
         Pattern arguments = ARGUMENTS.get(name);
-        if (arguments != null
-                && !arguments.matcher(String.join(" ", directive.args())).matches()) {
+        if (GUARDS.matcher(name).matches()) {
+            out.markGuard(directive);
+        }
+        if (directive.args().size() > MAX_ARGUMENTS.getOrDefault(name, Integer.MAX_VALUE)
+                || (arguments != null
+                        && !arguments
+                                .matcher(String.join(" ", directive.args()))
+                                .matches())) {
             out.refusedGuard(
                     directive,
                     "has a parameter that the importer does not know; find its equivalent in the manual, or delete it");

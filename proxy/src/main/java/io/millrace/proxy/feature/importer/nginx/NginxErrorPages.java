@@ -49,6 +49,7 @@ final class NginxErrorPages {
                     .toList();
             List<FlowEnding> ends = ends(draft, page);
             if (ends.size() == 1 && tryAddText(draft, page, ends.get(0), statuses, intercepts, pages)) {
+                InternalRequests.checkErrorPage(draft, ends.get(0).flow().scope);
                 continue;
             }
             String file = isFallback(page) ? null : file(draft, ends);
@@ -65,6 +66,9 @@ final class NginxErrorPages {
                     continue;
                 }
             }
+            ends.stream()
+                    .filter(end -> file != null && file.equals(StaticRoutes.fixedFile(end)))
+                    .forEach(end -> InternalRequests.checkErrorPage(draft, end.flow().scope));
             if (file == null && intercepts) {
                 draft.refuse(
                         page,

@@ -187,6 +187,7 @@ final class ProxyRoutes {
             } else {
                 RouteGuards.refuseSkipped(draft, location, scope);
                 FileTypes.refuseIfRestricted(draft, location);
+                InternalRequests.checkResponse(draft, location, "X-Accel-Redirect");
                 String root = file.replaceFirst("(.)/+file.bin$|^(/)file.bin$", "$1$2");
                 targets.add(Mapping.of("prefix", NginxText.encode(prefix.replaceFirst("/?$", "/")))
                         .put("root", root)

@@ -6,6 +6,7 @@ import io.millrace.proxy.feature.importer.core.ProxyReports;
 import io.millrace.proxy.feature.importer.core.Translation;
 import io.millrace.proxy.feature.importer.nginx.FlowEnding.Kind;
 import io.millrace.proxy.feature.importer.nginx.RequestFlow.Admission;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -139,10 +140,13 @@ final class RouteGuards {
             return null;
         }
         refuseSkippedLimits(draft, end.flow().scope, scope);
+        InternalRequests.checkAuth(draft, end.flow().scope, target);
+        Duration timeout = context.values().timeout(end.flow().scope.find(target.module() + "_read_timeout"), 60);
         String query = sent.query().start() + (uri.length > 1 ? uri[1] : "");
         Mapping forward = Mapping.of("pool", Translation.nameOf(pool))
                 .put("path", NginxText.encode(sent.path().start()) + (query.isEmpty() ? "" : "?" + query))
-                .put("host", target.host());
+                .put("host", target.host())
+                .put("timeout", Duration.ofMillis(Math.clamp(timeout.toMillis(), 50, 300_000)));
         List<String> copied = BackendHeaders.headers(draft.scope(), end.directive()).stream()
                 .map(header -> answeredHeader(scope, header.arg(1)))
                 .filter(name -> !name.isEmpty())
@@ -196,6 +200,9 @@ final class RouteGuards {
             forward.put("sign-in", written.replaceFirst("\\?.*", ""))
                     .put("sign-in-parameter", "rd".equals(url.group(2)) ? null : url.group(2));
             draft.differs(page, "Millrace redirects to the sign-in page, with the requested URL as a parameter");
+            if (named != null) {
+                InternalRequests.checkResponse(draft, named, "error_page");
+            }
         }
     }
 

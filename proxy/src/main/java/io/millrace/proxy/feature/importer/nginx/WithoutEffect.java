@@ -178,14 +178,25 @@ final class WithoutEffect {
         excuse(block, upstreams);
     }
 
+    /** Whether a setting has an effect in a block that nginx requests itself, and that forwards with this module. */
+    static boolean appliesInternally(Directive setting, NginxScope block, String module) {
+        return !TABLE.excuses(
+                setting.name(),
+                setting.text(),
+                fact -> Character.isUpperCase(fact.charAt(0)) ? fact.equalsIgnoreCase(module) : isOn(block, fact));
+    }
+
+    private static boolean isOn(NginxScope block, String name) {
+        return block.peek(name).stream().anyMatch(setting -> !setting.text().endsWith(" off"));
+    }
+
     private static NginxScope server(NginxScope scope) {
         return scope.block().name().equals("server") ? scope : server(Objects.requireNonNull(scope.parent()));
     }
 
     private void check(Use use, String name, Translation out) {
-        Predicate<String> holds = fact -> Character.isUpperCase(fact.charAt(0))
-                ? use.facts.contains(fact)
-                : use.scope.peek(fact).stream().anyMatch(other -> !other.text().endsWith(" off"));
+        Predicate<String> holds =
+                fact -> Character.isUpperCase(fact.charAt(0)) ? use.facts.contains(fact) : isOn(use.scope, fact);
         // A block can have thousands of locations, which their name alone excuses.
         List<Directive> settings = TABLE.excuses(name, name, holds)
                 ? List.of()
@@ -205,7 +216,9 @@ final class WithoutEffect {
             // It may have been another block of the listener or route, with the same value.
             settings.forEach(Directive::readAll);
         } else if (!use.scope.wasAsked(name)) {
-            settings.stream().filter(Directive::isFullyRead).forEach(out::missedByHeir);
+            settings.stream()
+                    .filter(Directive::isFullyRead)
+                    .forEach(setting -> out.missed(setting, "in some places that inherit it"));
         }
     }
 

@@ -32,6 +32,13 @@ class UnreadDirectivesTest {
             @L|log stdout local0|log 10.0.0.9 local0 ~ :8 log: left out, because a listener has one access log
             @L|option forwardfor except 10.0.0.0/8|http-request deny if { src 10.1.1.1 } ~ except is left out
             option httpchk|default-server check|@L|http-check expect status 200|http-check expect status 204 ~ replaces
+            @L|http-request set-log-level silent if { path /token } ~ :7 http-request set-log-level: left out
+            @L|source 10.0.0.9:1000-2000 ~ :7 source: the system chooses the source port
+            @L|server c app.test:80 init-addr libc,10.0.0.3 ~ :7 server: the option init-addr is left out
+            @L|server c app.test:80 resolve-opts ignore-weight ~ :7 server: the option resolve-opts is left out
+            default-server proto h2 ws h1|@L ~ server: the option ws is left out
+            default-server ssl verify none no-sni-auto|@L ~ server: the option no-sni-auto is left out
+            default-server ssl sni req.hdr(host) verifyhost b.test|@L ~ server: SNI is the name in verifyhost
             @L|timeout\u00a0server 5s ~ :7 line: no-break space U+00A0 (expected: an ordinary space)
             @L|server c 10.0.0.3:80\u00a0check ~ :7 server: no-break space U+00A0
             """)
@@ -44,6 +51,8 @@ class UnreadDirectivesTest {
             frontend f|compression type text/css|@B|compression algo gzip ~ types: [text/css]
             frontend f|compression algo gzip|@B|compression type text/css ~ types: [text/css]
             frontend f|@B|option forwardfor except 127.0.0.0/8 ~ trusted-proxies: [127.0.0.0/8]
+            frontend f|http-request set-header X-C %{+Q}ci|@B|option forwardfor except 127.0.0.1 ~ "%{client}"
+            default-server ssl sni str(a.test) verifyhost b.test|frontend f|@B ~ server-name: a.test
             """)
     void haproxyCombinesTheSettingsOfTwoSections(String lines, String yaml, @TempDir Path directory) throws Exception {
         ImportResult result =
@@ -129,14 +138,25 @@ class UnreadDirectivesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """
-            server { @P }|server { server_name b; keepalive_timeout 5; @P } ~ :2 keepalive_timeout: it is left out;
+            server { @P }|server { server_name b; keepalive_timeout 5; @P } ~ :2 keepalive_timeout: a listener has one
             keepalive_timeout 5;|server { listen 81; @P }|server { keepalive_timeout 9; @P }|\
-            server { server_name b; @P } ~ :1 keepalive_timeout: it is left out in some places
+            server { server_name b; @P } ~ :1 keepalive_timeout: a listener has one
             server { @P }|server { server_name b; underscores_in_headers on; @P } ~ :2 underscores_in_headers: it is
             keepalive_timeout 9 8;|server { @P } ~ keepalive_timeout: argument 2 is left out
             server { location / { keepalive_timeout 0; proxy_pass http://10.0.0.1; } } ~ keepalive_timeout: it is
             server { proxy_cache c; proxy_ignore_headers X-Accel-Redirect Set-Cookie; @P } ~ argument 2 is left out
             server { proxy_cache c; proxy_cache_min_uses 3; @P } ~ proxy_cache_min_uses: a response is stored
+            server { auth_request /a; @P location = /a { proxy_cache c; proxy_pass http://10.0.0.2; } } \
+            ~ proxy_cache: it is left out for the requests of auth_request
+            proxy_next_upstream off;|server { auth_request /a; @P location = /a { proxy_pass http://10.0.0.2; } } \
+            ~ :1 proxy_next_upstream: it is left out for the requests of auth_request
+            server { error_page 502 /nginx.conf; @P location = /nginx.conf { root @DIR@; \
+            add_header Retry-After 9 always; } } ~ add_header: it is left out where error_page leads
+            server { error_page 502 @e; @P location @e { more_set_headers "A: 1"; return 503 down; } } \
+            ~ more_set_headers: it is left out where error_page leads
+            server { auth_request /a; error_page 401 = @in; @P location = /a { proxy_pass http://10.0.0.2; } \
+            location @in { add_header Set-Cookie a=1; return 302 /in; } } ~ add_header: it is left out where error_page
+            server { @P location /f/ { internal; root /srv; expires 1h; } } ~ expires: it is left out where X-Accel
             gzip on;|server { root /srv; location / { try_files $uri @a; } \
             location @a { gzip off; proxy_pass http://10.0.0.1; } } ~ :1 gzip: it is left out
             """)
@@ -166,7 +186,10 @@ class UnreadDirectivesTest {
                     listen 443 ssl http2; server_name site.test; error_page 500 502 /50x.html;
                     location / { try_files $uri $uri/ /index.html; }
                     location = /index.html { expires -1; }
-                    location = /50x.html { internal; }
+                    location = /50x.html { internal; expires -1; }
+                    location /staff { auth_request /auth; proxy_pass http://app; }
+                    location = /auth { internal; proxy_pass_request_body off; proxy_set_header Content-Length "";
+                      proxy_method GET; proxy_buffering off; proxy_pass http://app; }
                     location /assets/ { alias /srv/a/; expires 1y; access_log off; try_files $uri =404; }
                     location /app { try_files $uri @app; }
                     location @app { proxy_pass http://app; }
@@ -186,6 +209,50 @@ class UnreadDirectivesTest {
                   server { listen 53; ssl_preread on; allow 10.0.0.0/8; deny all; proxy_pass 10.0.0.1:53; }
                 }
                 """));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', textBlock = """
+            @L|http-request auth realm a b if { path /a } ~ http-request auth: argument 3 is left out
+            @L|http-request allow a if { path /a }|http-request deny ~ http-request allow: argument 1 is left out
+            maxconn 9 9|@L ~ maxconn: argument 2 is left out
+            @L|acl a query(with_qm) ?a|http-request deny if a ~ the argument of query has no equivalent
+            """)
+    void haproxyRefusesAGuardThatIsPartlyLeftOut(String lines, String finding, @TempDir Path directory)
+            throws Exception {
+        assertRefusedGuard(haproxy(lines, directory), finding);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', textBlock = """
+            auth_basic a; auth_basic_user_file a b; ~ auth_basic_user_file: argument 2 is left out
+            deny 10.0.0.1 10.0.0.2; ~ deny: has a parameter
+            rewrite ^/a /b last c; ~ rewrite: has a parameter
+            location /a { return 403 a b; } ~ return: has a parameter
+            auth_request /a; location = /a { internal; proxy_pass_request_headers off; proxy_pass http://10.0.0.2; } \
+            ~ proxy_pass_request_headers: it is left out for the requests of auth_request
+            auth_request /a; location = /a { internal; proxy_method POST; proxy_pass http://10.0.0.2; } \
+            ~ proxy_method: it is left out for the requests of auth_request
+            error_page 502 /nginx.conf; location = /nginx.conf { root @DIR@; add_header X-Frame-Options DENY always; } \
+            ~ add_header: requests also pass another location
+            """)
+    void nginxRefusesAGuardThatIsPartlyLeftOut(String lines, String finding, @TempDir Path directory) throws Exception {
+        assertRefusedGuard(Imports.of(directory, "nginx.conf", "server { " + lines + PASS + " }"), finding);
+    }
+
+    private static void assertRefusedGuard(ImportResult result, String finding) {
+        assertThat(result.report().guards()).as(Imports.report(result)).anyMatch(line -> line.contains(finding));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 1m", "proxy_read_timeout 9s;, 9s"})
+    void anAuthenticationServiceKeepsItsTimeout(String line, String timeout, @TempDir Path directory) throws Exception {
+        ImportResult result = Imports.of(
+                directory,
+                "nginx.conf",
+                "server { auth_request /a; " + PASS + " location = /a { " + line + " proxy_pass http://10.0.0.2; } }");
+        Imports.valid(directory, result);
+        assertThat(result.yaml()).containsPattern("\\stimeout: " + timeout);
     }
 
     @Test

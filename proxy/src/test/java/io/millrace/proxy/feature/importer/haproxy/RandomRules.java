@@ -95,6 +95,35 @@ final class RandomRules {
             d-b timeout check 9s
             d-b timeout tunnel 1h
             --b stick-table type ip size 1k
+            dfb option httpclose
+            dfb option http-no-delay
+            dfb option http-restrict-req-hdr-names preserve
+            dfb compression offload
+            dfb http-request set-header X-Peer %{+Q}ci
+            dfb http-request set-header X-Forwarded-Proto https
+            dfb http-request set-header X-Forwarded-Port %[dst_port]
+            dfb http-request del-header X-A
+            dfb http-request replace-header DNT ^(.*)$ v@N@
+            dfb http-request set-log-level silent
+            dfb http-request set-var(txn.a) path
+            dfb http-response replace-header Server ^b(.*) \\1
+            dfb http-after-response del-header X-Reply
+            -fb http-request redirect location /r@N@ code 307 if { path /c/x }
+            -fb http-request return status 200 content-type text/plain string r@N@ if { path /a/b }
+            -fb tcp-request content reject if { src 127.0.0.9 }
+            df- option dontlognull
+            df- option clitcpka
+            df- timeout client-fin 9s
+            d-b balance source
+            d-b balance first
+            d-b balance hdr(X-A)
+            d-b retry-on conn-failure
+            d-b option abortonclose
+            d-b option srvtcpka
+            d-b option tcp-check
+            d-b fullconn 9@N@
+            d-b timeout server 1@N@s
+            d-b default-server rise 1 fall 9 slowstart 1s
             """.lines().toList();
 
     private final Random random;

@@ -671,7 +671,13 @@ class NginxComparisonIT {
                                     .withHeader("Want-Header: X-Own: 1")
                                     .withHeader("Want-Header: Location: /old/x")
                                     .withHeader("Want-Header: Set-Cookie: a=1; Path=/old/; Domain=old.test"))
-                            .toList());
+                            .toList(),
+                    // The manual lists this: a time in expires sets only Cache-Control.
+                    new Reported(
+                            "",
+                            it -> it.aspect().equals("response expires")
+                                    && it.millrace().isEmpty()
+                                    && source.matches("(?s).*expires [0-9]+m;.*")));
         }
     }
 
@@ -695,6 +701,18 @@ class NginxComparisonIT {
                     comparison,
                     List.of("CN=www.test", "CN=api.test"),
                     () -> List.of(subject("www.test"), subject("api.test")));
+        }
+    }
+
+    @Test
+    @Tag("import")
+    void anExpiredCertificateOfAnotherServerDoesNotReplaceAValidWildcard(@TempDir Path directory) throws Exception {
+        String source = "server { listen 8080; }\n"
+                + CertificateOrderTest.server(
+                        directory, "old.shop.test", Certificates.dated(-9, -1, "old.shop.test", "www.shop.test"))
+                + CertificateOrderTest.server(directory, "www.shop.test", Certificates.ecdsa("*.shop.test"));
+        try (PeerComparison comparison = comparison(directory, source)) {
+            assertBoth(comparison, List.of("CN=*.shop.test"), () -> List.of(subject("www.shop.test")));
         }
     }
 
