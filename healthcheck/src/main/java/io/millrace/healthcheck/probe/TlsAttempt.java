@@ -27,7 +27,7 @@ final class TlsAttempt implements Attempt, TlsQuestion.Observer {
     private final Connector connector;
     private final Listener listener;
     private Choice choice;
-    private boolean retry;
+    private @Nullable Choice retry;
     private @Nullable Attempt current;
 
     TlsAttempt(TlsFallback fallback, InetSocketAddress server, Connector connector, Listener listener) {
@@ -54,9 +54,9 @@ final class TlsAttempt implements Attempt, TlsQuestion.Observer {
     }
 
     private void onResult(ProbeResult result) {
-        if (retry) {
-            retry = false;
-            choice = Choice.JDK_TRIAL;
+        if (retry != null) {
+            choice = retry;
+            retry = null;
             start();
         } else {
             listener.onResult(result);
@@ -65,7 +65,7 @@ final class TlsAttempt implements Attempt, TlsQuestion.Observer {
 
     @Override
     public void expire() {
-        retry = false;
+        retry = null;
         if (current != null) {
             current.expire();
         }

@@ -13,6 +13,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The choice between BoringSSL and the JDK's TLS for each server of a pool. Traffic and health checks share it.
@@ -53,44 +54,41 @@ public final class TlsFallback {
         return needJdk.contains(server) ? Choice.JDK : Choice.USUAL;
     }
 
-    /** Takes a failed handshake, and returns whether to connect again with {@link Choice#JDK_TRIAL}. */
-    public boolean onFailure(Choice choice, InetSocketAddress server, Throwable failure) {
+    /** Takes a failed handshake, and returns the choice for another connection, or null. No choice comes twice. */
+    public @Nullable Choice onFailure(Choice choice, InetSocketAddress server, Throwable failure) {
         if (choice != Choice.USUAL) {
             needJdk.remove(server);
-            return false;
+            return choice == Choice.JDK ? Choice.USUAL : null;
         }
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             if (OF_KEY.matcher(String.valueOf(cause.getMessage())).find()) {
-                return true;
+                return Choice.JDK_TRIAL;
             }
             cause = cause.getCause();
         }
-        return false;
+        return null;
     }
 
     /**
      * Takes a completed handshake.
      *
-     * @throws SSLException if the server's key does not explain a trial. Otherwise one forged alert would take the
-     *     post-quantum key exchange from any connection.
+     * @throws SSLException if the server's key does not explain the JDK; pass it to {@link #onFailure}. Otherwise a
+     *     forged alert, or a forged certificate shown to a check that does not verify, would take the post-quantum key
+     *     exchange from a connection.
      */
     public void onSuccess(Choice choice, InetSocketAddress server, SSLSession session) throws SSLException {
         if (choice == Choice.USUAL) {
             return;
         }
-        if (needsJdk(session.getPeerCertificates())) {
-            if (needJdk.size() >= MAX_SERVERS) {
-                needJdk.clear();
-            }
-            needJdk.add(server);
-            return;
-        }
-        needJdk.remove(server);
-        if (choice == Choice.JDK_TRIAL) {
+        if (!needsJdk(session.getPeerCertificates())) {
             throw new SSLHandshakeException(
                     "the server refuses BoringSSL (expected: a key exchange group and a cipher that both support)");
         }
+        if (needJdk.size() >= MAX_SERVERS) {
+            needJdk.clear();
+        }
+        needJdk.add(server);
     }
 
     private static boolean needsJdk(Certificate[] chain) {

@@ -128,6 +128,7 @@ final class TlsQuestion implements Question {
                         context.pipeline().get(SslHandler.class).engine().getSession());
                 attempt.ask(within);
             } catch (SSLException refused) {
+                observer.onHandshakeFailed(refused);
                 attempt.end(failure(refused));
             }
         }

@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.healthcheck.probe.TlsFallback.Choice;
 import io.netty.pkitesting.CertificateBuilder;
@@ -36,17 +37,22 @@ class TlsFallbackTest {
     }
 
     @Test
-    void aServerReturnsToTheUsualProviderWithAnotherKeyOrAfterAFailure() throws Exception {
-        SSLSession edwards = showing(Algorithm.ed25519);
-        fallback.onSuccess(Choice.JDK_TRIAL, SERVER, edwards);
+    void theJdkIsRefusedForAnOrdinaryKeyEvenIfTheServerNeededItBefore() throws Exception {
+        fallback.onSuccess(Choice.JDK_TRIAL, SERVER, showing(Algorithm.ed25519));
         assertThat(fallback.first(SERVER)).isEqualTo(Choice.JDK);
-        fallback.onSuccess(Choice.JDK, SERVER, showing(Algorithm.ecp256));
-        assertThat(fallback.first(SERVER)).isEqualTo(Choice.USUAL);
+        SSLSession ordinary = showing(Algorithm.ecp256);
+        assertThatThrownBy(() -> fallback.onSuccess(Choice.JDK, SERVER, ordinary))
+                .isInstanceOf(SSLException.class);
+    }
 
-        fallback.onSuccess(Choice.JDK_TRIAL, SERVER, edwards);
-        assertThat(fallback.onFailure(Choice.JDK, SERVER, new SSLException("HANDSHAKE_FAILURE")))
-                .isFalse();
+    @Test
+    void aServerThatKeepsFailingGetsEachChoiceOnceAndIsForgotten() throws Exception {
+        fallback.onSuccess(Choice.JDK_TRIAL, SERVER, showing(Algorithm.ed25519));
+        SSLException alert = new SSLException("HANDSHAKE_FAILURE");
+        assertThat(fallback.onFailure(Choice.JDK, SERVER, alert)).isEqualTo(Choice.USUAL);
         assertThat(fallback.first(SERVER)).isEqualTo(Choice.USUAL);
+        assertThat(fallback.onFailure(Choice.USUAL, SERVER, alert)).isEqualTo(Choice.JDK_TRIAL);
+        assertThat(fallback.onFailure(Choice.JDK_TRIAL, SERVER, alert)).isNull();
     }
 
     @Test

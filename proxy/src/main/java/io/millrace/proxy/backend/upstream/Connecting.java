@@ -230,8 +230,8 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     }
 
     /** Starts again, in the time that is left. */
-    private void retryWithJdk() {
-        tlsChoice = TlsFallback.Choice.JDK_TRIAL;
+    private void retryWith(TlsFallback.Choice next) {
+        tlsChoice = next;
         closeSockets();
         socket = null;
         start(bufferBytes, Math.max(1, limitNanos - (worker.nowNanos() - startedNanos)), prelude);
@@ -247,8 +247,9 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
 
     @Override
     public void onHandshakeFailed(Throwable cause) {
-        if (prelude.tlsOrNull().fallback().onFailure(tlsChoice, endpoint.address(), cause)) {
-            retryWithJdk();
+        TlsFallback.Choice next = prelude.tlsOrNull().fallback().onFailure(tlsChoice, endpoint.address(), cause);
+        if (next != null) {
+            retryWith(next);
             return;
         }
         if (Sockets.isFault(cause)) {

@@ -3,6 +3,7 @@ package io.millrace.proxy.behaviour.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.Health;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
@@ -15,7 +16,10 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.file.Path;
+import java.security.interfaces.ECKey;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -116,6 +120,36 @@ class BackendKeysIT {
         try (Http2Backend backend = Http2Backend.startTls(certificate("P-521"), call -> call.ok("fine"));
                 TestNode node = TestNode.start(setup(backend.address(), "upstream-protocol: h2"))) {
             assertThat(node.exchange(GET).text()).isEqualTo("fine");
+        }
+    }
+
+    @Test
+    void noCheckUsesTheJdkOnceTheKeyIsAnOrdinaryOne() throws Exception {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(certificate("Ed25519").toKeyManagerFactory().getKeyManagers(), null, null);
+        List<String> clients = new CopyOnWriteArrayList<>();
+        BackendScript script = connection -> {
+            var session = (ExtendedSSLSession) ((SSLSocket) connection.socket()).getSession();
+            if (session.getLocalCertificates() == null) {
+                return;
+            }
+            BackendScript.http(request -> {
+                        if (session.getLocalCertificates()[0].getPublicKey() instanceof ECKey) {
+                            boolean jdk = List.of(session.getPeerSupportedSignatureAlgorithms())
+                                    .contains("Ed25519");
+                            clients.add(jdk ? "JDK" : "BoringSSL");
+                        }
+                        return "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+                    })
+                    .serve(connection);
+        };
+        String check = "health-check: { type: https, interval: 100ms, timeout: 10s, fall: 1 }";
+        try (RecordingBackend backend = RecordingBackend.startTls(context, script);
+                Watched watched = Watched.startAlone(setup(backend.address(), check))) {
+            assertThat(verdict(watched)).isEqualTo("UP L7 passed");
+            context.init(certificate("P-256").toKeyManagerFactory().getKeyManagers(), null, null);
+            Await.until("a check with the new key", () -> !clients.isEmpty());
+            assertThat(clients).containsOnly("BoringSSL");
         }
     }
 
