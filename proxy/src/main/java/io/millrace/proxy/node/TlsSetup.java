@@ -10,6 +10,7 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.tls.Alpn;
+import io.millrace.proxy.net.tls.ClientKeys;
 import io.millrace.proxy.net.tls.ClientTls;
 import io.millrace.proxy.net.tls.ClusterTls;
 import io.millrace.proxy.net.tls.FromFiles;
@@ -240,6 +241,11 @@ public record TlsSetup(
         if (before.isEmpty() && !isEmpty()) {
             logProvider(Provider.unavailabilityOrNull());
         }
+        listeners.forEach((listener, tls) -> {
+            if (!tls.equals(before.listeners.get(listener))) {
+                ClientKeys.notice(tls.plan()).ifPresent(notice -> LOG.info("listener {}: {}", listener, notice));
+            }
+        });
         pools.forEach((pool, tls) -> {
             if (!tls.plan().config().verify()) {
                 LOG.warn("pool {}: the certificates of its endpoints are not verified (tls.verify is false)", pool);

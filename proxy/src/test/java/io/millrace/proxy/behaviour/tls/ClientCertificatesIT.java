@@ -123,6 +123,15 @@ class ClientCertificatesIT {
                         .anyMatch(line -> line.message().contains("its key is P-521, Ed25519")));
     }
 
+    @Test
+    void anOptionalListenerLogsWhichKeysCountAsNoCertificate() throws Exception {
+        CapturedLog log = CapturedLog.attached();
+        int earlier = log.lines().size();
+        listen("client-auth: { mode: optional, ca: %1$s/ca.pem }");
+        assertThat(log.lines().stream().skip(earlier).map(CapturedLog.Line::message))
+                .anyMatch(line -> line.startsWith("listener web: a client with a P-521") && line.contains("NONE"));
+    }
+
     private Fields arrived() throws InterruptedException {
         return arrived.poll(10, TimeUnit.SECONDS).fields();
     }
