@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
  * A certificate from memory that one listener serves for a host, whatever names the certificate has.
  *
  * @param host an exact name, {@code *.suffix} for any number of labels, or null for all other names and for no SNI
+ * @param source where it comes from, such as one Secret; only a certificate of the same source is its renewal
  * @param chain the certificate itself first
  * @param key null only in {@link #noWildcard}
  */
 @NullMarked
 public record HostCertificate(
         @Nullable String host,
+        String source,
         List<X509Certificate> chain,
         @Nullable PrivateKey key) {
     public HostCertificate {
@@ -29,7 +31,7 @@ public record HostCertificate(
 
     /** An entry without a certificate, which keeps those of wider wildcards from this host. */
     public static HostCertificate noWildcard(String host) {
-        return new HostCertificate(host, List.of(), null);
+        return new HostCertificate(host, "", List.of(), null);
     }
 
     /** The host, or {@code *} for null. */

@@ -72,7 +72,7 @@ final class ConfigAssembly {
         try {
             if (secret != null) {
                 References.Certificate certificate = References.certificate(inputs, secret, secret);
-                certificates.setDefault(certificate.chain());
+                certificates.setDefault(certificate);
                 if (!certificate.warning().isEmpty()) {
                     warnings.add("default-certificate: " + certificate.warning());
                 }

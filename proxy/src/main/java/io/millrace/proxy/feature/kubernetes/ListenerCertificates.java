@@ -8,7 +8,7 @@ import io.millrace.proxy.feature.kubernetes.model.Contribution;
 import io.millrace.proxy.feature.kubernetes.model.HostClaim;
 import io.millrace.proxy.feature.kubernetes.model.HostOwners;
 import io.millrace.proxy.feature.kubernetes.model.KubernetesConfig;
-import io.millrace.proxy.net.tls.KeyedChain;
+import io.millrace.proxy.feature.kubernetes.model.References;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ListenerCertificates {
     /** The supplier is null for the operator's default certificate. */
-    private record Offer(@Nullable HostClaim supplier, KeyedChain chain) {}
+    private record Offer(@Nullable HostClaim supplier, References.Certificate certificate) {}
 
     private final KubernetesConfig.IngressConfig settings;
     private final HostOwners owners;
@@ -36,8 +36,8 @@ final class ListenerCertificates {
         this.owners = owners;
     }
 
-    void setDefault(KeyedChain chain) {
-        settings.listeners().keySet().forEach(listener -> append(listener, "", new Offer(null, chain)));
+    void setDefault(References.Certificate certificate) {
+        settings.listeners().keySet().forEach(listener -> append(listener, "", new Offer(null, certificate)));
     }
 
     /** Returns a warning for each certificate that is left out or outdated. */
@@ -52,10 +52,7 @@ final class ListenerCertificates {
             if (each.host().isEmpty()
                     || !settings.listeners().containsKey(each.listener())
                     || owners.mayCertify(supplier, each.host(), each.listener())) {
-                append(
-                        each.listener(),
-                        each.host(),
-                        new Offer(supplier, each.certificate().chain()));
+                append(each.listener(), each.host(), new Offer(supplier, each.certificate()));
                 if (!each.certificate().warning().isEmpty()) {
                     warnings.add(each.certificate().warning());
                 }
@@ -96,8 +93,9 @@ final class ListenerCertificates {
                     }
                     own.forEach(offer -> all.add(new HostCertificate(
                             host.isEmpty() ? null : host,
-                            offer.chain().chain(),
-                            offer.chain().key())));
+                            offer.certificate().source(),
+                            offer.certificate().chain().chain(),
+                            offer.certificate().chain().key())));
                 }));
         return all;
     }

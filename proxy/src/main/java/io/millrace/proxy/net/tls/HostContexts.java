@@ -5,6 +5,7 @@ import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.tls.hello.EcCurve;
 import io.millrace.proxy.net.tls.keys.Chain;
 import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.Validity;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -24,14 +26,24 @@ import org.slf4j.LoggerFactory;
 /** One listener's {@link HostCertificate}s, ready for handshakes. Hosts with the same pair share a context. Immutable. */
 @NullMarked
 final class HostContexts {
-    static final HostContexts NONE = new HostContexts(List.of());
+    static final HostContexts NONE = new HostContexts(List.of(), List.of());
 
     /** The pattern of a certificate without a host. */
     static final String ANY = "*";
 
     private static final Logger LOG = LoggerFactory.getLogger(HostContexts.class);
 
+    private record Origin(String pattern, String source) {
+        Origin(HostCertificate certificate) {
+            this(certificate.pattern(), certificate.source());
+        }
+    }
+
     private final List<HostCertificate> certificates;
+
+    /** What may stay active in the next list: the current certificates, then those that they have not replaced yet. */
+    private final List<HostCertificate> keepable;
+
     private final Map<String, List<ServerContext>> byPattern = new HashMap<>();
     private final Set<String> noWildcard = new HashSet<>();
 
@@ -41,8 +53,14 @@ final class HostContexts {
     /** Null for a pair that has failed, so that it is tried and logged once. */
     private final Map<KeyedChain, @Nullable ServerContext> byPair = new HashMap<>();
 
-    private HostContexts(List<HostCertificate> certificates) {
+    private HostContexts(List<HostCertificate> certificates, List<HostCertificate> keepable) {
         this.certificates = certificates;
+        this.keepable = new ArrayList<>(keepable);
+    }
+
+    /** One that serves nothing, and whose {@link #next} may have another listener context. */
+    HostContexts withoutContexts() {
+        return new HostContexts(List.of(), keepable);
     }
 
     /** The contexts for another list, with the same listener context. Those of unchanged pairs are reused. */
@@ -50,45 +68,50 @@ final class HostContexts {
         if (wanted.equals(certificates)) {
             return this;
         }
-        HostContexts next = new HostContexts(wanted);
+        Map<Origin, HostCertificate> valid = new HashMap<>();
+        keepable.stream()
+                .filter(old ->
+                        old.key() != null && Validity.of(old.chain().getFirst()).includes(now))
+                .forEach(old -> valid.putIfAbsent(new Origin(old), old));
+        HostContexts next = new HostContexts(wanted, wanted);
         for (HostCertificate certificate : wanted) {
             if (certificate.key() == null) {
                 next.noWildcard.add(certificate.pattern());
                 continue;
             }
-            KeyedChain pair = new KeyedChain(certificate.chain(), certificate.key());
-            ServerContext context = byPair.get(pair);
-            if (context == null && !byPair.containsKey(pair)) {
-                context = next.byPair.containsKey(pair) ? next.byPair.get(pair) : create(certificate, listener);
-            }
-            next.byPair.put(pair, context);
-            if (context != null) {
-                next.byPattern
-                        .computeIfAbsent(certificate.pattern(), unused -> new ArrayList<>(1))
-                        .add(context);
+            ServerContext context = next.add(next.byPattern, certificate, this, listener);
+            HostCertificate old =
+                    context == null || context.isValidAt(now) ? null : valid.remove(new Origin(certificate));
+            if (old != null) {
+                next.keepable.add(old);
+                next.add(next.replaced, old, this, listener);
+                if (!keepable.contains(certificate)) {
+                    LOG.warn(
+                            "{}: the new certificate for {} is expired or not valid yet; the old one stays active",
+                            certificate.source(),
+                            certificate.pattern());
+                }
             }
         }
-        next.byPattern.forEach((pattern, contexts) -> {
-            List<ServerContext> kept = toKeep(pattern, contexts, now);
-            if (!kept.isEmpty()) {
-                next.replaced.put(pattern, kept);
-            }
-        });
         return next;
     }
 
-    /** A certificate that is only removed, with nothing new in its place, is not kept. */
-    private List<ServerContext> toKeep(String pattern, List<ServerContext> next, Instant now) {
-        if (next.stream().anyMatch(context -> context.isValidAt(now))) {
-            return List.of();
+    /** Adds a certificate to one of the maps by pattern, and returns its context; null if it cannot be used. */
+    private @Nullable ServerContext add(
+            Map<String, List<ServerContext>> to,
+            HostCertificate certificate,
+            HostContexts before,
+            ListenerContext listener) {
+        KeyedChain pair = new KeyedChain(certificate.chain(), Objects.requireNonNull(certificate.key()));
+        if (!byPair.containsKey(pair)) {
+            byPair.put(pair, before.byPair.containsKey(pair) ? before.byPair.get(pair) : create(certificate, listener));
         }
-        boolean anyNew = !byPattern.getOrDefault(pattern, List.of()).containsAll(next);
-        List<ServerContext> valid = (anyNew ? candidates(pattern) : replaced.getOrDefault(pattern, List.of()))
-                .stream().filter(context -> context.isValidAt(now)).toList();
-        if (anyNew && !valid.isEmpty()) {
-            LOG.warn("the new certificate for {} is expired or not valid yet; the old one stays active", pattern);
+        ServerContext context = byPair.get(pair);
+        if (context != null) {
+            to.computeIfAbsent(certificate.pattern(), unused -> new ArrayList<>(1))
+                    .add(context);
         }
-        return valid;
+        return context;
     }
 
     /** All certificates of a pattern, the current ones first. */

@@ -92,6 +92,9 @@ public final class ServerTls {
         ListenerTickets before = beforeOrNull == null ? null : beforeOrNull.tickets;
         ServerTls made = new ServerTls(
                 plan, material, ListenerTickets.of(plan.config(), material.trustOrNull(), before, nowNanos), loading);
+        if (beforeOrNull != null) {
+            made.hosts = beforeOrNull.hosts.withoutContexts();
+        }
         made.spreadTickets();
         return made;
     }
@@ -412,7 +415,7 @@ public final class ServerTls {
         material = next;
         if (otherClients) {
             quic = null;
-            hosts = HostContexts.NONE.next(hosts.certificates(), next.listener(), time);
+            hosts = hosts.withoutContexts().next(hosts.certificates(), next.listener(), time);
             managed.all().forEach((name, old) -> {
                 try {
                     manage(

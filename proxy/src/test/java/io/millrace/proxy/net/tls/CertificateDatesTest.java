@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.TlsConfig;
 import io.millrace.proxy.config.tls.CertificateFiles;
+import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.config.tls.HostCertificate;
 import io.millrace.proxy.config.tls.PoolTlsConfig;
 import io.millrace.proxy.config.tls.TlsProfile;
 import io.millrace.proxy.config.tls.UnknownNames;
+import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.tls.hello.EcCurve;
 import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.net.tls.keys.Provider;
+import io.millrace.proxy.net.tls.keys.Trust;
 import io.millrace.proxy.testing.CapturedLog;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.X509Bundle;
@@ -74,8 +77,15 @@ class CertificateDatesTest {
     }
 
     private static HostCertificate secret(@Nullable String host, X509Bundle bundle) {
+        return secret("tls", host, bundle);
+    }
+
+    private static HostCertificate secret(String source, @Nullable String host, X509Bundle bundle) {
         return new HostCertificate(
-                host, List.of(bundle.getCertificate()), bundle.getKeyPair().getPrivate());
+                host,
+                source,
+                List.of(bundle.getCertificate()),
+                bundle.getKeyPair().getPrivate());
     }
 
     @Test
@@ -175,11 +185,45 @@ class CertificateDatesTest {
     void anExpiredSecretYieldsOnlyToACertificateThatNamesItsHost() {
         ServerTls tls = listener();
         for (String pattern : Arrays.asList(NAME, "*.shop.test", "*.test", null)) {
-            tls.serve(List.of(secret(NAME, EXPIRED), secret(pattern, WILDCARD)));
+            tls.serve(List.of(secret(NAME, EXPIRED), secret("wild", pattern, WILDCARD)));
             assertThat(served(tls, NAME)).isEqualTo(WILDCARD.getCertificate());
-            tls.serve(List.of(secret(NAME, EXPIRED), secret(pattern, dated(-1, 9, "other.test"))));
+            tls.serve(List.of(secret(NAME, EXPIRED), secret("other", pattern, dated(-1, 9, "other.test"))));
             assertThat(served(tls, NAME)).isEqualTo(EXPIRED.getCertificate());
         }
+    }
+
+    @Test
+    void aSecretDoesNotStayInPlaceOfAnotherSecret() {
+        ServerTls tls = listener();
+        tls.serve(List.of(secret("bank", NAME, VALID)));
+        tls.serve(List.of(secret("shop", NAME, EXPIRED)));
+        assertThat(served(tls, NAME)).isEqualTo(EXPIRED.getCertificate());
+    }
+
+    @Test
+    void aValidSecretOutlastsNewClientCasAndOtherListenerSettings() throws Exception {
+        FileRef ca = home.writeAuthority(Certificates.authority());
+        ClientAuthConfig auth = new ClientAuthConfig(false, ca, null, false);
+        ServerTls tls = watched(TlsFolder.load(TlsFolder.config(auth)));
+        tls.serve(List.of(secret(NAME, VALID)));
+        tls.serve(List.of(secret(NAME, EXPIRED)));
+        Trust before = tls.clientTrustOrNull();
+        home.writeAuthority(Certificates.authorityBuilder("Other").buildSelfSigned());
+        onDay(0);
+        assertThat(tls.clientTrustOrNull()).isNotSameAs(before);
+        assertThat(served(tls, NAME)).isEqualTo(VALID.getCertificate());
+
+        ServerTls reloaded = TlsFolder.load(TlsFolder.config(null), Provider.BORINGSSL, tls);
+        reloaded.serve(List.of(secret(NAME, EXPIRED)));
+        assertThat(served(reloaded, NAME)).isEqualTo(VALID.getCertificate());
+    }
+
+    @Test
+    void anotherFileNameEndsTheHold() {
+        ServerTls before = listener(VALID);
+        TlsConfig renamed = TlsFolder.config(null, home.write("new", TOMORROW));
+        assertThat(served(TlsFolder.load(renamed, Provider.BORINGSSL, before), NAME))
+                .isEqualTo(TOMORROW.getCertificate());
     }
 
     @Test

@@ -33,6 +33,7 @@ final class HostCertificatesIT {
         List<HostCertificate> certificates = Stream.of(bundles)
                 .map(bundle -> new HostCertificate(
                         "*.test",
+                        "secret",
                         List.of(bundle.getCertificate()),
                         bundle.getKeyPair().getPrivate()))
                 .toList();

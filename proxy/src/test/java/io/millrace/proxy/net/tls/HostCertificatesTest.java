@@ -50,7 +50,7 @@ class HostCertificatesTest {
 
     private static HostCertificate of(String host, X509Bundle bundle) throws MaterialException {
         KeyedChain pair = parse(bundle.getCertificatePEM(), bundle.getPrivateKeyPEM());
-        return new HostCertificate(host, pair.chain(), pair.key());
+        return new HostCertificate(host, "secret", pair.chain(), pair.key());
     }
 
     private static HostCertificate of(String host, String name) throws MaterialException {
@@ -105,6 +105,7 @@ class HostCertificatesTest {
         p224.init(new ECGenParameterSpec("secp224r1"));
         HostCertificate broken = new HostCertificate(
                 "c.test",
+                "secret",
                 kept.chain(),
                 KeyFactory.getInstance("EC")
                         .generatePrivate(
@@ -160,7 +161,7 @@ class HostCertificatesTest {
             pem.setCharAt(random.nextInt(pem.length()), (char) ('a' + random.nextInt(26)));
             try {
                 KeyedChain pair = parse(pem.toString(), pem.toString());
-                tls.serve(List.of(new HostCertificate(null, pair.chain(), pair.key())));
+                tls.serve(List.of(new HostCertificate(null, "secret", pair.chain(), pair.key())));
                 assertThat(tls.hostPatterns()).as("seed %d", seed).containsExactly("*");
                 accepted++;
             } catch (MaterialException refused) {

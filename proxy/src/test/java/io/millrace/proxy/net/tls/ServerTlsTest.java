@@ -437,6 +437,7 @@ class ServerTlsTest {
         ServerTls tls = load(config(null, home.write("a", good)));
         tls.serve(List.of(new HostCertificate(
                 "b.test",
+                "secret",
                 List.of(Certificates.ecdsa("b.test").getCertificate()),
                 good.getKeyPair().getPrivate())));
 

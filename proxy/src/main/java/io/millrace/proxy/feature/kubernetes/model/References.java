@@ -35,8 +35,13 @@ public final class References {
         }
     }
 
-    /** The pair of a Secret. The warning is empty, unless this is the last usable one of a Secret that is now unusable. */
-    public record Certificate(KeyedChain chain, String warning) {}
+    /**
+     * The pair of a Secret.
+     *
+     * @param source the Secret's name and UID
+     * @param warning empty, unless this is the last usable pair of a Secret that is now unusable
+     */
+    public record Certificate(String source, KeyedChain chain, String warning) {}
 
     /** A step with a memory. It lasts while any object uses this Secret, and a new Secret of its name has another UID. */
     private record LastUsable(ObjectKey secret, String uid)
@@ -87,11 +92,13 @@ public final class References {
     }
 
     public static Certificate certificate(Inputs inputs, ObjectKey from, ObjectKey secret) throws UnresolvedException {
-        Parsed parsed = inputs.get(new CertificateOf(follow(inputs, from, secret)));
+        ApiObject object = follow(inputs, from, secret);
+        Parsed parsed = inputs.get(new CertificateOf(object));
         if (parsed.chain() == null) {
             throw new UnresolvedException("InvalidCertificateRef", parsed.problem());
         }
         return new Certificate(
+                secret + " (UID " + object.uid() + ")",
                 parsed.chain(),
                 parsed.problem().isEmpty()
                         ? ""

@@ -8,9 +8,12 @@ import static io.millrace.proxy.feature.kubernetes.ingress.Ingresses.ingress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.tls.HostCertificate;
 import io.millrace.proxy.feature.kubernetes.Manifests;
 import io.millrace.proxy.feature.kubernetes.TestCluster;
 import io.millrace.proxy.testing.tls.Certificates;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +83,22 @@ class HostClaimsTest {
                                 : each.chain().contains(own.getCertificate()) ? " gateway" : " default"))
                 .containsExactlyInAnyOrder(expected.split(", "));
         assertThat(cluster.status(edge).findValuesAsString("reason")).contains(reason);
+    }
+
+    @Test
+    void onlyARenewalInTheSameSecretHasTheSameSource() {
+        TestCluster cluster = cluster("default-certificate: system/tls");
+        String edge =
+                gateway("edge", "{ name: a, port: 443, protocol: HTTPS, tls: { certificateRefs: [ { name: tls } ] } }");
+        Supplier<List<String>> sources = () -> cluster.listener("secure").tls().hostCertificates().stream()
+                .map(HostCertificate::source)
+                .toList();
+        cluster.apply(
+                edge, secret("tls", Certificates.ecdsa("a.test")), secret("system/tls", Certificates.ecdsa("a.test")));
+        List<String> before = sources.get();
+        assertThat(before).hasSize(2).doesNotHaveDuplicates();
+        cluster.apply(secret("tls", Certificates.ecdsa("b.test")));
+        assertThat(sources.get()).isEqualTo(before);
     }
 
     @ParameterizedTest
