@@ -24,7 +24,11 @@ public record TlsMaterial(
 
     /** The provider, versions, ciphers and groups of the traffic. Checks with equal ones share a context. */
     public interface Settings {
-        /** @param jdk whether to use the JDK in place of the usual provider, whose contexts must need no release */
+        /**
+         * Sets them so that the context needs no release.
+         *
+         * @param jdk whether to use the JDK in place of the usual provider
+         */
         void apply(SslContextBuilder builder, boolean jdk);
     }
 
