@@ -33,7 +33,7 @@ final class AccessPolicies {
     static RuleState.Tracker tracker(ProxyRule rule, RuleState state, HaproxyModel model, boolean http) {
         SampleExpression key = SampleExpression.parse(rule.arg(0));
         String name = Objects.requireNonNullElse(
-                rule.line().readAfter("table"), rule.section().name());
+                rule.readAfter("table"), rule.section().name());
         ProxySection table = rule.args().contains("table") ? model.table(rule.section(), name) : rule.section();
         String header =
                 key.fetch().startsWith("cook") ? "Cookie" : key.argument().replaceFirst(",.*", "");

@@ -119,7 +119,7 @@ final class HeaderRules {
             case "add-header", "default header" ->
                 edit(state, statuses, rule.arg(0), false, format.template(rule.arg(1), state));
             case "del-header" -> {
-                String method = Objects.requireNonNullElse(rule.line().readAfter("-m"), "str");
+                String method = Objects.requireNonNullElse(rule.readAfter("-m"), "str");
                 switch (method) {
                     case "str", "beg" ->
                         edit(state, statuses, rule.arg(0) + (method.equals("beg") ? "*" : ""), true, null);

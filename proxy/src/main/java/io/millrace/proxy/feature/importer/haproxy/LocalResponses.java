@@ -127,7 +127,7 @@ final class LocalResponses {
 
     static Mapping challenge(ProxyRule rule) {
         String realm = Objects.requireNonNullElse(
-                rule.line().readAfter("realm"), rule.section().name());
+                rule.readAfter("realm"), rule.section().name());
         Mapping action = status(401);
         String plain = realm.replaceAll("[^ -~]|[\"\\\\%$]", "");
         header(action.child("respond"), "WWW-Authenticate", "Basic realm=\"" + plain + "\"");

@@ -6,6 +6,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An action with its condition. Older forms, such as {@code reqadd}, get the names of today's.
@@ -47,6 +48,13 @@ record ProxyRule(
 
     ProxyRule changed(String otherAction, List<String> otherArgs, List<String> acl) {
         return new ProxyRule(line, section, ruleSet, otherAction, otherArgs, condition, acl);
+    }
+
+    /** The argument after a keyword of the action. The condition may have the same word. */
+    @Nullable
+    String readAfter(String keyword) {
+        int at = args.indexOf(keyword);
+        return at < 0 || at + 1 == args.size() ? null : line.readAfter(keyword);
     }
 
     /** A condition of one ACL of one line, as "if WORDS" or "unless WORDS"; "" for any other. */

@@ -84,7 +84,7 @@ final class RuleActions {
 
     private void replaceErrors(ProxyRule rule, List<String> statuses, RuleState state) {
         ErrorFiles files = new ErrorFiles(model);
-        String own = Objects.requireNonNullElse(rule.line().readAfter("status"), "200");
+        String own = Objects.requireNonNullElse(rule.readAfter("status"), "200");
         Object page = rule.line().readFlag("default-errorfiles")
                 ? files.pages(rule.section()).get(own)
                 : files.reply(rule.line(), rule.args(), own);

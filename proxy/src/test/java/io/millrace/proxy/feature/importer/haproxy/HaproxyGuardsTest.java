@@ -58,6 +58,7 @@ final class HaproxyGuardsTest {
             @TLS|maxconn 50|frontend other|bind :81 ; max-connections: 25
             server b 10.0.0.2:80 maxconn 2|server c 10.0.0.3:80 maxconn 9 ; per-endpoint: 2
             http-response del-header ^x-secret -m reg ; remove-regex: [^x-secret]
+            http-request del-header X-A if { path -m beg /a } ; remove: [X-A]
             http-request wait-for-body time 1s ; buffering: {request: 16KiB response: off}
             default_backend b|backend b|option http-buffer-request|timeout http-request 4s|server b 10.0.0.2:80 ; min-body-rate: 4096
             retries 1|http-request disable-l7-retry if { path /pay } ; /pay} pool: web retries: {count: 0}
