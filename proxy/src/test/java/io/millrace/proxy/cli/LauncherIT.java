@@ -617,6 +617,17 @@ class LauncherIT {
                 .doesNotContain(limited ? "[-Xms128m]" : "[-XX:ParallelGCThreads=2]");
     }
 
+    @ParameterizedTest
+    @CsvSource({"check, 1000", "run, 0"})
+    void offersACheckToTheKernelBeforeTheNode(String command, String score) throws Exception {
+        install();
+        Path file = Files.writeString(folder.resolve("score"), "0");
+        Files.writeString(launcher, Files.readString(SCRIPT).replace("/proc/self/oom_score_adj", file.toString()));
+
+        assertThat(run(launcher, command).exit()).isZero();
+        assertThat(Files.readString(file).strip()).isEqualTo(score);
+    }
+
     @Test
     void explainsThatACopyOfTheScriptCannotRun() throws Exception {
         Files.delete(tree.resolve("pom.xml"));
