@@ -26,6 +26,13 @@ record MemoryLimits(long heapBytes, long directBytes, long containerBytes) {
                 Runtime.getRuntime().maxMemory(), BufferMemory.limitBytes(), SystemMemory.HOST.limitBytes());
     }
 
+    /** The limits for clients if features, such as the cache, hold this much direct memory. */
+    MemoryLimits beside(long reservedBytes) {
+        // The budget's three quarters shrink by as much, down to half of the whole.
+        long leftBytes = Math.max(directBytes - reservedBytes / 3 * 4, directBytes / 3 * 2);
+        return new MemoryLimits(heapBytes, leftBytes, containerBytes);
+    }
+
     /** The configured number of workers, or one per processor as far as the heap has room for them. */
     int workers(NodeConfig node, int processors) {
         return node.workers() != 0

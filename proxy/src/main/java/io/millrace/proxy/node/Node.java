@@ -10,6 +10,7 @@ import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.ConfigExtension;
+import io.millrace.proxy.control.DirectMemoryPart;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.NodeContext;
@@ -343,7 +344,7 @@ public final class Node {
     /** Applies the settings of the node itself. */
     void applySettings(Config next, long configBytes) {
         admission.limit(Descriptors.connections(next, freeDescriptors));
-        memoryLimits.checkBudget(next.node(), workers.count(), configBytes);
+        clientLimits(next).checkBudget(next.node(), workers.count(), configBytes);
         workers.memory().sockets().containerBytes(memoryLimits.containerBytes());
         workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));
         decisions.onConfig(next);
@@ -351,7 +352,13 @@ public final class Node {
 
     /** Gives clients the memory that a configuration of this size leaves. */
     void applyBudget(Config next, long configBytes) {
-        workers.memory().limitBytes(memoryLimits.budgetBytes(next.node(), workers.count(), configBytes));
+        workers.memory().limitBytes(clientLimits(next).budgetBytes(next.node(), workers.count(), configBytes));
+    }
+
+    private MemoryLimits clientLimits(Config next) {
+        return memoryLimits.beside(features.parts(DirectMemoryPart.class).stream()
+                .mapToLong(part -> part.directBytes(next))
+                .sum());
     }
 
     synchronized void refreshEndpoints() {

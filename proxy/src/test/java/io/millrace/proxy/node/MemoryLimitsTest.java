@@ -35,6 +35,13 @@ final class MemoryLimitsTest {
                 .isEqualTo(budget);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 95", "8, 87", "32, 63", "51, 63"})
+    void theDefaultLeavesDirectMemoryToTheCache(long cache, long budget) {
+        MemoryLimits limits = new MemoryLimits(212 * MIB, 128 * MIB, 512 * MIB).beside(cache * MIB);
+        assertThat(limits.budgetBytes(node("memory-budget: auto"), 2, 0) / MIB).isEqualTo(budget);
+    }
+
     @Test
     void aConfiguredBudgetMayExceedTwoGibibytes() {
         MemoryLimits limits = new MemoryLimits(16_384 * MIB, 16_384 * MIB, Long.MAX_VALUE);

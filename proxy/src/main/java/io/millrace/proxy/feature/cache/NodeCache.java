@@ -7,6 +7,7 @@ import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.config.PoolConfig;
+import io.millrace.proxy.control.DirectMemoryPart;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <p>Locks, in this order: {@code stopLock}, the decisions, this.
  */
 @NullMarked
-final class NodeCache implements FeaturePart, UpgradePart, RollbackPart {
+final class NodeCache implements FeaturePart, UpgradePart, RollbackPart, DirectMemoryPart {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCache.class);
     private static final long MIB = 1024 * 1024;
@@ -170,6 +171,12 @@ final class NodeCache implements FeaturePart, UpgradePart, RollbackPart {
         }
         routes = nextRoutes;
         updateKept();
+    }
+
+    /** The store outlives its last route, because a rollback may bring that back. */
+    @Override
+    public long directBytes(Config config) {
+        return store == null ? 0 : sizeBytes(config);
     }
 
     /** The memory budget for connections may take half of what the process has, so the cache gets less than the rest. */

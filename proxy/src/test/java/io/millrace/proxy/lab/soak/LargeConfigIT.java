@@ -100,6 +100,7 @@ final class LargeConfigIT {
             assertThat(reload(node, withPools(pools * 21 / 20 + 1, endpoints, keys)))
                     .contains(TOO_LARGE);
             assertThat(reload(node, largest)).contains(APPLIED);
+            assertThat(node.check()).isNotBlank().doesNotContain("cannot be used");
             for (String path : List.of("/metrics", "/status", "/pools", "/config")) {
                 node.admin("GET", path);
             }
@@ -181,6 +182,17 @@ final class LargeConfigIT {
                 assertThat(client.exchange(REQUEST).text()).isEqualTo("ok");
             }
             assertThat(node.admin("GET", "/status")).doesNotContain("memory budget");
+        }
+    }
+
+    @Test
+    void theBudgetLeavesDirectMemoryToTheCache() throws Exception {
+        String budget = "(?s).*\nmillrace_memory_budget_limit_bytes (\\S+).*";
+        try (LimitedNode node = new LimitedNode(directory, SMALL)) {
+            assertThat(reload(node, with("      - { match: { path: /c }, pool: base, cache: on }\n", "", "")))
+                    .contains(APPLIED);
+            assertThat(Double.parseDouble(node.admin("GET", "/metrics").replaceFirst(budget, "$1")))
+                    .isLessThanOrEqualTo(64 << 20);
         }
     }
 
