@@ -20,9 +20,6 @@ public final class ConfigMemory {
     private static final long MIB = 1024 * 1024;
     private static final long EMPTY_NODE_BYTES = 14 * MIB;
 
-    /** A smaller change is applied however full the heap is, so that an overloaded node can still be steered. */
-    private static final long MIN_MEASURED_BYTES = MIB;
-
     private final ConfigSize size;
     private final long heapBytes;
     private final long limitBytes;
@@ -53,10 +50,7 @@ public final class ConfigMemory {
     /** Throws {@link HeapRoom.FullException} unless the heap has room for both configurations during the switch. */
     void requireRoom(InForce active, Config next) {
         List<PoolConfig> resolved = active.pools().stream().map(Pool::config).toList();
-        long bytes = size.ofSwitch(active.config(), resolved, next);
-        if (bytes >= MIN_MEASURED_BYTES) {
-            HeapRoom.require(bytes);
-        }
+        HeapRoom.require(size.ofSwitch(active.config(), resolved, next));
     }
 
     String shortage(long configBytes) {

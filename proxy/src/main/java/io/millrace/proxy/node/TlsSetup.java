@@ -148,8 +148,7 @@ public record TlsSetup(
 
     /** Why apart: each is to be read again when its own files change, not when those of others do. */
     private static <T> T read(Loading all, Function<Loading, T> reading) {
-        Loading own = new Loading();
-        HeapRoom.require(0);
+        Loading own = all.newPart();
         T made = reading.apply(own);
         all.add(own);
         return made;

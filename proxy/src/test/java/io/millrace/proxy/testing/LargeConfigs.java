@@ -30,7 +30,7 @@ public final class LargeConfigs {
         return with("", "", pools("p", count, endpoints, keys));
     }
 
-    /** @param keys further ones, each followed by a comma */
+    /** Pools with further {@code keys}, each of which is followed by a comma. */
     public static String pools(String prefix, int count, int endpoints, String keys) {
         return repeat(
                 count,

@@ -42,6 +42,7 @@ final class CompactComposer extends Composer {
 
     @Override
     protected Node composeScalarNode(Optional<Anchor> anchor, List<CommentLine> comments) {
+        reading.watchHeap();
         Node node = super.composeScalarNode(anchor, comments);
         return anchor.isEmpty() && node instanceof ScalarNode scalar
                 ? new Scalar(

@@ -29,7 +29,7 @@ public final class ConfigFile {
         }
         try (InputStream in = Files.newInputStream(file)) {
             // The blocks that are read, and their copy.
-            HeapRoom.requireForText(Math.min(Files.size(file), FileLimits.bytes()), 2);
+            HeapRoom.require(2 * Math.min(Files.size(file), FileLimits.bytes()));
             return in.readNBytes(FileLimits.bytes() + 1);
         } catch (HeapRoom.FullException full) {
             reading.refuseFile(full.getMessage());

@@ -19,10 +19,12 @@ public final class HeapRoom {
     /** The old generation of the parallel collector. Above it, every collection is a full one. */
     private static final long USABLE_BYTES = usableOf(HEAP_BYTES);
 
-    /** Higher than the usable part, so that a collection which finds room is not repeated at the next step. */
+    /** Work in steps stops at the usable part already, so that it does not repeat a collection at each step. */
     private static final long COLLECT_ABOVE_BYTES = HEAP_BYTES / 16 * 13;
 
-    private static final long MIN_TEXT_BYTES = 256 * 1024;
+    /** Smaller work is done however full the heap is, so that a busy node can still be changed, and is not paused. */
+    private static final long MIN_MEASURED_BYTES = HEAP_BYTES / 32;
+
     private static final long MIN_NATIVE_BYTES = 64 << 20;
 
     private static volatile boolean enforced;
@@ -47,22 +49,27 @@ public final class HeapRoom {
         enforced = true;
     }
 
-    /** Throws unless this much more fits. It may pause the process for a full collection. */
+    /** Throws unless this much more fits, or is little. It may pause the process for a full collection. */
     public static void require(long bytes) {
-        if (!enforced || usedBytes() + bytes <= COLLECT_ABOVE_BYTES || survivedBytes() + bytes <= COLLECT_ABOVE_BYTES) {
+        require(0, bytes, COLLECT_ABOVE_BYTES);
+    }
+
+    /** The same for the next step of work that has taken about {@code takenBytes} so far. */
+    public static void require(long takenBytes, long bytes) {
+        require(takenBytes, bytes, USABLE_BYTES);
+    }
+
+    private static void require(long takenBytes, long bytes, long limitBytes) {
+        if (!enforced
+                || takenBytes + bytes < MIN_MEASURED_BYTES
+                || usedBytes() + bytes <= COLLECT_ABOVE_BYTES
+                || survivedBytes() + bytes <= COLLECT_ABOVE_BYTES) {
             return;
         }
         System.gc();
         long neededBytes = survivedBytes() + bytes;
-        if (neededBytes > USABLE_BYTES) {
+        if (neededBytes > limitBytes) {
             throw new FullException(shortage(neededBytes / 3 * 4, HEAP_BYTES, "beside what is in use now"));
-        }
-    }
-
-    /** Asks for the room that a text takes once it is expanded so many times. A small one is always allowed. */
-    public static void requireForText(long textBytes, int expansion) {
-        if (textBytes * expansion >= MIN_TEXT_BYTES) {
-            require(textBytes * expansion);
         }
     }
 

@@ -30,8 +30,10 @@ public final class Reading {
     /** The limit for a small file or a small heap. */
     public static final int MAX_VALUES = 150_000;
 
-    /** A small file is read however full the heap is. */
     private static final int STEPS_PER_HEAP_CHECK = 2048;
+
+    /** About the heap that parsing or reading one value takes. */
+    private static final long STEP_BYTES = 128;
 
     private final String file;
     /** The position of each included file, from 1. */
@@ -89,8 +91,13 @@ public final class Reading {
      */
     public void pace() {
         pacer.run();
+        watchHeap();
+    }
+
+    /** Counts a step that allocates. Errors: {@link HeapRoom.FullException}. */
+    void watchHeap() {
         if (++steps % STEPS_PER_HEAP_CHECK == 0) {
-            HeapRoom.require(0);
+            HeapRoom.require(steps * STEP_BYTES, 0);
         }
     }
 
@@ -258,6 +265,7 @@ public final class Reading {
 
     /** Whether one more value may be looked at; the first refusal is a problem at that value. */
     public boolean tryVisit(Node node, String path) {
+        watchHeap();
         values++;
         if (values == maxValues + 1) {
             refuse(

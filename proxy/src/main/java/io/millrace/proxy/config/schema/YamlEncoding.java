@@ -19,7 +19,7 @@ public final class YamlEncoding {
             return null;
         }
         // As chars in a growing buffer, and as a string.
-        HeapRoom.requireForText(bytes.length, 3);
+        HeapRoom.require(3L * bytes.length);
         YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes));
         try {
             return reader.readAllAsString();

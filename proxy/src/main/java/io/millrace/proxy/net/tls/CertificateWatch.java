@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,9 @@ public final class CertificateWatch implements AutoCloseable {
     private static final long JUDGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Map<FromFiles, WatchedFiles> watched = new LinkedHashMap<>();
+    /** Those whose files did not fit into the heap. A try may pause traffic, so there is one a minute. */
+    private final Set<FromFiles> postponed = new HashSet<>();
+
     private final ExpiryWarnings expiry = new ExpiryWarnings();
     private final LongAdder reread = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -81,6 +85,7 @@ public final class CertificateWatch implements AutoCloseable {
                 unstapled.add(tls.unstapled());
             }
         }
+        postponed.retainAll(watched.keySet());
         expiry.retain(next.stream().map(FromFiles::owner).collect(Collectors.toSet()));
         begin();
     }
@@ -110,10 +115,11 @@ public final class CertificateWatch implements AutoCloseable {
     /** One look at all files, and at all that time has changed. */
     synchronized void look(long nowNanos, Instant now) {
         long readBefore = reread.sum() + failed.sum();
+        boolean minuteOver = nowNanos - judgedNanos >= JUDGE_NANOS;
         watched.forEach((tls, files) -> {
             tls.rotateTickets(nowNanos);
             tls.advance(now);
-            if (files.holdHasEnded(now)) {
+            if (files.holdHasEnded(now) || (minuteOver && postponed.contains(tls))) {
                 readAgain(tls, files, files.stampsNow(), now);
             } else if (files.mayHaveChanged()) {
                 Map<Path, FileStamp> stamps = files.stampsNow();
@@ -126,7 +132,7 @@ public final class CertificateWatch implements AutoCloseable {
         if (reread.sum() + failed.sum() > readBefore) {
             followers.forEach(Runnable::run);
         }
-        if (nowNanos - judgedNanos >= JUDGE_NANOS) {
+        if (minuteOver) {
             judgedNanos = nowNanos;
             watched.keySet().forEach(tls -> judgeStaples(tls, now));
         }
@@ -163,6 +169,11 @@ public final class CertificateWatch implements AutoCloseable {
             LOG.error("{}: its old certificates stay in force after an internal error", tls.owner(), bug);
         }
         files.holdUntil(loading.heldUntil());
+        if (loading.lackedHeap()) {
+            postponed.add(tls);
+        } else {
+            postponed.remove(tls);
+        }
     }
 
     private void tell(FromFiles tls, List<Lifetime> before, Loading loading) {

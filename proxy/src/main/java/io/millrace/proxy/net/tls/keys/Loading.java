@@ -38,15 +38,14 @@ public final class Loading {
     /** The heap that the objects of a file take, for each of its bytes. */
     private static final int EXPANSION = 15;
 
-    private static final int MAX_UNCHECKED_BYTES = 64 << 10;
-
     private static final Set<PosixFilePermission> OF_OTHERS =
             Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
 
     private final List<ConfigProblem> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<Path, FileStamp> stamps = new LinkedHashMap<>();
-    private long uncheckedBytes;
+    private long parsedBytes;
+    private boolean lackedHeap;
     private final Instant now;
     private Instant heldUntil = Instant.MAX;
 
@@ -96,6 +95,19 @@ public final class Loading {
     public void add(Loading part) {
         problems.addAll(part.problems);
         warnings.addAll(part.warnings);
+        parsedBytes = Math.max(parsedBytes, part.parsedBytes);
+    }
+
+    /** A pass to {@link #add} later. Its files count as heap that this one has taken. */
+    public Loading newPart() {
+        Loading part = new Loading();
+        part.parsedBytes = parsedBytes;
+        return part;
+    }
+
+    /** Whether the heap had no room for a file, so that a later pass may succeed with the same files. */
+    public boolean lackedHeap() {
+        return lackedHeap;
     }
 
     public void refuse(FileRef file, MaterialException problem) {
@@ -144,7 +156,6 @@ public final class Loading {
         try {
             FileStamp stamp = FileStamp.of(file.path());
             stamps.put(file.path(), stamp);
-            requireHeap(Math.min(stamp.bytes(), MAX_BYTES));
             // The size spares a large buffer for each small file, but the file may have grown since.
             byte[] bytes = read(file.path(), (int) Math.min(stamp.bytes(), MAX_BYTES) + 1);
             return bytes.length > stamp.bytes() ? read(file.path(), MAX_BYTES + 1) : bytes;
@@ -154,13 +165,15 @@ public final class Loading {
         }
     }
 
-    /** Asks for room before a large file, and after every few small ones. */
+    /** Only files that are parsed count: a renewal reads all certificates of a listener, but parses only its own. */
     private void requireHeap(long fileBytes) {
-        uncheckedBytes += fileBytes;
-        if (uncheckedBytes >= MAX_UNCHECKED_BYTES) {
-            uncheckedBytes = 0;
-            HeapRoom.require(fileBytes * EXPANSION);
+        try {
+            HeapRoom.require(parsedBytes * EXPANSION, fileBytes * EXPANSION);
+        } catch (HeapRoom.FullException full) {
+            lackedHeap = true;
+            throw full;
         }
+        parsedBytes += fileBytes;
     }
 
     /** What a file is made of, such as certificates; null when it cannot be used, which is a problem then. */
@@ -170,8 +183,12 @@ public final class Loading {
 
     /** The same for the result of {@link #readOrNull}. */
     <T> List<T> partsOrNull(FileRef file, byte[] bytes, Parser<T> parser) {
+        if (bytes == null) {
+            return null;
+        }
+        requireHeap(bytes.length);
         try {
-            return bytes == null ? null : List.copyOf(parser.parts(bytes));
+            return List.copyOf(parser.parts(bytes));
         } catch (MaterialException e) {
             refuse(file, e);
             return null;

@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls.keys;
 
+import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.value.FileRef;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -85,9 +86,10 @@ public record Trust(X509ExtendedTrustManager manager, List<X509Certificate> auth
      * @param beforeOrNull what the same files said before, of which stays what cannot be used now; null for nothing
      */
     public static Trust loadOrNull(FileRef authorities, FileRef revokedOrNull, Trust beforeOrNull, Loading loading) {
-        List<X509Certificate> roots = loading.partsOrNull(authorities, Chain::certificates);
+        boolean loaded = beforeOrNull != null;
+        List<X509Certificate> roots = partsOrNull(authorities, Chain::certificates, loaded, loading);
         List<X509CRL> revoked =
-                revokedOrNull == null ? List.of() : loading.partsOrNull(revokedOrNull, Chain::revocations);
+                revokedOrNull == null ? List.of() : partsOrNull(revokedOrNull, Chain::revocations, loaded, loading);
         if (beforeOrNull != null) {
             roots = roots == null ? beforeOrNull.authorities : roots;
             revoked = revoked == null ? beforeOrNull.revoked : revoked;
@@ -100,6 +102,19 @@ public record Trust(X509ExtendedTrustManager manager, List<X509Certificate> auth
         } catch (MaterialException e) {
             loading.refuse(authorities, e);
             return beforeOrNull;
+        }
+    }
+
+    /** A file that was loaded before and does not fit now must not stop the renewal of the certificates beside it. */
+    private static <T> List<T> partsOrNull(FileRef file, Loading.Parser<T> parser, boolean loaded, Loading loading) {
+        try {
+            return loading.partsOrNull(file, parser);
+        } catch (HeapRoom.FullException full) {
+            if (!loaded) {
+                throw full;
+            }
+            loading.refuse(file, file + ": " + full.getMessage());
+            return null;
         }
     }
 
