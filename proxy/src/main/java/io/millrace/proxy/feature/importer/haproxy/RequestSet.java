@@ -30,6 +30,10 @@ record RequestSet(List<Criterion> written, List<List<Criterion>> taken) {
     /** The requests that also meet a criterion; null if there are none. */
     @Nullable
     RequestSet and(Criterion criterion) {
+        // Before narrowing: a split would leave an empty rest, whose 503 guards other spellings of its path.
+        if (entails(written, List.of(criterion)) && !isImpossible(criterion)) {
+            return this;
+        }
         Criterion narrowed = criterion.values().size() < 2 || criterion.values().size() > MAX_NARROWED
                 ? criterion
                 : criterion.with(criterion.values().stream()

@@ -86,6 +86,7 @@ final class HaproxyGuardsTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             @USE ; cache:
+            acl p path /a /c|http-request add-header X 1 if p { path_beg /a }|http-request allow if p|use_backend b if { path_beg /a }|backend b|server b 10.0.0.2:80 ; /a} pool: web
             @USE|http-response cache-store other ; cache:
             option http-server-close|option http-keep-alive ; idle-connections
             option http-server-close|no option http-server-close ; idle-connections
