@@ -2,6 +2,7 @@ package io.millrace.gtm.manager;
 
 import io.millrace.gtm.model.AddressPool;
 import io.millrace.gtm.model.PoolAddress;
+import io.millrace.healthcheck.name.FamilyChoice;
 import io.millrace.healthcheck.name.KnownName;
 import io.millrace.healthcheck.probe.Attempt;
 import io.millrace.healthcheck.probe.Probe;
@@ -98,16 +99,25 @@ final class ResolvingProber implements Prober {
         int position = positions.getOrDefault(target, 0) % known.addresses().size();
         InetSocketAddress address = new InetSocketAddress(
                 known.addresses().get(position), target.address().getPort());
-        return prober.start(probe, new Target(address, name, target.source(), target.proxyHeader()), result -> {
-            if (result.outcome() == Outcome.FAIL) {
-                positions.put(target, position + 1);
-                failed.put(target, address.getAddress());
-                forget.accept(Map.of(name, Set.of(address.getAddress())));
-            } else if (result.outcome() != Outcome.INCONCLUSIVE) {
-                failed.remove(target, address.getAddress());
-            }
-            listener.onResult(result);
-        });
+        return prober.start(
+                probe, new Target(reachable(address, known), name, target.source(), target.proxyHeader()), result -> {
+                    if (result.outcome() == Outcome.FAIL) {
+                        positions.put(target, position + 1);
+                        failed.put(target, address.getAddress());
+                        forget.accept(Map.of(name, Set.of(address.getAddress())));
+                    } else if (result.outcome() != Outcome.INCONCLUSIVE) {
+                        failed.remove(target, address.getAddress());
+                    }
+                    listener.onResult(result);
+                });
+    }
+
+    /** Clients may have only the preferred family, so the other one stands in only where this host has no route. */
+    private static InetSocketAddress reachable(InetSocketAddress address, KnownName known) {
+        InetAddress other = known.fallback();
+        return other != null && !FamilyChoice.hasRoute(address.getAddress()) && FamilyChoice.hasRoute(other)
+                ? new InetSocketAddress(other, address.getPort())
+                : address;
     }
 
     /** An attempt whose result is known from the start. */

@@ -14,13 +14,16 @@ final class Asked {
     final NameMemory memory = new NameMemory();
     final AddressHold held4 = new AddressHold();
     final AddressHold held6 = new AddressHold();
-    final AddressHold heldFallback = new AddressHold();
+    final FamilyChoice familyChoice = new FamilyChoice();
 
     /** The full name that last had addresses: the name itself, or the name with a search domain; null until one had. */
     String resolvedAs;
 
     /** The addresses from before a restart, while they wait for the first lookup. */
     List<InetAddress> stored = List.of();
+
+    /** The fallback that was stored with them; null for none. */
+    InetAddress storedFallback;
 
     /** When the last lookup ended. */
     long answeredNanos;
@@ -39,6 +42,10 @@ final class Asked {
 
     Asked(String name) {
         this.name = name;
+    }
+
+    NamePolicy.Families families(NamePolicy policy) {
+        return familyChoice.choose(policy.families(), List.of());
     }
 
     void drop() {

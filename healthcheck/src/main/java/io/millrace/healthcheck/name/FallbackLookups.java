@@ -1,6 +1,8 @@
 package io.millrace.healthcheck.name;
 
+import java.net.InetAddress;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -37,14 +39,19 @@ final class FallbackLookups {
             Inquiry inquiry = waiting.remove(name);
             if (inquiry != null && !name.dropped) {
                 running++;
-                inquiry.askFallback(name.resolvedAs, answer -> loop.execute(() -> onAnswer(name, answer)));
+                List<InetAddress> preferred = name.memory.known().addresses();
+                inquiry.askFallback(
+                        name.resolvedAs,
+                        name.families(inquiry.policy()),
+                        answer -> loop.execute(() -> onAnswer(name, preferred, answer)));
             }
         }
     }
 
-    private void onAnswer(Asked name, Answer answer) {
+    private void onAnswer(Asked name, List<InetAddress> preferred, Answer answer) {
         running--;
-        if (!name.dropped) {
+        // If the name has moved meanwhile, the answer may name its former server.
+        if (!name.dropped && preferred.equals(name.memory.known().addresses())) {
             whenDone.accept(name, answer);
         }
         startWaiting();

@@ -80,7 +80,7 @@ final class Inquiry {
      *
      * @param resolvedAs the full name that last had addresses; null for none
      */
-    void ask(String name, String resolvedAs, Consumer<Resolution.Result> whenDone) {
+    void ask(String name, String resolvedAs, NamePolicy.Families families, Consumer<Resolution.Result> whenDone) {
         String withoutDot = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
         Answer inHosts = system.hostsOrNull(system.hosts4(), withoutDot);
         if (inHosts != null) {
@@ -91,12 +91,12 @@ final class Inquiry {
         SearchList candidates = SearchList.of(name, domains, resolvedAs);
         ServerCursor cursor = new ServerCursor(resolver, servers);
         Consumer<Resolution.Result> remember = result -> answering = result.usable() ? cursor : answering;
-        new Resolution(cursor, candidates, policy.families(), remember.andThen(whenDone)).start();
+        new Resolution(cursor, candidates, families, remember.andThen(whenDone)).start();
     }
 
     /** Looks up the family that is not preferred, for a name that has resolved as {@code fullName}. */
-    void askFallback(String fullName, Consumer<Answer> whenDone) {
-        DnsRecordType type = policy.families() == NamePolicy.Families.IPV6_FIRST ? DnsRecordType.A : DnsRecordType.AAAA;
+    void askFallback(String fullName, NamePolicy.Families families, Consumer<Answer> whenDone) {
+        DnsRecordType type = families == NamePolicy.Families.IPV6_FIRST ? DnsRecordType.A : DnsRecordType.AAAA;
         new Lookup(answering.copy(), answering.cycleLength(), fullName, type, whenDone).start();
     }
 

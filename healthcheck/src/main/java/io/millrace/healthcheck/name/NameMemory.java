@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is remembered of one name from answer to answer.
@@ -38,7 +39,7 @@ final class NameMemory {
     private List<InetAddress> ipv4 = List.of();
     private List<InetAddress> ipv6 = List.of();
     private List<InetAddress> addresses = List.of();
-    private List<InetAddress> fallback = List.of();
+    private @Nullable InetAddress fallback;
     private String trouble = "";
     private long troubleSinceNanos;
     private int failuresInARow;
@@ -62,7 +63,7 @@ final class NameMemory {
         restored = false;
         if (gone) {
             // Nothing watches an unused address, so another service could get it unnoticed.
-            fallback = List.of();
+            fallback = null;
             String reason = a4.kind() == Answer.Kind.FAILED ? a4.reason() : a6.reason();
             onTrouble(reason.isEmpty() ? "no address of a machine" : reason, nowNanos);
             return;
@@ -71,8 +72,11 @@ final class NameMemory {
         ipv6 = next6;
         List<InetAddress> chosen = chosen(families);
         leftOut = Math.max(0, chosen.size() - Names.MAX_ADDRESSES);
+        if (!chosen.equals(addresses)) {
+            // It belongs to the server that the name has left.
+            fallback = null;
+        }
         addresses = chosen.stream().limit(Names.MAX_ADDRESSES).toList();
-        dropFallbackInUse();
         ttlSeconds = Math.min(ttl(a4), ttl(a6));
         Answer failed = failedAndUsed(a4, a6);
         if (failed == null) {
@@ -86,19 +90,17 @@ final class NameMemory {
 
     /** Takes in the answer for the family that is not preferred. */
     void onFallback(Answer answer) {
-        if (!gone) {
-            fallback = remembered(fallback, answer).stream()
-                    .limit(Names.MAX_ADDRESSES)
-                    .toList();
-            dropFallbackInUse();
+        if (!gone && answer.kind() != Answer.Kind.FAILED) {
+            List<InetAddress> others = remembered(List.of(), answer);
+            pairWith(others.size() == 1 ? others.getFirst() : null);
+            ttlSeconds = fallback == null ? ttlSeconds : Math.min(ttlSeconds, ttl(answer));
         }
     }
 
-    private void dropFallbackInUse() {
-        if (!fallback.isEmpty()
-                && addresses.stream().anyMatch(fallback.getFirst().getClass()::isInstance)) {
-            fallback = List.of();
-        }
+    /** Makes {@code other} the fallback, if the name has one address and that is of the other family. */
+    void pairWith(@Nullable InetAddress other) {
+        boolean pair = addresses.size() == 1 && !addresses.getFirst().getClass().isInstance(other);
+        fallback = pair ? other : null;
     }
 
     /** Drops addresses that have failed, if the name is known not to exist. Returns whether there was one. */
@@ -212,6 +214,7 @@ final class NameMemory {
     /** Starts from the addresses that another process knew. */
     void inherit(List<InetAddress> known) {
         addresses = List.copyOf(known);
+        fallback = null;
         ipv4 = known.stream().filter(Inet4Address.class::isInstance).toList();
         ipv6 = known.stream()
                 .filter(address -> !(address instanceof Inet4Address))

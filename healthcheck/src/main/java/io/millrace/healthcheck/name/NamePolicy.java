@@ -33,7 +33,7 @@ public record NamePolicy(
      * <p>Why: most servers with addresses of both families are one machine, which would count twice.
      */
     public enum Families {
-        /** IPv6 addresses count if there is none of IPv4, and are otherwise the {@link KnownName#fallback}. */
+        /** IPv6 addresses count if there is none of IPv4, or no route to it. See also {@link KnownName#fallback}. */
         IPV4_FIRST,
         /** The reverse. */
         IPV6_FIRST,

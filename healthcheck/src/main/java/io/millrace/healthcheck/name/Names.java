@@ -10,11 +10,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +50,7 @@ public final class Names {
     /** Long enough for a second name server to answer where the first is silent. */
     private static final long STORED_AFTER_MILLIS = 2_500;
 
-    /** How long {@link #apply} waits for the fallback addresses of a name that has its preferred ones. */
+    /** How long {@link #apply} waits for the other family of a name that has its preferred addresses. */
     private static final long FALLBACK_WAIT_MILLIS = 250;
 
     private static final Logger LOG = LoggerFactory.getLogger(Names.class);
@@ -189,6 +191,7 @@ public final class Names {
     private static void restore(Asked name) {
         if (!name.stored.isEmpty()) {
             name.memory.restore(name.stored);
+            name.memory.pairWith(name.storedFallback);
             name.stored = List.of();
         }
     }
@@ -200,7 +203,10 @@ public final class Names {
         NamePolicy policy = inquiry.policy();
         long spacingNanos =
                 Math.max(policy.minTtl().toNanos(), policy.negativeTtl().toNanos());
-        long waitNanos = Math.max(0, spacingNanos - (nanoClock.getAsLong() - name.answeredNanos));
+        askWithin(name, Math.max(0, spacingNanos - (nanoClock.getAsLong() - name.answeredNanos)));
+    }
+
+    private void askWithin(Asked name, long waitNanos) {
         if (waitNanos < name.next.getDelay(TimeUnit.NANOSECONDS)) {
             name.cancelNext();
             askLater(name, waitNanos);
@@ -254,6 +260,9 @@ public final class Names {
                 added.memory.inherit(inherited.getOrDefault(name, List.of()));
                 if (store != null && !inherited.containsKey(name)) {
                     added.stored = store.stored(name);
+                    added.storedFallback = store.storedFallback(name);
+                } else if (store != null && store.stored(name).equals(inherited.get(name))) {
+                    added.memory.pairWith(store.storedFallback(name));
                 }
                 if (!added.stored.isEmpty()) {
                     wire.loop().schedule(() -> restoreIfUnanswered(added), STORED_AFTER_MILLIS, TimeUnit.MILLISECONDS);
@@ -281,7 +290,11 @@ public final class Names {
             underWay++;
             counters.lookups().increment();
             Inquiry with = inquiry;
-            with.ask(next.name, next.resolvedAs, result -> wire.loop().execute(() -> onAnswers(next, with, result)));
+            with.ask(
+                    next.name,
+                    next.resolvedAs,
+                    next.families(with.policy()),
+                    result -> wire.loop().execute(() -> onAnswers(next, with, result)));
         }
     }
 
@@ -306,12 +319,13 @@ public final class Names {
         NamePolicy policy = inquiry.policy();
         long nowNanos = nanoClock.getAsLong();
         int leftOutBefore = name.memory.leftOut();
+        NamePolicy.Families families = chooseFamily(name, result.ipv4().addresses(), result.ipv6());
         name.memory.onAnswers(
                 name.held4.extend(result.ipv4(), policy.holdObsolete(), nowNanos),
                 name.held6.extend(result.ipv6(), policy.holdObsolete(), nowNanos),
-                policy.families(),
+                families,
                 nowNanos);
-        Answer other = policy.families() == NamePolicy.Families.IPV6_FIRST ? result.ipv4() : result.ipv6();
+        Answer other = families == NamePolicy.Families.IPV6_FIRST ? result.ipv4() : result.ipv6();
         boolean asksFallback = other.equals(Resolution.NOT_NEEDED);
         if (!asksFallback) {
             name.memory.onFallback(other);
@@ -336,7 +350,7 @@ public final class Names {
                 }
             });
         }
-        if (!before.addresses().equals(after.addresses()) || !before.fallback().equals(after.fallback())) {
+        if (!before.addresses().equals(after.addresses()) || !Objects.equals(before.fallback(), after.fallback())) {
             counters.changes().increment();
             addressesChanged = true;
         }
@@ -356,13 +370,31 @@ public final class Names {
 
     private void onFallback(Asked name, Answer answer) {
         KnownName before = name.memory.known();
-        name.memory.onFallback(
-                name.heldFallback.extend(answer, inquiry.policy().holdObsolete(), nanoClock.getAsLong()));
+        NamePolicy.Families families = name.families(inquiry.policy());
+        if (!name.underWay && chooseFamily(name, before.addresses(), answer) != families) {
+            name.cancelNext();
+            take(
+                    name,
+                    families == NamePolicy.Families.IPV4_FIRST
+                            ? new Resolution.Result(name.resolvedAs, Resolution.NOT_NEEDED, answer)
+                            : new Resolution.Result(name.resolvedAs, answer, Resolution.NOT_NEEDED));
+            return;
+        }
+        name.memory.onFallback(answer);
+        if (!name.underWay && name.memory.known().fallback() != null) {
+            askWithin(name, withJitter(name.memory.untilNext(inquiry.policy())));
+        }
         if (!before.equals(name.memory.known())) {
             addressesChanged = true;
             gather();
         }
         release(name);
+    }
+
+    private NamePolicy.Families chooseFamily(Asked name, List<InetAddress> ofOneFamily, Answer other) {
+        return name.familyChoice.choose(
+                inquiry.policy().families(),
+                Stream.concat(ofOneFamily.stream(), other.addresses().stream()).toList());
     }
 
     /** No {@link #apply} waits for this name any longer. */

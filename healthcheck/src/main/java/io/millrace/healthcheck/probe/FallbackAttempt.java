@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A probe that goes on to the addresses of a {@link Fallback} when the target's own cannot be connected to, as traffic
- * does. All addresses share one timeout. If none can be connected to, the result is that of the target's own.
+ * A probe that goes on to its {@link Fallback} when the target's own cannot be connected to, as traffic
+ * does. Both addresses share one timeout. If neither can be connected to, the result is that of the target's own.
  *
  * <p>Threading: the event loop of the prober.
  */
@@ -32,7 +32,7 @@ final class FallbackAttempt implements Attempt {
     private final Map<InetAddress, Attempt> running = new LinkedHashMap<>();
     private @Nullable Future<?> timer;
     private @Nullable ProbeResult failure;
-    private int tried;
+    private boolean tried;
 
     FallbackAttempt(EventLoop loop, Prober prober, Probe probe, Target target, Fallback fallback, Listener listener) {
         this.loop = loop;
@@ -45,8 +45,7 @@ final class FallbackAttempt implements Attempt {
     }
 
     FallbackAttempt start() {
-        long delayNanos = Fallback.DELAY.toNanos();
-        timer = loop.scheduleWithFixedDelay(this::onDelay, delayNanos, delayNanos, TimeUnit.NANOSECONDS);
+        timer = loop.schedule(this::onDelay, Fallback.DELAY.toNanos(), TimeUnit.NANOSECONDS);
         probeAt(own);
         return this;
     }
@@ -63,14 +62,14 @@ final class FallbackAttempt implements Attempt {
 
     private void onDelay() {
         if (running.values().stream().allMatch(Attempt::isConnecting)) {
-            fallback.preferred().record(own, false);
             probeNext();
         }
     }
 
     private void probeNext() {
-        if (tried < fallback.addresses().size() && fallback.preferred().othersFail(own)) {
-            probeAt(fallback.addresses().get(tried++));
+        if (!tried) {
+            tried = true;
+            probeAt(fallback.address());
         }
     }
 
@@ -78,22 +77,23 @@ final class FallbackAttempt implements Attempt {
         running.remove(address);
         boolean isOwn = address.equals(own);
         boolean connected = !couldNotConnect(result);
-        // A ping's reply does not show that the port is open.
-        if (isOwn && !(connected && probe instanceof Probe.Icmp)) {
-            fallback.preferred().record(own, connected);
-        }
         Attempt atOwn = running.get(own);
         if (connected && (atOwn == null || atOwn.isConnecting())) {
-            end(result);
+            end(result, !isOwn);
             return;
         }
         if (!connected) {
-            failure = isOwn || failure == null ? result : failure;
+            failure = failure == null ? result : isOwn ? reported(result, failure) : reported(failure, result);
             probeNext();
         }
         if (running.isEmpty() && failure != null) {
-            end(failure);
+            end(failure, false);
         }
+    }
+
+    /** A host without the own address's family can judge only the fallback. Without that family, neither. */
+    private static ProbeResult reported(ProbeResult atOwn, ProbeResult atFallback) {
+        return atOwn.reason() == Reason.NO_RESOURCES && atFallback.reason() != Reason.UNREACHABLE ? atFallback : atOwn;
     }
 
     /** A host without a source address of the family reports a lack of resources. */
@@ -102,14 +102,15 @@ final class FallbackAttempt implements Attempt {
                 || (result.unanswered() && (result.layer() == Layer.L3 || result.layer() == Layer.L4));
     }
 
-    private void end(ProbeResult result) {
+    private void end(ProbeResult result, boolean atFallback) {
+        fallback.onChecked(atFallback);
         cancel();
         listener.onResult(result);
     }
 
     @Override
     public void expire() {
-        tried = fallback.addresses().size();
+        tried = true;
         List.copyOf(running.values()).forEach(Attempt::expire);
     }
 

@@ -64,6 +64,11 @@ final class TlsAttempt implements Attempt, TlsQuestion.Observer {
     }
 
     @Override
+    public boolean isConnecting() {
+        return current != null && current.isConnecting();
+    }
+
+    @Override
     public void expire() {
         retry = null;
         if (current != null) {

@@ -207,20 +207,44 @@ final class ResolutionIT {
     void keepsTheOtherFamilyAsAFallbackUntilTheNameIsGone() throws Exception {
         zone.put("api.one.test", List.of("10.0.0.1", IPV6));
         assertThat(resolve("api")).containsExactly("10.0.0.1");
-        Await.until(
-                "it has a fallback", () -> !names.known().get("api").fallback().isEmpty());
-        assertThat(names.known().get("api").fallback()).containsExactly(InetAddress.ofLiteral(IPV6));
+        awaitFallback("api");
         zone.remove("api.one.test");
         resolve("api");
         awaitLost("api");
-        assertThat(names.known().get("api").fallback()).isEmpty();
+        assertThat(names.known().get("api").fallback()).isNull();
+    }
+
+    @Test
+    void aNameThatMovesLosesItsFallbackWhileAaaaQueriesFail() throws Exception {
+        zone.put("api", List.of("10.0.0.1", IPV6));
+        resolve("api");
+        awaitFallback("api");
+        server.think((name, type, tcp) -> type.equals(DnsRecordType.AAAA) ? SERVFAIL : fromZone(name, type, tcp));
+        zone.put("api", List.of("10.0.0.2", "2001:db8::2"));
+        resolve("api");
+        Await.until("it has moved", () -> addresses("api").equals(List.of("10.0.0.2")));
+        assertThat(names.known().get("api").fallback()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.2", "2001:db8::2"})
+    void aNameWithSeveralAddressesOfAFamilyHasNoFallback(String third) throws Exception {
+        Files.writeString(hosts, "127.0.0.1 api\n" + IPV6 + " api\n" + third + " api\n");
+        assertThat(resolve("api")).contains("127.0.0.1");
+        assertThat(names.known().get("api").fallback()).isNull();
+    }
+
+    private void awaitFallback(String name) {
+        Await.until(
+                "it has its fallback",
+                () -> InetAddress.ofLiteral(IPV6).equals(names.known().get(name).fallback()));
     }
 
     @Test
     void takesAFallbackFromTheHostsFile() throws Exception {
         Files.writeString(hosts, "10.0.0.4 api\n" + IPV6 + " api\n");
         assertThat(resolve("api")).containsExactly("10.0.0.4");
-        assertThat(names.known().get("api").fallback()).containsExactly(InetAddress.ofLiteral(IPV6));
+        assertThat(names.known().get("api").fallback()).isEqualTo(InetAddress.ofLiteral(IPV6));
     }
 
     @Test

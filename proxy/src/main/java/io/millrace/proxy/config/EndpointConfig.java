@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * @param state the stronger of its own and its zone's
  * @param ownState its own alone
  * @param healthCheck replaces the pool's health check for an endpoint that sets {@code check-port}; else null
- * @param fallback the addresses of its host name in the other family; null for none
+ * @param fallback the address of its host name in the other family; null for none
  * @param reportedDown whether the registry that it was discovered in reports it as failing
  * @param cookie its value in the pool's affinity cookie; null for a signed one
  * @param allowed the addresses that an untrusted host name may have; null for a trusted one

@@ -62,6 +62,11 @@ public final class RecordingBackend implements AutoCloseable {
         return new RecordingBackend(InetAddress.getByName("127.0.0.1"), 0, tls, script);
     }
 
+    public static RecordingBackend startTlsAt(String address, int port, SSLContext tls, BackendScript script)
+            throws IOException {
+        return new RecordingBackend(InetAddress.getByName(address), port, tls, script);
+    }
+
     /** On a port below the ephemeral range, so that no client holds it on the address of a {@link #twin}. */
     public static RecordingBackend startForTwin(BackendScript script) throws IOException {
         return new RecordingBackend(InetAddress.getByName("127.0.0.1"), FreePorts.next(), script);

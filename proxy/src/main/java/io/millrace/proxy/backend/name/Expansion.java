@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -26,19 +25,19 @@ import java.util.TreeSet;
  *
  * @param pools in the same order; a zone may be without endpoints
  * @param complaints what had to be left out, in words
- * @param preferred the state of the names that have fallback addresses, for the next expansion
+ * @param fallbacks those of the endpoints, for the next expansion
  */
-record Expansion(List<PoolConfig> pools, List<String> complaints, Map<Use, Fallback.Preferred> preferred) {
+record Expansion(List<PoolConfig> pools, List<String> complaints, Map<Use, Fallback> fallbacks) {
     static final int MAX_ENDPOINTS = 50_000;
 
-    /** A host name with its port in one pool. */
-    record Use(String pool, InetSocketAddress name) {}
+    /** Pools with the same pair share a {@link Fallback}, so that equal health checks still run once. */
+    record Use(InetSocketAddress address, InetAddress other) {}
 
     static Expansion of(List<PoolConfig> pools, Map<String, KnownName> known) {
         return of(pools, known, Map.of());
     }
 
-    static Expansion of(List<PoolConfig> pools, Map<String, KnownName> known, Map<Use, Fallback.Preferred> before) {
+    static Expansion of(List<PoolConfig> pools, Map<String, KnownName> known, Map<Use, Fallback> before) {
         return new Making(known, before).all(pools);
     }
 
@@ -84,12 +83,12 @@ record Expansion(List<PoolConfig> pools, List<String> complaints, Map<Use, Fallb
     private static final class Making {
         private final Map<String, KnownName> known;
         private final List<String> complaints = new ArrayList<>();
-        private final Map<Use, Fallback.Preferred> preferredBefore;
-        private final Map<Use, Fallback.Preferred> preferred = new HashMap<>();
+        private final Map<Use, Fallback> fallbacksBefore;
+        private final Map<Use, Fallback> fallbacks = new HashMap<>();
         private int endpoints;
 
-        Making(Map<String, KnownName> known, Map<Use, Fallback.Preferred> preferredBefore) {
-            this.preferredBefore = preferredBefore;
+        Making(Map<String, KnownName> known, Map<Use, Fallback> fallbacksBefore) {
+            this.fallbacksBefore = fallbacksBefore;
             this.known = known;
         }
 
@@ -98,7 +97,7 @@ record Expansion(List<PoolConfig> pools, List<String> complaints, Map<Use, Fallb
             for (PoolConfig pool : pools) {
                 expanded.add(hasName(pool) ? pool(pool) : counted(pool));
             }
-            return new Expansion(List.copyOf(expanded), List.copyOf(complaints), preferred);
+            return new Expansion(List.copyOf(expanded), List.copyOf(complaints), fallbacks);
         }
 
         private PoolConfig counted(PoolConfig pool) {
@@ -136,23 +135,20 @@ record Expansion(List<PoolConfig> pools, List<String> complaints, Map<Use, Fallb
             if (name != null) {
                 int first = members.size();
                 addEach(pool, endpoint, usable(pool, endpoint, name.addresses()), members, taken);
-                List<InetAddress> others = usable(pool, endpoint, name.fallback()).stream()
-                        .filter(other -> !taken.containsKey(endpoint.at(other).address()))
-                        .toList();
-                if (!others.isEmpty()) {
-                    addFallback(new Use(pool, endpoint.address()), members.subList(first, members.size()), others);
+                if (name.fallback() != null && members.size() > first) {
+                    members.set(first, withFallback(pool, members.get(first), name.fallback(), taken));
                 }
             }
         }
 
-        private void addFallback(Use use, List<EndpointConfig> members, List<InetAddress> others) {
-            Fallback.Preferred state = Objects.requireNonNullElseGet(preferredBefore.get(use), Fallback.Preferred::new);
-            preferred.put(use, state);
-            List<InetAddress> own = members.stream()
-                    .map(member -> member.address().getAddress())
-                    .toList();
-            Map<InetAddress, Fallback> dealt = Fallback.deal(own, others, state);
-            members.replaceAll(member -> member.with(dealt.get(member.address().getAddress())));
+        private EndpointConfig withFallback(
+                String pool, EndpointConfig member, InetAddress other, Map<InetSocketAddress, String> taken) {
+            if (usable(pool, member, List.of(other)).isEmpty()
+                    || taken.containsKey(member.at(other).address())) {
+                return member;
+            }
+            return member.with(fallbacks.computeIfAbsent(
+                    new Use(member.address(), other), use -> Fallback.at(other, fallbacksBefore.get(use))));
         }
 
         private void addEach(

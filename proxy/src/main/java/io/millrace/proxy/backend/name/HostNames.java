@@ -74,7 +74,7 @@ public final class HostNames implements AutoCloseable {
     private volatile Set<String> unchecked = Set.of();
     private volatile List<PoolConfig> followed = List.of();
     private Set<String> complaints = Set.of();
-    private Map<Expansion.Use, Fallback.Preferred> preferred = Map.of();
+    private Map<Expansion.Use, Fallback> fallbacks = Map.of();
     private Expanded last = Expanded.NONE;
 
     /** Null while the configuration has no host names. */
@@ -251,8 +251,8 @@ public final class HostNames implements AutoCloseable {
     /** The pools with the addresses that are known now. */
     private synchronized List<PoolConfig> expanded(List<PoolConfig> pools) {
         Map<String, KnownName> known = names.known();
-        Expansion expansion = Expansion.of(pools, known, preferred);
-        preferred = expansion.preferred();
+        Expansion expansion = Expansion.of(pools, known, fallbacks);
+        fallbacks = expansion.fallbacks();
         last = poolsByName.isEmpty() ? Expanded.NONE : new Expanded(pools, known, expansion.pools());
         expansion.complaints().stream()
                 .filter(complaint -> !complaints.contains(complaint))

@@ -87,7 +87,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     private long limitNanos;
     private int bufferBytes;
 
-    /** Null unless the endpoint has fallback addresses. */
+    /** Null unless the endpoint has a fallback address. */
     private FallbackConnector overFamilies;
 
     /** Whether {@link #start} has not returned yet. */

@@ -219,7 +219,7 @@ public final class Endpoint {
         return fallback;
     }
 
-    /** Sets the addresses that new connections may fall back to; null for none. */
+    /** Sets the address that new connections may fall back to; null for none. */
     public void fallback(Fallback next) {
         FallbackRoute before = fallback;
         if (before == null || !before.fallback().equals(next)) {

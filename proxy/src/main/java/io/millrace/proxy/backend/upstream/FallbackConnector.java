@@ -9,12 +9,13 @@ import io.millrace.proxy.net.socket.TcpSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connect over the addresses of a {@link FallbackRoute}. The next address is tried when one fails or stays silent, and
+ * One connect over the addresses of a {@link FallbackRoute}. The second address is tried when the first fails or stays silent, and
  * the first connection wins.
  *
  * <p>Threading: the worker's loop. Time: the owner cancels it at the connect timeout. Spec: RFC 8305, section 5.
@@ -26,7 +27,7 @@ final class FallbackConnector extends Deadline {
     private final int bufferBytes;
     private final long delayNanos;
     private final ConnectListener listener;
-    private final List<InetAddress> waiting;
+    private final Iterator<InetAddress> waiting;
     private final List<Connect> running = new ArrayList<>(2);
     private @Nullable Throwable failure;
     private boolean ownRefused;
@@ -38,7 +39,7 @@ final class FallbackConnector extends Deadline {
         this.bufferBytes = bufferBytes;
         this.delayNanos = Math.min(Fallback.DELAY.toNanos(), timeoutNanos / 2);
         this.listener = listener;
-        this.waiting = route.order(worker.nowNanos());
+        this.waiting = route.order(worker.nowNanos()).iterator();
     }
 
     /** The listener may be called before this returns. */
@@ -50,24 +51,20 @@ final class FallbackConnector extends Deadline {
     private boolean tryNext() {
         // A refusal ends the connect at the next deadline, which must leave time for a distant fallback address.
         worker.setDeadline(this, ownRefused ? 2 * delayNanos : delayNanos);
-        for (InetAddress address : waiting) {
-            if (route.allows(address)) {
-                waiting.remove(address);
-                Connect connect = new Connect(address);
-                running.add(connect);
-                InetSocketAddress peer =
-                        new InetSocketAddress(address, route.own().getPort());
-                connect.socket = Sockets.connect(worker, peer, bufferBytes, connect);
-                return true;
-            }
+        if (!waiting.hasNext()) {
+            return false;
         }
-        return false;
+        Connect connect = new Connect(waiting.next());
+        running.add(connect);
+        InetSocketAddress peer =
+                new InetSocketAddress(connect.address, route.own().getPort());
+        connect.socket = Sockets.connect(worker, peer, bufferBytes, connect);
+        return true;
     }
 
     /** A stopped server whose fallback address is filtered must not cost each client the whole connect timeout. */
     @Override
     protected void onDeadline() {
-        running.forEach(silent -> route.onFailed(silent.address));
         if (!tryNext() && ownRefused && failure != null) {
             fail(failure);
         }
@@ -113,7 +110,6 @@ final class FallbackConnector extends Deadline {
                 fail(cause);
                 return;
             }
-            route.onFailed(address);
             boolean own = address.equals(route.own().getAddress());
             ownRefused |= own && kind == ConnectFailure.REFUSED;
             // This host may lack the fallback's family, which says nothing about the server.

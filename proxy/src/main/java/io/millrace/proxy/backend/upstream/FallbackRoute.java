@@ -5,15 +5,13 @@ import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.net.socket.FallbackUdpLink;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The order in which an endpoint's own address and those of its {@link Fallback} are tried. Threading: any thread. */
+/** The order in which an endpoint's own address and that of its {@link Fallback} are tried. Threading: any thread. */
 @NullMarked
 final class FallbackRoute {
     private static final Logger LOG = LoggerFactory.getLogger(FallbackRoute.class);
@@ -29,9 +27,7 @@ final class FallbackRoute {
     private final Fallback fallback;
     private final FallbackUdpLink.Peer udpPeer;
 
-    /** The fallback address of the last connection; null if that went to the endpoint's own. */
-    private @Nullable InetAddress inUse;
-
+    private boolean used;
     private int connectsInARow;
     private long triedNanos;
 
@@ -39,7 +35,8 @@ final class FallbackRoute {
         this.endpoint = endpoint;
         this.own = endpoint.address().getAddress();
         this.fallback = fallback;
-        this.udpPeer = new FallbackUdpLink.Peer(endpoint.address(), fallback);
+        this.udpPeer = new FallbackUdpLink.Peer(
+                own(), new InetSocketAddress(fallback.address(), own().getPort()), fallback::isNeeded);
     }
 
     Fallback fallback() {
@@ -54,48 +51,33 @@ final class FallbackRoute {
         return udpPeer;
     }
 
-    /** A new list of the addresses for one connection. */
+    /** Both addresses, for one connection. */
     synchronized List<InetAddress> order(long nowNanos) {
-        List<InetAddress> order = new ArrayList<>(fallback.addresses());
-        order.addFirst(own);
-        if (inUse != null && connectsInARow == CONNECTS_TO_SWITCH && nowNanos - triedNanos < TRIAL_NANOS) {
-            order.remove(inUse);
-            order.addFirst(inUse);
-        } else {
-            triedNanos = nowNanos;
+        if (connectsInARow == CONNECTS_TO_SWITCH && nowNanos - triedNanos < TRIAL_NANOS) {
+            return List.of(fallback.address(), own);
         }
-        return order;
-    }
-
-    boolean allows(InetAddress address) {
-        return address.equals(own) || fallback.preferred().othersFail(own);
-    }
-
-    void onFailed(InetAddress address) {
-        fallback.preferred().record(address, false);
+        triedNanos = nowNanos;
+        return List.of(own, fallback.address());
     }
 
     synchronized void onConnected(InetAddress address) {
         if (!address.equals(own)) {
-            inUse = address;
+            used = true;
             if (connectsInARow < CONNECTS_TO_SWITCH && ++connectsInARow == CONNECTS_TO_SWITCH) {
                 LOG.info("endpoint {}: cannot connect to its address, using {}", endpoint, IpLiteral.text(address));
             }
             return;
         }
-        fallback.preferred().record(own, true);
         if (connectsInARow == CONNECTS_TO_SWITCH) {
             LOG.info("endpoint {}: using its own address again", endpoint);
         }
-        leave();
+        connectsInARow = 0;
     }
 
-    /** Stops the reuse of connections to a fallback address, which may be another server. */
+    /** Stops the reuse of connections to a fallback address that the name no longer has. */
     synchronized void leave() {
-        if (inUse != null) {
+        if (used) {
             endpoint.distrustConnections(endpoint.connectionGeneration());
         }
-        inUse = null;
-        connectsInARow = 0;
     }
 }

@@ -35,7 +35,7 @@ final class DnsSpec {
             "families",
             Scalars.oneOf(Families.class),
             "ipv4-first",
-            "Address families to use; ipv4-first uses IPv6 while no IPv4 address of the name can be connected to");
+            "Address families to use; ipv4-first uses IPv6 if the name has no IPv4 address or the node no route to it, or as the fallback of a single address");
     private static final Key<Duration> TIMEOUT = Key.withDefault(
             "timeout",
             Scalars.duration("10ms", "30s"),

@@ -4,7 +4,6 @@ import io.millrace.healthcheck.probe.Fallback;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +16,7 @@ public final class Localhost {
     private static final String NAME = "localhost";
     private static final byte[] IPV4 = {127, 0, 0, 1};
 
-    private static final Fallback FALLBACK =
-            new Fallback(List.of(InetAddress.ofLiteral("::1")), new Fallback.Preferred());
+    private static final Fallback FALLBACK = new Fallback(InetAddress.ofLiteral("::1"), null);
 
     private Localhost() {}
 

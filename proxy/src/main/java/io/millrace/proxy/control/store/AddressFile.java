@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last addresses of host names, as one file in the state directory.
@@ -45,9 +46,13 @@ public final class AddressFile implements AddressStore {
     /** Discovery may bring a name some time after the start, and the old file one that a reload has removed. */
     private static final long KEEP_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(15);
 
-    private record Content(long savedAtMillis, Map<String, List<String>> names) {}
+    /** @param fallbacks null in a file of 0.5.0 */
+    private record Content(
+            long savedAtMillis,
+            Map<String, List<String>> names,
+            @Nullable Map<String, String> fallbacks) {}
 
-    private record Saved(long atMillis, Map<String, List<InetAddress>> addresses) {}
+    private record Saved(long atMillis, Map<String, List<InetAddress>> addresses, Map<String, InetAddress> fallbacks) {}
 
     /** @param old whether they need a health check. Those are not written again, which would renew their date */
     private record Unused(List<InetAddress> addresses, long sinceNanos, boolean old) {}
@@ -59,6 +64,9 @@ public final class AddressFile implements AddressStore {
 
     /** The names that were not looked up since the restart, or that are no longer configured. */
     private final Map<String, Unused> unused = new HashMap<>();
+
+    /** Of the used and the unused names. */
+    private final Map<String, InetAddress> fallbacks = new HashMap<>();
 
     private Map<String, List<InetAddress>> used = Map.of();
 
@@ -83,6 +91,7 @@ public final class AddressFile implements AddressStore {
                     .forEach((name, addresses) -> unused.put(name, new Unused(addresses, clocks.nowNanos(), old)));
         }
         latest = withUnused();
+        fallbacks.putAll(saved.fallbacks());
     }
 
     /**
@@ -92,7 +101,8 @@ public final class AddressFile implements AddressStore {
      */
     public static AddressFile open(StateDirectory directory, String file, Clocks clocks, Predicate<String> checked) {
         StoredFiles files = directory.files(file, MAX_BYTES);
-        Saved saved = Objects.requireNonNullElse(files.load(file, AddressFile::decode), new Saved(0, Map.of()));
+        Saved saved =
+                Objects.requireNonNullElse(files.load(file, AddressFile::decode), new Saved(0, Map.of(), Map.of()));
         return new AddressFile(files, file, clocks, checked, saved);
     }
 
@@ -100,6 +110,11 @@ public final class AddressFile implements AddressStore {
     public synchronized List<InetAddress> stored(String name) {
         Unused found = unused.get(name);
         return found == null || (found.old() && !checked.test(name)) ? List.of() : found.addresses();
+    }
+
+    @Override
+    public synchronized @Nullable InetAddress storedFallback(String name) {
+        return fallbacks.get(name);
     }
 
     @Override
@@ -119,11 +134,15 @@ public final class AddressFile implements AddressStore {
             if (!state.pending()) {
                 unused.remove(name);
                 used.put(name, state.addresses());
+                fallbacks.compute(name, (_, _) -> state.fallback());
                 forgotten |= state.lost()
-                        && !state.addresses().equals(saved.addresses().getOrDefault(name, List.of()));
+                        && !(state.addresses().equals(saved.addresses().getOrDefault(name, List.of()))
+                                && Objects.equals(
+                                        state.fallback(), saved.fallbacks().get(name)));
             }
         }
         latest = withUnused();
+        fallbacks.keySet().removeIf(name -> !used.containsKey(name) && !unused.containsKey(name));
         // A forgotten address must not return with a restart, so it does not wait for the pause.
         if (forgotten || nowNanos - dueNanos >= 0) {
             flush();
@@ -141,8 +160,8 @@ public final class AddressFile implements AddressStore {
     public synchronized void flush() {
         long nowMillis = clocks.wall().millis();
         boolean renew = !latest.isEmpty() && Math.abs(nowMillis - saved.atMillis()) >= RENEW_MILLIS;
-        if (renew || !latest.equals(saved.addresses())) {
-            Saved next = new Saved(nowMillis, latest);
+        if (renew || !latest.equals(saved.addresses()) || !fallbacks.equals(saved.fallbacks())) {
+            Saved next = new Saved(nowMillis, latest, Map.copyOf(fallbacks));
             saved = next;
             dueNanos = clocks.nowNanos() + PAUSE_NANOS;
             var unusedStage = files.save(file, () -> encode(next)).thenRun(this::deleteIfOutdated);
@@ -158,16 +177,21 @@ public final class AddressFile implements AddressStore {
 
     private static byte[] encode(Saved saved) {
         Map<String, List<String>> names = new TreeMap<>();
+        Map<String, String> fallbacks = new TreeMap<>();
         int count = 0;
         for (Map.Entry<String, List<InetAddress>> name : saved.addresses().entrySet()) {
-            count += name.getValue().size();
+            InetAddress fallback = saved.fallbacks().get(name.getKey());
+            count += name.getValue().size() + (fallback == null ? 0 : 1);
             if (count <= MAX_ADDRESSES) {
+                if (fallback != null) {
+                    fallbacks.put(name.getKey(), IpLiteral.text(fallback));
+                }
                 names.put(
                         name.getKey(),
                         name.getValue().stream().map(IpLiteral::text).toList());
             }
         }
-        return FORMAT.write(new Content(saved.atMillis(), names));
+        return FORMAT.write(new Content(saved.atMillis(), names, fallbacks));
     }
 
     private static Saved decode(byte[] bytes) throws IOException {
@@ -176,14 +200,24 @@ public final class AddressFile implements AddressStore {
         for (Map.Entry<String, List<String>> name : content.names().entrySet()) {
             List<InetAddress> addresses = new ArrayList<>();
             for (String text : name.getValue()) {
-                InetAddress address = IpLiteral.parseOrNull(text);
-                if (address == null) {
-                    throw new IOException("damaged: an address is not an IP address");
-                }
-                addresses.add(address);
+                addresses.add(address(text));
             }
             names.put(name.getKey(), List.copyOf(addresses));
         }
-        return new Saved(content.savedAtMillis(), names);
+        Map<String, InetAddress> fallbacks = new HashMap<>();
+        if (content.fallbacks() != null) {
+            for (Map.Entry<String, String> name : content.fallbacks().entrySet()) {
+                fallbacks.put(name.getKey(), address(name.getValue()));
+            }
+        }
+        return new Saved(content.savedAtMillis(), names, fallbacks);
+    }
+
+    private static InetAddress address(String text) throws IOException {
+        InetAddress address = IpLiteral.parseOrNull(text);
+        if (address == null) {
+            throw new IOException("damaged: an address is not an IP address");
+        }
+        return address;
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostName for TLS and health checks; null for a plain address
  * @param weight up to 65,535; a set is scaled to the range of a pool
  * @param tier of its zone, unless the pool sets one
- * @param fallback the addresses of its host name in the other family. They are not stored
+ * @param fallback the address of its host name in the other family. It is not stored
  */
 @NullMarked
 record Instance(

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.discovery;
 
+import io.millrace.healthcheck.name.FamilyChoice;
 import io.millrace.healthcheck.name.NamePolicy;
 import io.millrace.healthcheck.probe.Fallback;
 import io.millrace.proxy.config.spec.PoolSpec;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.AAAARecord;
@@ -39,20 +42,22 @@ final class SrvSource implements EndpointSource {
 
     private record SrvTarget(Name name, int port) {}
 
-    /** After a failed lookup of fallback addresses, so that a server that drops AAAA queries delays few polls. */
+    /** After a failed lookup of the other family, so that a server that drops AAAA queries delays few polls. */
     private static final long FALLBACK_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** @param missed the responses since the last one that had it */
     private record Seen(SRVRecord record, int missed) {}
 
-    private record Resolved(List<InetAddress> addresses, List<InetAddress> fallback, long untilNanos) {}
+    /** @param others the addresses of the family that is not preferred */
+    private record Resolved(List<InetAddress> addresses, List<InetAddress> others, long untilNanos) {}
 
     private final SourceConfig.OfSrv config;
     private final Duration confirmEvery;
     private final DnsQueries dns;
     private Map<SrvTarget, Seen> records = Map.of();
     private Map<Name, Resolved> hosts = Map.of();
-    private Map<SrvTarget, Fallback.Preferred> preferred = Map.of();
+    private Map<Name, FamilyChoice> familyChoices = Map.of();
+    private Map<InetSocketAddress, Fallback> fallbacks = Map.of();
     private long dueNanos;
     private long fallbackDueNanos = NanoClock.now();
 
@@ -153,9 +158,10 @@ final class SrvSource implements EndpointSource {
                 if (others == null) {
                     Resolved fresh = resolved(found);
                     Resolved before = hosts.get(name);
-                    return before == null
+                    // The other family of a target that has moved belongs to its former server.
+                    return before == null || Collections.disjoint(before.addresses(), fresh.addresses())
                             ? fresh
-                            : new Resolved(fresh.addresses(), before.fallback(), fresh.untilNanos());
+                            : new Resolved(fresh.addresses(), before.others(), fresh.untilNanos());
                 }
                 found.addAll(others);
             }
@@ -190,11 +196,11 @@ final class SrvSource implements EndpointSource {
                 })
                 .toList();
         List<InetAddress> addresses = wanted.isEmpty() ? all : wanted;
-        List<InetAddress> fallback = all.stream()
+        List<InetAddress> others = all.stream()
                 .filter(address ->
                         !addresses.contains(address) && Instance.address(address.getHostAddress(), 1) != null)
                 .toList();
-        return new Resolved(addresses, fallback, NanoClock.now() + lifetimeNanos(found));
+        return new Resolved(addresses, others, NanoClock.now() + lifetimeNanos(found));
     }
 
     private static @Nullable InetAddress addressOf(Record record) {
@@ -210,22 +216,31 @@ final class SrvSource implements EndpointSource {
                 .sorted()
                 .toList();
         List<Instance> all = new ArrayList<>();
-        Map<SrvTarget, Fallback.Preferred> nextPreferred = new HashMap<>();
+        Map<Name, FamilyChoice> nextChoices = new HashMap<>();
+        Map<InetSocketAddress, Fallback> nextFallbacks = new HashMap<>();
         for (Seen seen : records.values()) {
             SRVRecord srv = seen.record();
             int port = Objects.requireNonNullElse(config.port(), srv.getPort());
             Resolved host = hosts.get(srv.getTarget());
-            Map<InetAddress, Fallback> dealt = Map.of();
-            if (host != null && !host.fallback().isEmpty()) {
-                Fallback.Preferred state = nextPreferred.computeIfAbsent(
-                        new SrvTarget(srv.getTarget(), port),
-                        target -> preferred.getOrDefault(target, new Fallback.Preferred()));
-                dealt = Fallback.deal(host.addresses(), host.fallback(), state);
+            if (host == null) {
+                continue;
             }
+            FamilyChoice choice = nextChoices.computeIfAbsent(
+                    srv.getTarget(), name -> familyChoices.getOrDefault(name, new FamilyChoice()));
+            NamePolicy.Families families = config.dns().families();
+            List<InetAddress> both = Stream.concat(host.addresses().stream(), host.others().stream())
+                    .toList();
+            boolean reversed =
+                    choice.choose(families, both) != families && !host.others().isEmpty();
+            boolean pair = !reversed && both.size() == 2 && host.others().size() == 1;
             InetSocketAddress named = Instance.address(srv.getTarget().toString(true), port);
-            for (InetAddress each : host == null ? List.<InetAddress>of() : host.addresses()) {
+            for (InetAddress each : reversed ? host.others() : host.addresses()) {
                 InetSocketAddress address = Instance.address(each.getHostAddress(), port);
                 if (address != null) {
+                    Fallback fallback = pair
+                            ? nextFallbacks.computeIfAbsent(
+                                    address, own -> Fallback.at(host.others().getFirst(), fallbacks.get(own)))
+                            : null;
                     // Weight 0 means a small share in an SRV record, and none in a pool.
                     all.add(new Instance(
                             address,
@@ -234,12 +249,13 @@ final class SrvSource implements EndpointSource {
                             "priority-" + srv.getPriority(),
                             Math.min(priorities.indexOf(srv.getPriority()), PoolSpec.MAX_TIER),
                             Instance.State.READY,
-                            dealt.get(each)));
+                            fallback));
                 }
             }
             EndpointSource.requireWithinLimit(all.size());
         }
-        preferred = nextPreferred;
+        familyChoices = nextChoices;
+        fallbacks = nextFallbacks;
         return all;
     }
 }

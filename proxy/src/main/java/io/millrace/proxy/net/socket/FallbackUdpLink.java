@@ -1,6 +1,5 @@
 package io.millrace.proxy.net.socket;
 
-import io.millrace.healthcheck.probe.Fallback;
 import io.millrace.proxy.net.loop.Worker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -8,7 +7,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,36 +22,18 @@ import org.jspecify.annotations.Nullable;
 public final class FallbackUdpLink extends UdpLink implements UdpLinkHandler {
     private static final int MAX_KEPT_BYTES = 1500;
 
-    /** The addresses of a peer, and which of them new links try first. Threading: any thread. */
+    /** The two addresses of a peer, and which of them new links try first. Threading: any thread. */
     public static final class Peer {
         private final InetSocketAddress address;
-        private final Fallback fallback;
+        private final InetSocketAddress fallback;
+        private final BooleanSupplier needed;
         private final AtomicBoolean atFallback = new AtomicBoolean();
 
-        /** Counts the failures of fallback addresses, so that each has its turn. */
-        private final AtomicInteger turn = new AtomicInteger();
-
-        public Peer(InetSocketAddress address, Fallback fallback) {
+        /** @param needed whether a health check has found {@code address} unreachable, which ICMP may not report */
+        public Peer(InetSocketAddress address, InetSocketAddress fallback, BooleanSupplier needed) {
             this.address = address;
             this.fallback = fallback;
-        }
-
-        private boolean mayFallBack() {
-            return !fallback.addresses().isEmpty() && fallback.preferred().othersFail(address.getAddress());
-        }
-
-        /** Only a health check notices that the peer's own address is silent. */
-        private boolean startsAtFallback() {
-            return (atFallback.get() || fallback.preferred().fails(address.getAddress())) && mayFallBack();
-        }
-
-        private InetSocketAddress fallbackAddress() {
-            int position = Math.floorMod(turn.get(), fallback.addresses().size());
-            return new InetSocketAddress(fallback.addresses().get(position), address.getPort());
-        }
-
-        private void recordOwn(boolean works) {
-            fallback.preferred().record(address.getAddress(), works);
+            this.needed = needed;
         }
     }
 
@@ -62,7 +43,6 @@ public final class FallbackUdpLink extends UdpLink implements UdpLinkHandler {
     private @Nullable UdpLink link;
     private boolean atFallback;
     private boolean used;
-    private boolean responded;
     private byte @Nullable [] firstDatagram;
 
     /** Whether the link has changed its address since the peer last responded. */
@@ -78,7 +58,7 @@ public final class FallbackUdpLink extends UdpLink implements UdpLinkHandler {
     public static UdpLink connect(Worker worker, Peer peer, UdpLinkHandler handler) throws IOException {
         FallbackUdpLink link = new FallbackUdpLink(worker, peer, handler);
         try {
-            link.open(peer.startsAtFallback());
+            link.open(peer.atFallback.get() || peer.needed.getAsBoolean());
         } catch (IOException first) {
             if (!link.trySwitch()) {
                 throw first;
@@ -105,7 +85,7 @@ public final class FallbackUdpLink extends UdpLink implements UdpLinkHandler {
     private void open(boolean toFallback) throws IOException {
         atFallback = toFallback;
         try {
-            link = Sockets.connectUdp(worker, toFallback ? peer.fallbackAddress() : peer.address, this);
+            link = Sockets.connectUdp(worker, toFallback ? peer.fallback : peer.address, this);
         } catch (IOException e) {
             peer.atFallback.set(false);
             throw e;
@@ -128,10 +108,6 @@ public final class FallbackUdpLink extends UdpLink implements UdpLinkHandler {
 
     @Override
     public void onDatagram(ByteBuf payload) {
-        if (!responded && !atFallback) {
-            peer.recordOwn(true);
-        }
-        responded = true;
         firstDatagram = null;
         switched = false;
         handler.onDatagram(payload);
@@ -139,24 +115,15 @@ public final class FallbackUdpLink extends UdpLink implements UdpLinkHandler {
 
     @Override
     public void onUnreachable(String phrase) {
-        if (!trySwitch()) {
+        if (switched || !trySwitch()) {
             peer.atFallback.set(false);
             handler.onUnreachable(phrase);
         }
     }
 
     private boolean trySwitch() {
-        if (atFallback) {
-            peer.turn.incrementAndGet();
-        } else {
-            peer.recordOwn(false);
-        }
-        if (switched || !(atFallback || peer.mayFallBack())) {
-            return false;
-        }
         byte[] again = firstDatagram;
         close();
-        responded = false;
         switched = true;
         try {
             open(!atFallback);

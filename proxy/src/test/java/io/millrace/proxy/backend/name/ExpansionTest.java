@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ExpansionTest {
     private final Map<String, KnownName> known = new HashMap<>();
@@ -87,12 +89,11 @@ final class ExpansionTest {
                 .allSatisfy((name, pools) -> assertThat(pools).containsExactly("p"));
     }
 
-    @Test
-    void aFallbackIsNeitherAnotherEndpointNorAForbiddenAddress() {
-        List<InetAddress> others = Stream.of("fd00::1", "fd00::2", "fd00::3")
-                .map(InetAddress::ofLiteral)
-                .toList();
-        known.put("a.example", new KnownName(List.of(InetAddress.ofLiteral("10.0.0.1")), "", 0, others));
+    @ParameterizedTest
+    @CsvSource({"fd00::1, false", "fd00::2, false", "fd00::3, true"})
+    void aFallbackIsNeitherAnotherEndpointNorAForbiddenAddress(String literal, boolean used) {
+        InetAddress other = InetAddress.ofLiteral(literal);
+        known.put("a.example", new KnownName(List.of(InetAddress.ofLiteral("10.0.0.1")), "", 0, other));
         PoolConfig pool = pools("a.example:80, \"[fd00::1]:80\"").getFirst();
         ZoneConfig zone = pool.zones().getFirst();
         EndpointConfig named = zone.endpoints().getFirst();
@@ -107,22 +108,20 @@ final class ExpansionTest {
                 null,
                 false,
                 null,
-                address -> !address.equals(others.get(1)));
+                address -> !address.equals(InetAddress.ofLiteral("fd00::2")));
         List<PoolConfig> pools = List.of(
                 pool.with(List.of(zone.with(List.of(untrusted, zone.endpoints().getLast())))));
 
         Expansion expansion = Expansion.of(pools, known);
-        assertThat(endpoints(expansion).toList().getFirst().fallback().addresses())
-                .containsExactly(others.get(2));
-        assertThat(Expansion.of(pools, known, expansion.preferred()).pools()).isEqualTo(expansion.pools());
+        assertThat(endpoints(expansion).toList().getFirst().fallback() != null).isEqualTo(used);
+        assertThat(Expansion.of(pools, known, expansion.fallbacks()).pools()).isEqualTo(expansion.pools());
     }
 
     @Test
     void aPoolThatKeepsClientAddressesHasNoFallback() {
         known.put(
                 "a.example",
-                new KnownName(
-                        List.of(InetAddress.ofLiteral("10.0.0.1")), "", 0, List.of(InetAddress.ofLiteral("fd00::1"))));
+                new KnownName(List.of(InetAddress.ofLiteral("10.0.0.1")), "", 0, InetAddress.ofLiteral("fd00::1")));
         Config config = ((ConfigReader.Valid) ConfigReader.read("t.yaml", """
                 listeners:
                   - { name: a, bind: "10.0.0.9:80", protocol: tcp, pool: relayed }

@@ -86,26 +86,15 @@ final class AddressFamiliesIT {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"''", "tcp"})
+    /** The IPv6 address may be that of the second server, which an operator may have drained. */
+    @Test
     @ExpectedLog({"ENDPOINT_DOWN", "ENDPOINT_EJECTED", "POOL_EMPTY", "PANIC_"})
-    @Tag("lab")
-    void usesIpv6OnlyWhileEveryIpv4AddressFails(String check) throws Exception {
+    void neverGuessesWhichOfSeveralAddressesAreOneServer() throws Exception {
         names.knows(NAME, "127.0.0.1", "127.0.0.2", "::1");
-        try (RecordingBackend second = ipv4.twin("127.0.0.2", closing("next"))) {
-            ipv4.refuse();
-            try (TestNode node = TestNode.start(config("http", check, ipv4.port()))) {
-                if (!check.isEmpty()) {
-                    new Watched(node).awaitHealth(Health.DOWN, Health.UP);
-                }
-                assertThat(List.of(get(node), get(node), get(node))).containsOnly("next");
-                assertThat(ipv6.connections()).isEmpty();
-                second.refuse();
-                if (!check.isEmpty()) {
-                    new Watched(node).awaitHealth(Health.UP, Health.DOWN);
-                }
-                assertThat(get(node)).isEqualTo("ipv6");
-            }
+        ipv4.refuse();
+        try (Watched watched = Watched.start(config("http", "tcp", ipv4.port()))) {
+            watched.awaitHealth(Health.DOWN, Health.DOWN);
+            assertThat(ipv6.connections()).isEmpty();
         }
     }
 

@@ -7,6 +7,7 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.FullBacklog;
 import io.millrace.proxy.testing.Http2Backend;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.Setup;
@@ -25,6 +26,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,9 +64,14 @@ class BackendKeysIT {
 
     /** It ends each connection after one response. */
     private RecordingBackend backend(String key, String version, String group) throws Exception {
+        return backend("127.0.0.1", 0, key, version, group);
+    }
+
+    private RecordingBackend backend(String address, int port, String key, String version, String group)
+            throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(certificate(key).toKeyManagerFactory().getKeyManagers(), null, null);
-        return RecordingBackend.startTls(context, connection -> {
+        return RecordingBackend.startTlsAt(address, port, context, connection -> {
             SSLSocket socket = (SSLSocket) connection.socket();
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setProtocols(new String[] {version});
@@ -101,6 +108,20 @@ class BackendKeysIT {
                 assertThat(node.exchange(GET).status()).isEqualTo(200);
             }
             assertThat(backend.connections()).hasSize(4);
+        }
+    }
+
+    @Tag("lab")
+    @ParameterizedTest
+    @CsvSource({"P-256", "P-521"})
+    void bothUseTheFallbackOfASilentAddress(String key) throws Exception {
+        try (FullBacklog silent = new FullBacklog()) {
+            int port = Integer.parseInt(silent.address().replace("127.0.0.1:", ""));
+            try (RecordingBackend backend = backend("::1", port, key, "TLSv1.3", "x25519");
+                    Watched watched = Watched.startAlone(setup("localhost:" + backend.port(), CHECK))) {
+                assertThat(verdict(watched)).isEqualTo("UP L7 passed");
+                assertThat(watched.node().exchange(GET).status()).isEqualTo(200);
+            }
         }
     }
 

@@ -151,6 +151,16 @@ final class AddressFileTest {
     }
 
     @Test
+    void keepsAFallbackUntilItsNameIsGone() {
+        InetAddress other = InetAddress.ofLiteral("2001:db8::1");
+        store.update(Map.of("db", new KnownName(addresses("10.0.0.1"), "", 0, other)));
+        store.flush();
+        assertThat(afterKill().storedFallback("db")).isEqualTo(other);
+        store.update(db("no such name", "10.0.0.1"));
+        assertThat(afterKill().storedFallback("db")).isNull();
+    }
+
+    @Test
     void readsTheFirstVersion() throws IOException {
         Files.writeString(path, """
                 {"version":1,"savedAtMillis":1798761600000,"names":{"db":["10.0.0.1","2001:db8:0:0:0:0:0:1"]}}""");

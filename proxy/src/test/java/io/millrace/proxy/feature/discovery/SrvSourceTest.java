@@ -150,11 +150,15 @@ class SrvSourceTest {
             glue = withGlue;
             EndpointSource source = source(null);
             List<Instance> found = source.next();
-            assertThat(found)
-                    .flatMap(each -> each.fallback().addresses())
-                    .containsExactly(InetAddress.ofLiteral("fd00::1"));
+            assertThat(found).map(each -> each.fallback().address()).containsExactly(InetAddress.ofLiteral("fd00::1"));
             assertThat(source.next()).isEqualTo(found);
         }
+    }
+
+    @Test
+    void aTargetWithSeveralAddressesOfAFamilyHasNoFallback() throws Exception {
+        serve("@ SRV 1 1 80 a.test.", "a.test. A 127.0.0.1", "a.test. A 127.0.0.2", "a.test. AAAA fd00::1");
+        assertThat(source(null).next()).hasSize(2).allMatch(each -> each.fallback() == null);
     }
 
     @Test
