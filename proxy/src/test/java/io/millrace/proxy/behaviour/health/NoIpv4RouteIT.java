@@ -3,6 +3,7 @@ package io.millrace.proxy.behaviour.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.RecordingBackend;
@@ -33,6 +34,25 @@ final class NoIpv4RouteIT {
     @Test
     void severalServersAreEndpointsAtTheirIpv6Addresses(@TempDir Path state) throws Exception {
         servesAlsoAfterARestartWithoutDns(state, "[0:0:0:0:0:0:0:1]:80", "192.0.2.1", "192.0.2.2", "::1");
+    }
+
+    @Test
+    void anAddressPoolChecksItsHostNameOverIpv6() throws Exception {
+        try (NameServer names = new NameServer();
+                RecordingBackend backend = RecordingBackend.startV6(BackendScript.ok("ipv6"))) {
+            names.knows(NAME, "192.0.2.1", "::1");
+            String config = """
+                    dns: { servers: [ '%s' ], search: [] }
+                    gtm:
+                      bind: 127.0.0.1:0
+                      domains: [ { name: gtm.example, name-servers: [ ns1.example.com ] } ]
+                      address-pools: [ { name: east, addresses: [ %s ], health-check: { type: http, port: %d } } ]
+                      services: [ { name: www.gtm.example, policies: [ { default: east } ] } ]
+                    """.formatted(names.address(), NAME, backend.port());
+            try (TestNode _ = TestNode.start(config)) {
+                Await.until("the check arrives", () -> backend.receivedBytes() > 0);
+            }
+        }
     }
 
     private static void servesAlsoAfterARestartWithoutDns(Path state, String endpoint, String... addresses)
