@@ -16,6 +16,7 @@ import io.millrace.proxy.testing.udp.UdpBackend;
 import io.millrace.proxy.testing.udp.UdpClient;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.util.List;
@@ -102,7 +103,7 @@ class LocalhostIT {
 
     /** The kernel keeps the port until the backend's thread has left its receive. */
     private static void stop(UdpBackend backend) {
-        InetSocketAddress address = new InetSocketAddress("::1", backend.port());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("::1"), backend.port());
         backend.close();
         Await.until("the port is free", () -> {
             try (DatagramSocket socket = new DatagramSocket(address)) {
