@@ -61,7 +61,8 @@ public final class NetworkProber implements Prober {
                             result.reason() == Reason.REFUSED ? ProbeResult.passed(result.layer()) : result));
         }
         if (probe instanceof Probe.Tls tls) {
-            return stream(target, tls.trust(), false, StreamAttempt::pass, listener);
+            Question question = tls.trust().material() == null ? StreamAttempt::pass : new TlsAcceptance(wire.loop());
+            return stream(target, tls.trust(), false, question, listener);
         }
         if (probe instanceof Probe.Steps steps) {
             Question question = attempt -> new StepDialogue(steps.steps(), attempt).start();

@@ -16,6 +16,7 @@ import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.interfaces.ECKey;
 import java.util.List;
@@ -171,6 +172,28 @@ class BackendKeysIT {
             context.init(certificate("P-256").toKeyManagerFactory().getKeyManagers(), null, null);
             Await.until("a check with the new key", () -> !clients.isEmpty());
             assertThat(clients).containsOnly("BoringSSL");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, DOWN L6 handshake", "false, UP L6 passed"})
+    @ExpectedLog({"ENDPOINT_", "PANIC_ENTERED", "POOL_EMPTY", "FAILOVER"})
+    void aTlsCheckFailsIfTheServerDemandsAClientCertificate(boolean demands, String expected) throws Exception {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(certificate("P-256").toKeyManagerFactory().getKeyManagers(), null, null);
+        BackendScript script = connection -> {
+            SSLSocket socket = (SSLSocket) connection.socket();
+            socket.setNeedClientAuth(demands);
+            try {
+                socket.startHandshake();
+            } catch (IOException refused) {
+                // The check's result shows it.
+            }
+        };
+        String check = "health-check: { type: tls, interval: 1m, timeout: 10s }";
+        try (RecordingBackend backend = RecordingBackend.startTls(context, script);
+                Watched watched = Watched.startAlone(setup(backend.address(), check))) {
+            assertThat(verdict(watched)).startsWith(expected);
         }
     }
 

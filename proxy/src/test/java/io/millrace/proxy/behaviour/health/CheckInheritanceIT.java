@@ -121,14 +121,15 @@ class CheckInheritanceIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', UP", "', verify: true', DOWN", "', ca-file: CA', DOWN"})
+    @CsvSource({"'', UP", "', verify: true', DOWN L6 certificate", "', ca-file: CA', DOWN L6 certificate"})
     void verificationIsOffWhereThePoolHasItOff(String own, String expected) throws Exception {
         Path otherCa = Certificates.writeAuthority(directory, "other", Certificates.newAuthority("Other"));
+        PemFiles client = writeClient("first");
         try (RecordingBackend backend = backendThatNeedsACertificate();
                 Watched watched = start(
                         "type: tls" + own.replace("CA", otherCa.toString()),
                         backend.address(),
-                        "tls: { verify: false }")) {
+                        "tls: { verify: false, certificate: %s, key: %s }".formatted(client.chain(), client.key()))) {
             assertThat(verdict(watched)).startsWith(expected);
         }
     }
