@@ -62,8 +62,8 @@ public final class ConfigMemory {
         return size;
     }
 
-    /** The limit with discovered and resolved endpoints, which get some room beside the largest configuration too. */
+    /** The limit with discovered and resolved endpoints, which get some room beside the largest file too. */
     long resolvedLimitBytes(long writtenBytes) {
-        return Math.max(limitBytes, writtenBytes) + heapBytes / 16;
+        return Math.max(limitBytes, writtenBytes + heapBytes / 16);
     }
 }

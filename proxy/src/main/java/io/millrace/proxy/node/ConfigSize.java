@@ -35,6 +35,9 @@ record ConfigSize(int workers) {
     /** What a new version of a pool adds for an endpoint that stays. */
     private static final long KEPT_ENDPOINT_BYTES = 256;
 
+    /** What discovery or DNS holds for an endpoint, whether or not its pool has room for it. */
+    private static final long FOUND_ENDPOINT_BYTES = 400;
+
     long of(Config config) {
         return ofListeners(config.listeners()) + ofPools(config.pools());
     }
@@ -55,6 +58,12 @@ record ConfigSize(int workers) {
             bytes += ofVersion(pool) + ofSessionTable(pool) + endpointCount(pool) * ofEndpoint(pool);
         }
         return bytes;
+    }
+
+    static long ofFound(List<PoolConfig> written, List<PoolConfig> resolved) {
+        long found = resolved.stream().mapToLong(ConfigSize::endpointCount).sum()
+                - written.stream().mapToLong(ConfigSize::endpointCount).sum();
+        return Math.max(0, found) * FOUND_ENDPOINT_BYTES;
     }
 
     long ofEndpoint(PoolConfig pool) {

@@ -33,7 +33,8 @@ record FittedPools(
     FittedPools next(Config config, List<PoolConfig> resolved, ConfigMemory memory) {
         ConfigSize size = memory.size();
         long listenerBytes = size.ofListeners(config.listeners());
-        long wantedBytes = listenerBytes + size.ofPools(resolved);
+        long fixedBytes = listenerBytes + ConfigSize.ofFound(config.pools(), resolved);
+        long wantedBytes = fixedBytes + size.ofPools(resolved);
         long limitBytes = memory.resolvedLimitBytes(listenerBytes + size.ofPools(config.pools()));
         if (wantedBytes <= limitBytes) {
             return new FittedPools(resolved, wantedBytes, null);
@@ -60,7 +61,7 @@ record FittedPools(
         int leftOut = excesses.stream().mapToInt(each -> each.above(most)).sum();
         return new FittedPools(
                 fitted,
-                listenerBytes + size.ofPools(fitted),
+                fixedBytes + size.ofPools(fitted),
                 leftOut + " endpoints from discovery or DNS are left out; all of them need "
                         + memory.shortage(wantedBytes));
     }

@@ -92,7 +92,9 @@ final class ConfigMemoryTest {
 
         FittedPools fitted = FittedPools.NONE.next(file, resolved, memory);
 
-        assertThat(fitted.configBytes()).isBetween(5 * MIB / 2 - 4096, 5 * MIB / 2);
+        long limitBytes = memory.size().of(file) + 3 * MIB / 2;
+        assertThat(fitted.configBytes()).isBetween(limitBytes - 4096, limitBytes);
+        assertThat(fitted.configBytes() - memory.size().ofPools(fitted.pools())).isGreaterThan(1000 * 400);
         assertThat(fitted.pools().get(2)).isSameAs(resolved.get(2));
         assertThat(fitted.problem())
                 .startsWith((1000 - endpoints(fitted.pools().get(1)).size()) + " endpoints from discovery or DNS");
