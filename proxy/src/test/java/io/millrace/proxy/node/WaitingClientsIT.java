@@ -426,6 +426,8 @@ final class WaitingClientsIT {
         listenerKeys = "priority: high,";
         poolKeys = "overload: on, limits: { per-endpoint: 1, queue: 1, queue-timeout: 1m },";
         node.reload(file(FIRST));
+        // A reload takes its waiters out of the queue until they have picked again.
+        awaitMetric("millrace.pool.queue.waiting", 1);
         send("/urgent");
 
         assertThat(waiting.client().response().status()).isEqualTo(503);
@@ -476,6 +478,7 @@ final class WaitingClientsIT {
 
         poolKeys = "limits: { per-endpoint: 1, queue: 1, queue-timeout: 1m },";
         node.reload(file(FIRST));
+        awaitMetric("millrace.pool.queue.waiting", 2);
 
         assertThat(send("/third").response().status()).isEqualTo(503);
         waiting.end().close();
