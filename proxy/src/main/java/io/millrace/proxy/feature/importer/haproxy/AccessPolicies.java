@@ -95,6 +95,7 @@ final class AccessPolicies {
             throw new Untranslatable(
                     "rate-limit counts by address, header, cookie or query parameter; write it by hand");
         }
+        StickTableOptions.report(table, model.out());
         if (concurrent && ofConnections) {
             return ConnectionLimits.above(owner, "max", String.valueOf(allowed), rule);
         } else if (concurrent) {

@@ -189,6 +189,9 @@ final class PoolBalancing {
         }
         String name = Objects.requireNonNullElse(Words.after(line.args(), "table"), "");
         Directive table = model.table(backend, name).last("stick-table");
+        if (table != null) {
+            StickTableOptions.report(table, out);
+        }
         if (http || on instanceof String) {
             table(
                     line,

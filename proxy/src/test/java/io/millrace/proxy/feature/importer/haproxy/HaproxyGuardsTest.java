@@ -247,6 +247,16 @@ final class HaproxyGuardsTest {
         return Imports.of(directory, "haproxy.cfg", source.replace('|', '\n'));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            @TABLE nopurge|@TRACK src|@LIMIT ; nopurge
+            stick-table type string len 8 size 1k|stick on hdr(x-user)|server b 10.0.0.2:80 ; len
+            stick-table type ip size 1k write-to all/t|stick on src|server b 10.0.0.2:80 ; write-to
+            """)
+    void reportsTheOptionsOfAStickTable(String lines, String option) throws Exception {
+        assertThat(imported(lines).yaml()).contains("stick-table: " + option + " is left out");
+    }
+
     private String yaml(String lines) throws Exception {
         Files.writeString(directory.resolve("u.htpasswd"), "");
         ImportResult result = imported(lines);
