@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TlsAcceptance implements Question {
 
-    private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final EventLoop loop;
     private final long startNanos;
