@@ -2,7 +2,9 @@ package io.millrace.proxy.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.pool.AdminOverride;
 import io.millrace.proxy.stats.metrics.Scrape;
 import io.millrace.proxy.testing.Answers;
 import io.millrace.proxy.testing.Await;
@@ -16,6 +18,7 @@ import io.millrace.proxy.testing.WireRequest;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.net.SocketException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -309,6 +314,52 @@ final class WaitingClientsIT {
         letGo.countDown();
 
         assertThat(responder(client)).isIn("0", NOBODY);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DRAINING", "MAINTENANCE"})
+    void aClientThatStaysWithAReplacedPoolFollowsItsOverrides(AdminState state) throws Exception {
+        Waiting waiting = begin(Wait.QUEUE);
+        node.reload(withServer(file(new Site(Map.of("app", 0, "orders", 1), "orders", "app")), 2));
+        awaitMetric("millrace.pool.queue.waiting", 1);
+
+        var origin = new AdminOverride.Origin("ann", "", "", Instant.EPOCH);
+        var override = new AdminOverride(AdminOverride.Scope.ofZone("app", "default"), state, null, origin, null);
+        node.node().health().setOverrides(List.of(override), "a test");
+        waiting.end().close();
+
+        assertThat(responder(waiting.client())).isEqualTo(NOBODY);
+    }
+
+    @Test
+    void aClientThatStaysWithAReplacedPoolDoesNotGoToTheStandbyAfterAFailback() throws Exception {
+        String file = """
+                listeners: [ { name: web, bind: '127.0.0.1:0', protocol: http, pool: %s } ]
+                pools:
+                  - { name: other, endpoints: [ '%s' ] }
+                  - { name: db, failover: { overprovisioning: off, failback: manual }, %s zones: [
+                      { name: main, endpoints: [ { address: '%s', state: STATE } ] },
+                      { name: spare, role: backup, endpoints: [ '%s' MORE ] } ] }
+                """;
+        UnaryOperator<String> to = pool -> file.formatted(
+                pool,
+                servers.get(2).address(),
+                LIMITS,
+                servers.get(0).address(),
+                servers.get(1).address());
+        node = TestNode.start(to.apply("db").replace("STATE", "maintenance").replace("MORE", ""));
+        open.add(node);
+        hold();
+        RawClient client = send("/orders");
+        awaitMetric("millrace.pool.queue.waiting", 1);
+        node.reload(to.apply("other").replace("STATE", "ready").replace("MORE", ", '127.0.0.1:1'"));
+        awaitMetric("millrace.pool.queue.waiting", 1);
+
+        var origin = new AdminOverride.Origin("ann", "", "", Instant.EPOCH);
+        assertThat(node.node().health().failBack("db", origin)).isTrue();
+        letGo.countDown();
+
+        assertThat(responder(client)).isEqualTo(NOBODY);
     }
 
     /** Adds a server to the pool that has server 0. */

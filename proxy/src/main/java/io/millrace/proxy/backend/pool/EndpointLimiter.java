@@ -101,7 +101,8 @@ public final class EndpointLimiter {
         current = pool;
         nowNanos = atNanos;
         for (EndpointSlot slot : queue.allPinned()) {
-            if (!pool.keeps(Objects.requireNonNull(slot.pinnedTo))) {
+            if (!pool.keeps(Objects.requireNonNull(slot.pinnedTo))
+                    || !pool.ref().equals(slot.pickedFrom)) {
                 wake(slot, null);
             }
         }
@@ -252,6 +253,7 @@ public final class EndpointLimiter {
     private void arrive(EndpointSlot slot, Pool pool, Endpoint preferred) {
         nowNanos = slot.nowNanos();
         slot.preferred = preferred;
+        slot.pickedFrom = pool.ref();
         slot.limits = pool.config().connections().limits();
         if (current == null) {
             current = pool;

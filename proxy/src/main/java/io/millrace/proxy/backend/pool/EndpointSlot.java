@@ -81,6 +81,10 @@ public final class EndpointSlot extends Deadline {
     @Nullable
     Endpoint preferred;
 
+    /** The configuration of the pool that it picked from. */
+    @Nullable
+    PoolRef pickedFrom;
+
     /** Those of the version that it picked from. They apply to an endpoint that has left the pool. */
     @Nullable
     EndpointLimits limits;

@@ -74,6 +74,11 @@ final class Lanes {
         return lanes.stream().anyMatch(lane -> Arrays.binarySearch(lane.members(), member) >= 0);
     }
 
+    /** Whether a member is in a lane or among the {@link #fallback}. */
+    boolean offers(int member) {
+        return contain(member) || Arrays.binarySearch(fallback, member) >= 0;
+    }
+
     /** Whether a {@code wanted} member is in a lane or among the {@link #fallback}. */
     boolean offer(IntPredicate wanted) {
         return lanes.stream().anyMatch(lane -> Arrays.stream(lane.members()).anyMatch(wanted))
