@@ -105,8 +105,10 @@ public final class ConfiguredScope implements RouteScope {
         List<Test> known = exclusions;
         if (known == null) {
             known = List.copyOf(match.not().stream()
-                    .filter(MatchConfig::testsPath)
-                    .map(excluded -> new Test(new LoosePath(excluded), compiler.apply(excluded.withoutPaths())))
+                    .filter(excluded -> excluded.testsPath() || excluded.omitsHead())
+                    .map(excluded -> new Test(
+                            new LoosePath(excluded),
+                            compiler.apply(excluded.withoutPaths().withHead())))
                     .toList());
             exclusions = known;
         }

@@ -38,13 +38,15 @@ final class GuardCover<T> {
         if (taker == null || taker.scope() == null) {
             return List.of();
         }
-        List<GuardClaim<T>> found = taker.scope().excludes(request) ? ofExclusion(routes, request, taker) : List.of();
+        // What the taker's "not" is meant to leave out goes on to later routes, and so meets their guards too.
+        Route<T> last = taker.scope().excludes(request) ? afterExclusions(routes, request, taker) : taker;
+        List<GuardClaim<T>> found = List.of();
         for (HostRoutes<T> each = routes; each != null; each = each.lessSpecific()) {
             GuardIndex<T> index = each.group().guards();
             if (index == null) {
                 continue;
             }
-            found = add(found, index.anywhere(), each.group(), routes, request, taker);
+            found = add(found, index.anywhere(), each.group(), routes, request, taker, last);
             ByteKeys<List<Route<T>>> stems = index.byStem();
             byte[] path = request.path();
             int start = request.pathStart();
@@ -52,7 +54,7 @@ final class GuardCover<T> {
             for (int at = start; at - start <= stems.longestKey(); at++) {
                 boolean atEnd = at == request.pathEnd();
                 if (atEnd || path[at] == '/') {
-                    found = add(found, stems.find(hash, path, start, at), each.group(), routes, request, taker);
+                    found = add(found, stems.find(hash, path, start, at), each.group(), routes, request, taker, last);
                 }
                 if (atEnd) {
                     break;
@@ -60,7 +62,11 @@ final class GuardCover<T> {
                 hash = stems.step(hash, path[at]);
             }
         }
-        return found;
+        if (last == null || last.target().equals(taker.target())) {
+            return found;
+        }
+        GuardClaim<T> claim = GuardClaim.onOtherSpelling(taker, last);
+        return claim.demand().types().isEmpty() ? found : with(found, claim);
     }
 
     private List<GuardClaim<T>> add(
@@ -69,16 +75,20 @@ final class GuardCover<T> {
             RouteGroup<T> group,
             HostRoutes<T> routes,
             RouteRequest request,
-            Route<T> taker) {
+            Route<T> taker,
+            @Nullable Route<T> last) {
         List<GuardClaim<T>> found = before;
         for (int i = 0; candidates != null && i < candidates.size(); i++) {
             Route<T> guarded = candidates.get(i);
-            if (guarded.target().equals(taker.target())
-                    || (fileOrder && guarded.rank() > taker.rank())
-                    || !guarded.scope().mayCover(request)) {
+            if (guarded.target().equals(taker.target()) || !guarded.scope().mayCover(request)) {
                 continue;
             }
-            GuardClaim<T> claim = judge(taker, guarded, group);
+            boolean between = (last == null || !last.target().equals(taker.target()))
+                    && isBetween(guarded, group, request, taker, last);
+            if (fileOrder && guarded.rank() > taker.rank() && !between) {
+                continue;
+            }
+            GuardClaim<T> claim = between ? GuardClaim.onOtherSpelling(taker, guarded) : judge(taker, guarded, group);
             if (claim.demand().appliesTo(request)
                     && guarded.scope().covers(request)
                     && !(claim.kind() == GuardClaim.Kind.OVERLAP
@@ -87,6 +97,22 @@ final class GuardCover<T> {
             }
         }
         return found;
+    }
+
+    /** Whether a request that the taker leaves out meets {@code guarded} before {@code last}, which is no exception. */
+    private boolean isBetween(
+            Route<T> guarded, RouteGroup<T> group, RouteRequest request, Route<T> taker, @Nullable Route<T> last) {
+        if (!isBefore(taker, guarded, group)) {
+            return false;
+        }
+        return last == null
+                || (!last.target().equals(guarded.target())
+                        && !isBefore(last, guarded, group)
+                        && !judge(last, guarded, group).demand().exempts(request));
+    }
+
+    private boolean isBefore(Route<T> route, Route<T> guarded, RouteGroup<T> group) {
+        return fileOrder ? route.rank() < guarded.rank() : Precedence.isTriedBefore(route, guarded, group);
     }
 
     private static <T> List<GuardClaim<T>> with(List<GuardClaim<T>> claims, GuardClaim<T> claim) {
@@ -129,19 +155,21 @@ final class GuardCover<T> {
         return false;
     }
 
-    /** The claim of the route that gets what the taker's {@code not} is meant to leave out. */
-    private List<GuardClaim<T>> ofExclusion(HostRoutes<T> routes, RouteRequest request, Route<T> taker) {
+    /** The route that gets what the taker's {@code not} is meant to leave out; null if none does. */
+    private @Nullable Route<T> afterExclusions(HostRoutes<T> routes, RouteRequest request, Route<T> taker) {
         List<RouteScope> passed = new ArrayList<>();
         Route<T> next = taker;
-        while (next != null && next.scope().excludes(request)) {
+        while (next != null && (next.scope().excludes(request) || isUnrelated(next, taker))) {
             passed.add(next.scope());
             next = matchWithout(passed, routes, request);
         }
-        if (next == null) {
-            return List.of();
-        }
-        GuardClaim<T> claim = GuardClaim.onOtherSpelling(taker, next);
-        return claim.demand().types().isEmpty() ? List.of() : List.of(claim);
+        return next;
+    }
+
+    /** An open route with other backends says nothing about what the taker's backends may get. */
+    private static <T> boolean isUnrelated(Route<T> route, Route<T> taker) {
+        return !route.scope().sharesBackends(taker.scope())
+                && GuardClaim.onOtherSpelling(taker, route).demand().types().isEmpty();
     }
 
     private @Nullable Route<T> matchWithout(List<RouteScope> skipped, HostRoutes<T> routes, RouteRequest request) {

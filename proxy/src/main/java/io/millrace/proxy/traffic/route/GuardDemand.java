@@ -22,11 +22,15 @@ public record GuardDemand(
 
     /** Whether it asks anything of a request with this path. */
     boolean appliesTo(RouteRequest request) {
+        return !types.isEmpty() && !exempts(request);
+    }
+
+    boolean exempts(RouteRequest request) {
         for (int i = 0; i < spellings.size(); i++) {
             if (request.pathStartsWith(spellings.get(i))) {
-                return false;
+                return true;
             }
         }
-        return !types.isEmpty();
+        return false;
     }
 }

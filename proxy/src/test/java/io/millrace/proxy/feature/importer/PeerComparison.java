@@ -174,18 +174,14 @@ public final class PeerComparison implements AutoCloseable {
             if (difference.aspect().equals("status")
                     && difference.millrace().matches("[45]..")
                     && (request.target().matches("[^?%]*[A-Z].*")
-                            || isSameRefusal(
-                                    difference.millrace(),
-                                    observe(request.withOtherFinalSlash()).get("status")))) {
+                            || difference
+                                    .millrace()
+                                    .equals(observe(request.withOtherFinalSlash())
+                                            .get("status")))) {
                 refusals.add(difference);
             }
         }
         return refusals;
-    }
-
-    /** What a route leaves out with {@code not} can reach the last route, whose 503 stands for "no backend". */
-    private static boolean isSameRefusal(String millrace, String peer) {
-        return millrace.equals(peer) || (millrace.equals("503") && peer.startsWith("4"));
     }
 
     /** Sends one request to whichever balancer serves, and returns the value of each aspect. */

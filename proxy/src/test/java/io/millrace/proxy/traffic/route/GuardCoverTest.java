@@ -108,6 +108,9 @@ final class GuardCoverTest {
             not: { path: /admin } > OPEN & > DENY                    : /ADMIN         : 0+1
             not: { path: '/admin*' } > OPEN & > DENY                 : /admin/users   : 0+1
             not: { path: /admin } > OPEN & > DENY                    : /other         : 0
+            not: { path: =/a } > OPEN & path: =/a > ALLOW & > OPEN   : /a/            : 0+1
+            not: { path: =/a } > OPEN & path: =/a > ALLOW & > OPEN   : /b             : 0
+            not: { path: /a } > OPEN & path: /a > ALLOW              : /A/x           : 0+1
             not: { path: /public } > DENY & > OPEN                   : /PUBLIC        : 0
             """)
     void caseAndAFinalSlashLeadAroundNoGuard(String routes, String request, String outcome) {
@@ -214,6 +217,7 @@ final class GuardCoverTest {
             path: /a > ASK & host: a.test > OPEN, auth: off                         : /a             : 1
             path: /a > ALLOW & host: a.test > OPEN, access: off                     : /a             : 1
             path: /a > DENY & host: a.test > OPEN, access: off                      : /a             : 1
+            path: /a > ALLOW & host: a.test, not: { path: /a } > OPEN, access: off & > OPEN : /A     : 1+0
             """)
     void aRouteThatOverlapsAProtectedOneRunsItsGuards(String routes, String request, String outcome) {
         for (String form : List.of("normalized", "raw")) {
@@ -235,6 +239,9 @@ final class GuardCoverTest {
             path: /admin > DENY & path: /admin, ignore-case: true > OPEN        : /ADMIN       : 1+0
             path: /admin > DENY & path: /Admin, ignore-case: true > OPEN        : /ADMIN       : 1+0
             host-regex: ^b, path: /admin > DENY & > OPEN                        : /ADMIN       : 1
+            not: { path: /a } > OPEN & path: /a > ALLOW & path: /A > OPEN : /A : 0
+            not: { path: =/a } > OPEN & path-suffix: / > respond: {} & path: =/a > ALLOW : /a/ : 0+2
+            not: { path: /a, method: GET } > OPEN & path: /a, method: GET > ALLOW : HEAD /a : 0+1
             """)
     void inFileOrderOnlyAnEarlierGuardCoversARequest(String routes, String request, String outcome) {
         assertThat(outcome(table(FILE_ORDER, routes), request)).isEqualTo(outcome);
