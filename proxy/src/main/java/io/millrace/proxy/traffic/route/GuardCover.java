@@ -39,7 +39,8 @@ final class GuardCover<T> {
             return List.of();
         }
         // What the taker's "not" is meant to leave out goes on to later routes, and so meets their guards too.
-        Route<T> last = taker.scope().excludes(request) ? afterExclusions(routes, request, taker) : taker;
+        boolean excluded = taker.scope().excludes(request);
+        Route<T> last = excluded ? afterExclusions(routes, request, taker, true) : taker;
         List<GuardClaim<T>> found = List.of();
         for (HostRoutes<T> each = routes; each != null; each = each.lessSpecific()) {
             GuardIndex<T> index = each.group().guards();
@@ -62,10 +63,11 @@ final class GuardCover<T> {
                 hash = stems.step(hash, path[at]);
             }
         }
-        if (last == null || last.target().equals(taker.target())) {
+        Route<T> heir = excluded ? afterExclusions(routes, request, taker, false) : null;
+        if (heir == null) {
             return found;
         }
-        GuardClaim<T> claim = GuardClaim.onOtherSpelling(taker, last);
+        GuardClaim<T> claim = GuardClaim.onOtherSpelling(taker, heir);
         return claim.demand().types().isEmpty() ? found : with(found, claim);
     }
 
@@ -102,7 +104,7 @@ final class GuardCover<T> {
     /** Whether a request that the taker leaves out meets {@code guarded} before {@code last}, which is no exception. */
     private boolean isBetween(
             Route<T> guarded, RouteGroup<T> group, RouteRequest request, Route<T> taker, @Nullable Route<T> last) {
-        if (!isBefore(taker, guarded, group)) {
+        if (!isBefore(taker, guarded, group) || guarded.scope().excludes(request)) {
             return false;
         }
         return last == null
@@ -155,11 +157,16 @@ final class GuardCover<T> {
         return false;
     }
 
-    /** The route that gets what the taker's {@code not} is meant to leave out; null if none does. */
-    private @Nullable Route<T> afterExclusions(HostRoutes<T> routes, RouteRequest request, Route<T> taker) {
+    /**
+     * The route that gets what the taker's {@code not} is meant to leave out; null if none does.
+     *
+     * @param related whether to pass over open routes with other backends too
+     */
+    private @Nullable Route<T> afterExclusions(
+            HostRoutes<T> routes, RouteRequest request, Route<T> taker, boolean related) {
         List<RouteScope> passed = new ArrayList<>();
         Route<T> next = taker;
-        while (next != null && (next.scope().excludes(request) || isUnrelated(next, taker))) {
+        while (next != null && (next.scope().excludes(request) || (related && isUnrelated(next, taker)))) {
             passed.add(next.scope());
             next = matchWithout(passed, routes, request);
         }

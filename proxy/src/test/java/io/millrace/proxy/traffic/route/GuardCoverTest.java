@@ -240,6 +240,8 @@ final class GuardCoverTest {
             path: /admin > DENY & path: /Admin, ignore-case: true > OPEN        : /ADMIN       : 1+0
             host-regex: ^b, path: /admin > DENY & > OPEN                        : /ADMIN       : 1
             not: { path: /a } > OPEN & path: /a > ALLOW & path: /A > OPEN : /A : 0
+            not: { path: =/a } > OPEN & not: { path: =/a } > DENY & > OPEN : /a/ : 0
+            not: { path: =/a } > OPEN & > pool: q & > DENY : /a/ : 0
             not: { path: =/a } > OPEN & path-suffix: / > respond: {} & path: =/a > ALLOW : /a/ : 0+2
             not: { path: /a, method: GET } > OPEN & path: /a, method: GET > ALLOW : HEAD /a : 0+1
             """)
