@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class Pem {
 
     /** A block starts a line, or follows another block as after {@code cat}. It may have a byte order mark. */
-    private static final Pattern BLOCK = Pattern.compile(
-            "(?:^|(?<=-----))[ \\t\u00ef\u00bb\u00bf]*-----BEGIN ([A-Z0-9 ]{1,64})-----(.*?)"
-                    + "(?:-----END ([A-Z0-9 ]{1,64})|-----|\\z)",
-            Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern BEGIN = Pattern.compile(
+            "(?:^|(?<=-----))[ \\t\u00ef\u00bb\u00bf]*-----BEGIN ([A-Z0-9 ]{1,64})-----", Pattern.MULTILINE);
+
+    private static final Pattern END = Pattern.compile("-----END ([A-Z0-9 ]{1,64})");
 
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE");
 
@@ -79,8 +79,14 @@ public final class Pem {
     public static List<Block> blocks(byte[] file) throws CertificateException {
         String text = new String(file, StandardCharsets.ISO_8859_1);
         List<Block> blocks = new ArrayList<>();
-        for (Matcher found = BLOCK.matcher(text); found.find(); ) {
-            blocks.add(block(found.group(1), found.group(2), found.group(3)));
+        Matcher begin = BEGIN.matcher(text);
+        Matcher end = END.matcher(text);
+        // The body is most of a file, and a pattern is slow to cross it.
+        for (int at = 0; begin.find(at); at = end.end()) {
+            String label = begin.group(1);
+            int dashes = text.indexOf("-----", begin.end());
+            requireEnd(label, dashes >= 0 && end.region(dashes, text.length()).lookingAt() ? end.group(1) : null);
+            blocks.add(block(label, text.substring(begin.end(), dashes)));
         }
         if (blocks.isEmpty() && text.contains("-\0-")) {
             throw new CertificateException("it is UTF-16 text (expected: PEM saved as UTF-8)");
@@ -88,11 +94,14 @@ public final class Pem {
         return blocks;
     }
 
-    private static Block block(String label, String body, @Nullable String end) throws CertificateException {
+    private static void requireEnd(String label, @Nullable String end) throws CertificateException {
         if (!label.equals(end)) {
             throw new CertificateException(
                     "the block " + label + (end == null ? " has no end" : " ends as " + end) + " (expected: PEM)");
         }
+    }
+
+    private static Block block(String label, String body) throws CertificateException {
         Map<String, String> fields = new LinkedHashMap<>();
         StringBuilder base64 = new StringBuilder();
         for (String line : body.lines().map(String::strip).toList()) {
