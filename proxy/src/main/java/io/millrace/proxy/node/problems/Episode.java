@@ -4,9 +4,9 @@ import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Decides from one sample a second whether the clients of a place go unserved. Threading: one thread. */
@@ -30,8 +30,8 @@ final class Episode {
     private final Scope scope;
     private final double minShare;
 
-    /** Empty, or begins with a bad second. */
-    private final Deque<OutcomeSnapshot> seconds = new ArrayDeque<>(0);
+    /** Empty, or begins with a bad second. Immutable while it is empty, because each route has three episodes. */
+    private List<OutcomeSnapshot> seconds = List.of();
 
     private OutcomeSnapshot sum = OutcomeSnapshot.NONE;
     private boolean active;
@@ -47,6 +47,9 @@ final class Episode {
         boolean bad = isBad(second);
         if (!bad && seconds.isEmpty()) {
             return;
+        }
+        if (seconds.isEmpty()) {
+            seconds = new ArrayList<>();
         }
         seconds.addLast(second);
         sum = sum.plus(second);
@@ -94,7 +97,7 @@ final class Episode {
     }
 
     void end() {
-        seconds.clear();
+        seconds = List.of();
         sum = OutcomeSnapshot.NONE;
         active = false;
     }

@@ -5,8 +5,8 @@ import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.stats.outcome.OutcomeSnapshot;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,10 @@ class Place {
     int uses;
 
     final OutcomeCounts counts;
-    private final Deque<OutcomeSnapshot> seconds = new ArrayDeque<>(0);
+    
+    /** Immutable while the place is idle, as most of a large node's are. */
+    private List<OutcomeSnapshot> seconds = List.of();
+
     private OutcomeSnapshot seen = OutcomeSnapshot.NONE;
     private long seenTotal;
     private volatile OutcomeSnapshot recent = OutcomeSnapshot.NONE;
@@ -47,9 +50,16 @@ class Place {
         } else if (idle()) {
             return second;
         }
+        if (seconds.isEmpty()) {
+            seconds = new ArrayList<>(1);
+        }
         seconds.addLast(second);
         OutcomeSnapshot sum = recent.plus(second);
         recent = seconds.size() > RECENT_SECONDS ? sum.minus(seconds.removeFirst()) : sum;
+        if (idle()) {
+            seconds = List.of();
+            recent = OutcomeSnapshot.NONE;
+        }
         return second;
     }
 

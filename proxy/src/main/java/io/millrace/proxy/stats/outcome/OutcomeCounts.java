@@ -3,8 +3,7 @@ package io.millrace.proxy.stats.outcome;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,10 @@ public final class OutcomeCounts {
 
     private static final Counter[] NONE = {};
 
-    private final AtomicReference<Counter[]> counters = new AtomicReference<>(NONE);
+    private static final AtomicReferenceFieldUpdater<OutcomeCounts, Counter[]> COUNTERS =
+            AtomicReferenceFieldUpdater.newUpdater(OutcomeCounts.class, Counter[].class, "counters");
+
+    private volatile Counter[] counters = NONE;
     private volatile @Nullable Object version;
 
     /** Notes activity that has no outcome yet. Only the first call after {@link #version} writes to shared memory. */
@@ -47,7 +49,7 @@ public final class OutcomeCounts {
 
     public void add(Cause cause, long count) {
         while (true) {
-            Counter[] known = counters();
+            Counter[] known = counters;
             for (Counter counter : known) {
                 if (counter.cause().equals(cause)) {
                     counter.count().add(count);
@@ -57,13 +59,13 @@ public final class OutcomeCounts {
             }
             Counter[] grown = Arrays.copyOf(known, known.length + 1);
             grown[known.length] = new Counter(cause, new LongAdder());
-            counters.compareAndSet(known, grown);
+            COUNTERS.compareAndSet(this, known, grown);
         }
     }
 
     public long count(Outcome outcome) {
         long sum = 0;
-        for (Counter counter : counters()) {
+        for (Counter counter : counters) {
             if (counter.cause().outcome() == outcome) {
                 sum += counter.count().sum();
             }
@@ -73,7 +75,7 @@ public final class OutcomeCounts {
 
     public long total() {
         long sum = 0;
-        for (Counter counter : counters()) {
+        for (Counter counter : counters) {
             sum += counter.count().sum();
         }
         return sum;
@@ -81,13 +83,9 @@ public final class OutcomeCounts {
 
     public OutcomeSnapshot snapshot() {
         Map<Cause, Long> counts = new HashMap<>();
-        for (Counter counter : counters()) {
+        for (Counter counter : counters) {
             counts.put(counter.cause(), counter.count().sum());
         }
         return new OutcomeSnapshot(counts);
-    }
-
-    private Counter[] counters() {
-        return Objects.requireNonNull(counters.get());
     }
 }

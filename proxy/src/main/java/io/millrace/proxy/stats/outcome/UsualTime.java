@@ -1,7 +1,7 @@
 package io.millrace.proxy.stats.outcome;
 
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +33,14 @@ public final class UsualTime {
     private static final int MEAN_SAMPLES = 64;
     private static final long NEVER = Long.MIN_VALUE;
 
+    // Not atomic objects, because a node may have 100,000 routes.
+    private static final AtomicLongFieldUpdater<UsualTime> SAMPLED =
+            AtomicLongFieldUpdater.newUpdater(UsualTime.class, "sampledNanos");
+    private static final AtomicLongFieldUpdater<UsualTime> LEFT =
+            AtomicLongFieldUpdater.newUpdater(UsualTime.class, "leftInARow");
+
     /** The thread that advances it writes the next four fields. A lost update costs one sample. */
-    private final AtomicLong sampledNanos = new AtomicLong(NEVER);
+    private volatile long sampledNanos = NEVER;
 
     private int samples;
     private double meanNanos;
@@ -45,7 +51,7 @@ public final class UsualTime {
     private volatile long newestServedNanos = NEVER;
 
     /** Clients that left after more than the usual time, since the last response within it. */
-    private final AtomicLong leftInARow = new AtomicLong();
+    private volatile long leftInARow;
 
     private volatile long longPollNanos;
     private volatile long longPollSeenNanos;
@@ -73,8 +79,8 @@ public final class UsualTime {
             longPollSeenNanos = nowNanos;
             excusedSinceNanos = NEVER;
         }
-        if (leftInARow.get() > 0 && waitNanos <= usualNanos) {
-            leftInARow.set(0);
+        if (leftInARow > 0 && waitNanos <= usualNanos) {
+            leftInARow = 0;
         }
         noteServed(sinceNanos);
         endpoint.noteServed(sinceNanos);
@@ -110,7 +116,7 @@ public final class UsualTime {
             return false;
         }
         if (waitNanos < OVERDUE_FACTOR * usual
-                && (overtook(sinceNanos, nowNanos) || leftInARow.incrementAndGet() < MANY_IN_A_ROW)) {
+                && (overtook(sinceNanos, nowNanos) || LEFT.incrementAndGet(this) < MANY_IN_A_ROW)) {
             return false;
         }
         boolean mayBeLongPoll =
@@ -171,8 +177,8 @@ public final class UsualTime {
 
     /** Returns the time since the last sample, or 0 if none is due. */
     private long trySample(long nowNanos) {
-        long last = sampledNanos.get();
+        long last = sampledNanos;
         long elapsedNanos = last == NEVER ? SAMPLE_NANOS : nowNanos - last;
-        return elapsedNanos >= SAMPLE_NANOS && sampledNanos.compareAndSet(last, nowNanos) ? elapsedNanos : 0;
+        return elapsedNanos >= SAMPLE_NANOS && SAMPLED.compareAndSet(this, last, nowNanos) ? elapsedNanos : 0;
     }
 }
