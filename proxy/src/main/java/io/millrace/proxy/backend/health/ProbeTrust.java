@@ -27,6 +27,7 @@ record ProbeTrust(Owner owner, FileRef ca, Consumer<Path> forget) implements Fro
 
     @Override
     public void reread(long nowNanos, Loading loading) {
+        loading.note(ca.path(), FileStamp.of(ca.path()));
         String refusal = CaFile.refusalOrNull(ca.path());
         if (refusal == null) {
             forget.accept(ca.path());

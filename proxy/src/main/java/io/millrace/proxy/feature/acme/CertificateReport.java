@@ -1,8 +1,10 @@
 package io.millrace.proxy.feature.acme;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.config.value.Sha256;
 import io.millrace.proxy.net.tls.ManagedCertificates;
 import io.millrace.proxy.net.tls.ServerTls;
+import io.millrace.proxy.net.tls.keys.Identity;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,19 +59,19 @@ record CertificateReport(
     record CertificateList(List<CertificateReport> certificates) {}
 
     static List<CertificateReport> ofFiles(ManagedCertificates certificates, Instant now) {
-        Map<String, X509Certificate> byFile = new TreeMap<>();
+        Map<String, Identity> byFile = new TreeMap<>();
         certificates.listeners().values().forEach(tls -> byFile.putAll(tls.fileCertificates()));
         Map<String, List<String>> users =
                 users(certificates, tls -> tls.fileCertificates().keySet());
         List<CertificateReport> reports = new ArrayList<>();
-        byFile.forEach((file, leaf) -> {
-            Instant expires = leaf.getNotAfter().toInstant();
+        byFile.forEach((file, identity) -> {
+            Instant expires = identity.validity().end();
             reports.add(new CertificateReport(
                     file,
                     "file",
                     users.getOrDefault(file, List.of()),
                     expires,
-                    AcmeKeys.fingerprint(leaf),
+                    Sha256.hex(identity.encodedLeaf()),
                     null,
                     false,
                     0,

@@ -66,7 +66,7 @@ public final class CertificateWatch implements AutoCloseable {
     public synchronized void watch(Collection<FromFiles> next) {
         watched.keySet().retainAll(new HashSet<>(next));
         Instant now = WallClock.source().instant();
-        watched.forEach((tls, files) -> readAgain(tls, files, files.stampsNow(), now));
+        watched.forEach((tls, files) -> files.read(readAgain(tls, files, now)));
         follow(next);
         followers.forEach(Runnable::run);
     }
@@ -120,11 +120,13 @@ public final class CertificateWatch implements AutoCloseable {
             tls.rotateTickets(nowNanos);
             tls.advance(now);
             if (files.holdHasEnded(now) || (minuteOver && postponed.contains(tls))) {
-                readAgain(tls, files, files.stampsNow(), now);
+                files.acted(files.stampsNow());
+                readAgain(tls, files, now);
             } else if (files.mayHaveChanged()) {
                 Map<Path, FileStamp> stamps = files.stampsNow();
                 if (files.isDue(stamps)) {
-                    readAgain(tls, files, stamps, now);
+                    files.acted(stamps);
+                    readAgain(tls, files, now);
                 }
             }
             tls.lifetimes().forEach(lifetime -> warnOfEnd(tls, lifetime, now));
@@ -154,8 +156,7 @@ public final class CertificateWatch implements AutoCloseable {
     }
 
     /** Whatever goes wrong is this one's alone: the others are looked after, and so is this one once its files change. */
-    private void readAgain(FromFiles tls, WatchedFiles files, Map<Path, FileStamp> stamps, Instant now) {
-        files.acted(stamps);
+    private Loading readAgain(FromFiles tls, WatchedFiles files, Instant now) {
         Loading loading = new Loading(now);
         List<Lifetime> before = tls.lifetimes();
         try {
@@ -174,6 +175,7 @@ public final class CertificateWatch implements AutoCloseable {
         } else {
             postponed.remove(tls);
         }
+        return loading;
     }
 
     private void tell(FromFiles tls, List<Lifetime> before, Loading loading) {

@@ -44,6 +44,16 @@ record ClientMaterial(
      * @param beforeOrNull what they said before, of which stays what cannot be used now; null for nothing
      */
     static ClientMaterial loadOrNull(ClientTls.Plan plan, ClientMaterial beforeOrNull, Loading loading) {
+        return loadOrNull(plan, beforeOrNull, false, loading);
+    }
+
+    /** Reads the files of its own plan again. If nothing has changed, it stays, with its contexts and their sessions. */
+    ClientMaterial rereadOrNull(ClientTls.Plan plan, Loading loading) {
+        return loadOrNull(plan, this, true, loading);
+    }
+
+    private static ClientMaterial loadOrNull(
+            ClientTls.Plan plan, ClientMaterial beforeOrNull, boolean samePlan, Loading loading) {
         PoolTlsConfig config = plan.config();
         Identity shown = beforeOrNull == null ? null : beforeOrNull.identityOrNull;
         Identity identity = config.certificate() == null
@@ -53,8 +63,15 @@ record ClientMaterial(
         if (config.certificate() != null && identity == null || config.verify() && trust == null) {
             return null;
         }
+        if (samePlan && beforeOrNull.isMadeOf(identity, trust) && loading.hasStamps(beforeOrNull.stamps)) {
+            return beforeOrNull;
+        }
         ClientMaterial made = madeOrNull(plan, identity, trust, loading);
         return made == null && shown != null ? madeOrNull(plan, shown, trust, loading) : made;
+    }
+
+    private boolean isMadeOf(Identity identity, Trust trust) {
+        return (identity == null || identity.isSameAs(identityOrNull)) && (trust == null || trust.isSameAs(trustOrNull));
     }
 
     private static Trust trustOrNull(PoolTlsConfig config, ClientMaterial beforeOrNull, Loading loading) {

@@ -151,7 +151,7 @@ public final class ClientTls {
     /** How long the certificate is good that is shown to endpoints; empty where none is shown. */
     public List<Lifetime> lifetimes() {
         Identity identity = identityOrNull();
-        return identity == null ? List.of() : List.of(Lifetime.of(identity));
+        return identity == null ? List.of() : List.of(identity.lifetime());
     }
 
     ClientMaterial material() {
@@ -174,7 +174,7 @@ public final class ClientTls {
      * <p>Errors: problems in {@code loading}, each of a file whose last good content stays in force.
      */
     void reread(Loading loading) {
-        ClientMaterial next = ClientMaterial.loadOrNull(plan, material, loading);
+        ClientMaterial next = material.rereadOrNull(plan, loading);
         if (next != null) {
             material = next;
         }

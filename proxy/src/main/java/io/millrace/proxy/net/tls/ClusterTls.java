@@ -109,7 +109,7 @@ public final class ClusterTls {
 
     /** How long the certificate is good. */
     List<Lifetime> lifetimes() {
-        return List.of(Lifetime.of(material.identity));
+        return List.of(material.identity.lifetime());
     }
 
     /** How the files of what is in force looked before they were read. */

@@ -19,6 +19,9 @@ import java.util.Map;
  */
 final class ExpiryWarnings {
 
+    /** A shortcut that allocates nothing, because each certificate is looked at every second. */
+    private static final long FAR_SECONDS = Duration.ofDays(Stage.MONTH.days + 1).toSeconds();
+
     private final Map<Key, Stage> told = new HashMap<>();
 
     /** How near the end is. */
@@ -58,6 +61,9 @@ final class ExpiryWarnings {
      * @param owner who uses the file
      */
     String dueOrNull(FromFiles.Owner owner, Lifetime lifetime, Instant now) {
+        if (lifetime.end().getEpochSecond() - now.getEpochSecond() > FAR_SECONDS) {
+            return null;
+        }
         Duration left = Duration.between(now, lifetime.end());
         Stage stage = Stage.of(left, Duration.between(lifetime.begin(), lifetime.end()));
         if (stage == Stage.FAR) {

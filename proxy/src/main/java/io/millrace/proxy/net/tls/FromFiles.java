@@ -23,7 +23,7 @@ public interface FromFiles {
 
     /**
      * Reads the files again, and puts what they say in force. Errors: problems in {@code loading}, each of a file whose last good content
-     * stays in force.
+     * stays in force. It must {@link Loading#note} each file that it reads without {@code loading}.
      */
     void reread(long nowNanos, Loading loading);
 

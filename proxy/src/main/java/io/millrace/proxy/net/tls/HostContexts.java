@@ -134,8 +134,6 @@ final class HostContexts {
         List<X509Certificate> chain = certificate.chain();
         try {
             Identity identity = new Identity(chain, certificate.key(), Chain.names(chain.get(0)));
-            // Throws for an unknown curve, which would otherwise fail each choice for its host.
-            identity.curveOrNull();
             return new ServerContext(identity, listener);
         } catch (SSLException | RuntimeException e) {
             LOG.error("cannot use {}: {}", certificate, e.getMessage());

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +26,7 @@ final class NameChoice<T> {
     private final Map<String, Siblings<T>> exact = new HashMap<>();
     private final Map<String, Siblings<T>> wildcards = new HashMap<>();
     private final Siblings<T> first;
+    private final Function<T, EcCurve> curveOrNull;
 
     /**
      * @param certificates the first is for clients that say no name, together with those of other kinds that share
@@ -34,24 +35,35 @@ final class NameChoice<T> {
      * @param curveOrNull of a certificate with an ECDSA key; null for RSA
      */
     NameChoice(List<T> certificates, Function<T, Collection<String>> names, Function<T, EcCurve> curveOrNull) {
+        this.curveOrNull = curveOrNull;
+        Map<String, List<T>> byName = new HashMap<>();
         for (T certificate : certificates) {
             for (String name : names.apply(certificate)) {
-                Map<String, Siblings<T>> map = name.startsWith("*.") ? wildcards : exact;
-                String key = name.startsWith("*.") ? name.substring(1) : name;
-                map.computeIfAbsent(key, unseen -> new Siblings<>()).add(certificate, curveOrNull.apply(certificate));
+                byName.computeIfAbsent(name, unseen -> new ArrayList<>(1)).add(certificate);
             }
         }
-        first = new Siblings<>();
-        if (certificates.isEmpty()) {
-            return;
-        }
-        T leading = certificates.get(0);
-        first.add(leading, curveOrNull.apply(leading));
-        for (T other : certificates) {
-            if (names.apply(other).stream().anyMatch(names.apply(leading)::contains)) {
-                first.add(other, curveOrNull.apply(other));
+        byName.forEach((name, all) -> {
+            boolean wild = name.startsWith("*.");
+            (wild ? wildcards : exact).put(wild ? name.substring(1) : name, siblings(all));
+        });
+        List<T> leading = new ArrayList<>();
+        for (T each : certificates) {
+            if (leading.isEmpty() || !Collections.disjoint(names.apply(each), names.apply(leading.getFirst()))) {
+                leading.add(each);
             }
         }
+        first = siblings(leading);
+    }
+
+    private Siblings<T> siblings(List<T> found) {
+        List<T> all = List.copyOf(found);
+        if (all.size() < 2) {
+            return new Siblings<>(all, all);
+        }
+        Set<EcCurve> kinds = new HashSet<>();
+        return new Siblings<>(
+                all,
+                all.stream().filter(each -> kinds.add(curveOrNull.apply(each))).toList());
     }
 
     /**
@@ -62,13 +74,16 @@ final class NameChoice<T> {
      */
     T namedOrNull(String name, Set<EcCurve> ecdsa) {
         Siblings<T> own = exact.get(name);
-        if (own != null && own.suits(ecdsa)) {
-            return own.choose(ecdsa);
+        T found = own == null ? null : takenOrNull(own, ecdsa);
+        if (found != null) {
+            return found;
         }
         int dot = name.indexOf('.');
         Siblings<T> wild = dot <= 0 ? null : wildcards.get(name.substring(dot));
-        Siblings<T> found = own == null || wild != null && wild.suits(ecdsa) ? wild : own;
-        return found == null ? null : found.choose(ecdsa);
+        if (wild == null) {
+            return own == null ? null : choose(own, ecdsa);
+        }
+        return own == null || takenOrNull(wild, ecdsa) != null ? choose(wild, ecdsa) : choose(own, ecdsa);
     }
 
     /** Whether a certificate has exactly this name, which may be a wildcard. */
@@ -79,43 +94,33 @@ final class NameChoice<T> {
     /** All certificates with exactly this name, which may be a wildcard, in their order. */
     List<T> candidates(String name) {
         Siblings<T> found = name.startsWith("*.") ? wildcards.get(name.substring(1)) : exact.get(name);
-        return found == null ? List.of() : found.all;
+        return found == null ? List.of() : found.all();
     }
 
     /** The certificate for clients that ask for no name; null if there is none at all. */
     T first(Set<EcCurve> ecdsa) {
-        return first.choose(ecdsa);
+        return first.all().isEmpty() ? null : choose(first, ecdsa);
     }
 
-    /** Certificates for the same name: the first of each kind, in their order. */
-    private static final class Siblings<T> {
-        private final Map<EcCurve, T> ecdsa = new LinkedHashMap<>();
-        private final List<T> all = new ArrayList<>(1);
-        private T rsa;
-
-        void add(T certificate, EcCurve curveOrNull) {
-            all.add(certificate);
-            if (curveOrNull != null) {
-                ecdsa.putIfAbsent(curveOrNull, certificate);
-            } else if (rsa == null) {
-                rsa = certificate;
-            }
-        }
-
-        /** Whether there is one that such a client takes. */
-        boolean suits(Set<EcCurve> taken) {
-            return rsa != null || !Collections.disjoint(ecdsa.keySet(), taken);
-        }
-
-        T choose(Set<EcCurve> taken) {
-            for (Map.Entry<EcCurve, T> each : ecdsa.entrySet()) {
-                if (taken.contains(each.getKey())) {
-                    return each.getValue();
-                }
-            }
-            return rsa != null || ecdsa.isEmpty()
-                    ? rsa
-                    : ecdsa.values().iterator().next();
-        }
+    private T choose(Siblings<T> siblings, Set<EcCurve> ecdsa) {
+        T taken = takenOrNull(siblings, ecdsa);
+        return taken != null ? taken : siblings.all().getFirst();
     }
+
+    /** The first ECDSA certificate that such a client takes, else the first RSA one. */
+    private T takenOrNull(Siblings<T> siblings, Set<EcCurve> ecdsa) {
+        T rsa = null;
+        for (T each : siblings.firstOfEachKind()) {
+            EcCurve curve = curveOrNull.apply(each);
+            if (curve == null) {
+                rsa = each;
+            } else if (ecdsa.contains(curve)) {
+                return each;
+            }
+        }
+        return rsa;
+    }
+
+    /** Certificates for the same name, in their order. */
+    private record Siblings<T>(List<T> all, List<T> firstOfEachKind) {}
 }

@@ -2,10 +2,8 @@ package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.net.tls.keys.Identity;
-import io.millrace.proxy.net.tls.keys.Lifetime;
 import io.millrace.proxy.net.tls.keys.NativeKeyPair;
 import io.millrace.proxy.net.tls.keys.Staple;
-import io.millrace.proxy.net.tls.keys.Validity;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.internal.tcnative.SSL;
@@ -31,7 +29,6 @@ final class ServerContext {
     private static final Duration STAPLE_LOOKAHEAD = Duration.ofHours(6);
 
     private final Identity identity;
-    private final Validity validity;
     private final ListenerContext listener;
     private final ListenerContext.Engines engines;
 
@@ -39,7 +36,6 @@ final class ServerContext {
     private volatile NativeKeyPair nativePair;
 
     private volatile boolean failureLogged;
-    private volatile Lifetime lifetime;
 
     /** What goes into handshakes now; null while the authority's answer is not good, and where none is named. */
     private volatile byte[] stapled;
@@ -49,7 +45,6 @@ final class ServerContext {
 
     ServerContext(Identity identity, ListenerContext listener) throws SSLException {
         this.identity = identity;
-        this.validity = Validity.of(identity.leaf());
         this.listener = listener;
         this.engines = listener.enginesFor(identity);
     }
@@ -64,20 +59,12 @@ final class ServerContext {
     }
 
     boolean isValidAt(Instant now) {
-        return validity.includes(now);
+        return identity.validity().includes(now);
     }
 
     /** Whether the certificate has this name, or a wildcard for it. */
     boolean isFor(String name) {
         return identity.names().contains(name) || identity.names().contains(ManagedContexts.wildcardOf(name));
-    }
-
-    /** Only for a certificate from a file. */
-    Lifetime lifetime() {
-        if (lifetime == null) {
-            lifetime = Lifetime.of(identity);
-        }
-        return lifetime;
     }
 
     /** Ownership: the engine is the caller's, who releases it where it is reference-counted. */

@@ -5,6 +5,7 @@ import io.millrace.proxy.config.tls.ClientAuthConfig;
 import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.tls.keys.Identity;
+import io.millrace.proxy.net.tls.keys.IdentityReader;
 import io.millrace.proxy.net.tls.keys.Lifetime;
 import io.millrace.proxy.net.tls.keys.Loading;
 import io.millrace.proxy.net.tls.keys.Provider;
@@ -77,11 +78,11 @@ final class ServerMaterial {
                     context -> byFiles.put(context.identity().files(), context));
         }
         List<Identity> identities = new ArrayList<>();
+        IdentityReader reader = new IdentityReader(plan.config().certificates().size(), plan.provider(), loading);
         for (CertificateFiles files : plan.config().certificates()) {
             ServerContext known = byFiles.get(files);
             // A broken file is a problem even if its old content is returned.
-            identities.add(
-                    Identity.loadOrNull(files, known == null ? null : known.identity(), plan.provider(), loading));
+            identities.add(reader.readOrNull(files, known == null ? null : known.identity()));
         }
         if (!keepsBroken && loading.problems().size() > earlierProblems) {
             return null;
@@ -102,22 +103,21 @@ final class ServerMaterial {
             return null;
         }
         judgeStaples(contexts, loading);
-        Map<Path, FileStamp> stamps = loading.stamps();
         if (earlierOrNull != null
                 && earlierOrNull.listener == listener
                 && earlierOrNull.contexts.equals(contexts)
-                && earlierOrNull.stamps.equals(stamps)) {
+                && loading.hasStamps(earlierOrNull.stamps)) {
             return earlierOrNull;
         }
         return new ServerMaterial(
-                listener, contexts, trust, lifetimes(plan.config().clientAuth(), contexts, trust), stamps);
+                listener, contexts, trust, lifetimes(plan.config().clientAuth(), contexts, trust), loading.stamps());
     }
 
     private static List<Lifetime> lifetimes(ClientAuthConfig auth, List<ServerContext> contexts, Trust trustOrNull) {
         Stream<Lifetime> lists = auth == null || auth.crl() == null
                 ? Stream.empty()
                 : Stream.of(Lifetime.of(auth.crl(), trustOrNull.revoked()));
-        return Stream.concat(contexts.stream().map(ServerContext::lifetime), lists)
+        return Stream.concat(contexts.stream().map(context -> context.identity().lifetime()), lists)
                 .toList();
     }
 

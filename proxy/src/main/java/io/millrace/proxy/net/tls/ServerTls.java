@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -241,9 +240,9 @@ public final class ServerTls {
     }
 
     /** The certificates of its files, by file name. */
-    public Map<String, X509Certificate> fileCertificates() {
-        Map<String, X509Certificate> byFile = new LinkedHashMap<>();
-        identities().forEach(identity -> byFile.put(identity.files().chain().toString(), identity.leaf()));
+    public Map<String, Identity> fileCertificates() {
+        Map<String, Identity> byFile = new LinkedHashMap<>();
+        identities().forEach(identity -> byFile.put(identity.files().chain().toString(), identity));
         return byFile;
     }
 

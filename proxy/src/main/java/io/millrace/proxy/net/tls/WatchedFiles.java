@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.tls;
 
 import io.millrace.proxy.config.value.FileStamp;
+import io.millrace.proxy.net.tls.keys.Loading;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
@@ -68,6 +69,16 @@ final class WatchedFiles {
         boolean settled = now.equals(seen);
         seen = now.equals(acted) ? acted : now;
         return settled && !now.equals(acted);
+    }
+
+    /** As {@link #acted}, for the files that a pass has read. */
+    void read(Loading pass) {
+        if (!pass.hasStamps(acted)) {
+            Map<Path, FileStamp> merged = new LinkedHashMap<>(acted);
+            merged.putAll(pass.stamps());
+            acted = merged;
+        }
+        seen = acted;
     }
 
     /** What is seen now has been read, with whatever outcome; it is not read again before it changes. */

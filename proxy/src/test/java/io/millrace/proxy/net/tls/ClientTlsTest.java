@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.ExtendedSSLSession;
@@ -223,6 +224,20 @@ class ClientTlsTest {
                     .connected()) {
                 assertThat(pair.resumed()).isEqualTo(again);
             }
+        }
+    }
+
+    @Test
+    void unchangedFilesKeepTheContexts() {
+        CertificateFiles files = folder.write("mine", Certificates.client(Certificates.authority(), "CN=first"));
+        for (FileRef trusted : Arrays.asList(ca, null)) {
+            ca = trusted;
+            ClientTls tls = load(true, null, files, Provider.BORINGSSL);
+            ClientMaterial before = tls.material();
+
+            tls.reread(new Loading());
+
+            assertThat(tls.material()).isSameAs(before);
         }
     }
 

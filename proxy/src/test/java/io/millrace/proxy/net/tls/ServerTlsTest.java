@@ -415,6 +415,22 @@ class ServerTlsTest {
     }
 
     @Test
+    void aCertificateIsFirstUsedAsItWasLoadedThoughItsFilesAreGone() throws Exception {
+        for (X509Bundle bundle : List.of(Certificates.ecdsa("a.test"), Certificates.rsa("a.test"))) {
+            CertificateFiles files = home.write("a", bundle);
+            ServerTls tls = load(config(null, files));
+            Files.delete(files.chain().path());
+            Files.delete(files.key().path());
+
+            pair(tls, home.client(trusting()), "a.test").connected().close();
+            Identity identity = tls.identities().getFirst();
+            assertThat(identity.leaf()).isEqualTo(bundle.getCertificate());
+            assertThat(identity.key().getEncoded())
+                    .isEqualTo(bundle.getKeyPair().getPrivate().getEncoded());
+        }
+    }
+
+    @Test
     void theCertificatesOfAListenerShareOneNativeContext() throws Exception {
         ServerTls tls = load(config(
                 null, home.write("a", Certificates.ecdsa("a.test")), home.write("b", Certificates.rsa("b.test"))));

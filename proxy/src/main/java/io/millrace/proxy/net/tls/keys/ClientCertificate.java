@@ -111,7 +111,7 @@ public final class ClientCertificate {
         return text.toString().strip();
     }
 
-    private static byte[] encoded(Certificate certificate) {
+    static byte[] encoded(Certificate certificate) {
         try {
             return certificate.getEncoded();
         } catch (CertificateEncodingException e) {

@@ -13,48 +13,97 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /**
  * A certificate that can be shown: its chain, its private key, which belongs to it, and the authority's answer to staple.
  *
- * @param chain the certificate itself first
- * @param stapleOrNull null where none is named
- * @param names that it is for, in lower case
- * @param source null unless it is from files
+ * <p>Threading: any.
  */
-public record Identity(
-        CertificateFiles files,
-        List<X509Certificate> chain,
-        PrivateKey key,
-        Staple stapleOrNull,
-        Set<String> names,
-        Source source) {
+public final class Identity {
+    private final CertificateFiles files;
+    private final EncodedPair pair;
+    private final Staple stapleOrNull;
+    private final Set<String> names;
+    private final Source source;
 
-    /** The SHA-256 of the contents that were parsed, and the warning about them. */
-    public record Source(ByteBuffer digest, String warningOrNull) {}
+    /** Null unless {@link IdentityReader} can tell by it that the files are unchanged. */
+    volatile IdentityReader.Seal seal;
 
-    /** One from memory. */
+    /** The SHA-256 of the contents that were parsed, the warning about them, and the lifetime of their chain. */
+    private record Source(byte[] digest, String warningOrNull, Lifetime lifetime) {}
+
+    private Identity(CertificateFiles files, EncodedPair pair, Staple stapleOrNull, Set<String> names, Source source) {
+        this.files = files;
+        this.pair = pair;
+        this.stapleOrNull = stapleOrNull;
+        this.names = names.size() == 1 ? Set.copyOf(names) : names;
+        this.source = source;
+    }
+
+    /**
+     * One from memory. Throws {@link IllegalArgumentException} for a key on an unknown curve.
+     *
+     * @param chain the certificate itself first
+     */
     public Identity(List<X509Certificate> chain, PrivateKey key, Set<String> names) {
-        this(null, chain, key, null, names, null);
+        this(null, EncodedPair.keeping(chain, key), null, names, null);
+    }
+
+    /** Null for one from memory. */
+    public CertificateFiles files() {
+        return files;
+    }
+
+    /** The certificate itself first. As {@link #leaf} and {@link #key}, it makes this one take more heap for good. */
+    public List<X509Certificate> chain() {
+        return pair.parsed().chain();
     }
 
     public X509Certificate leaf() {
-        return chain.get(0);
+        return chain().getFirst();
+    }
+
+    public PrivateKey key() {
+        return pair.parsed().key();
+    }
+
+    /** The certificate itself in DER. */
+    public byte[] encodedLeaf() {
+        return pair.leaf.clone();
+    }
+
+    EncodedPair pair() {
+        return pair;
+    }
+
+    /** Null where none is named. */
+    public Staple stapleOrNull() {
+        return stapleOrNull;
+    }
+
+    /** The names that it is for, in lower case. */
+    public Set<String> names() {
+        return names;
     }
 
     /** The curve of its ECDSA key; null where the key is for RSA. */
     public EcCurve curveOrNull() {
-        return EcCurve.ofOrNull(key);
+        return pair.curve;
     }
 
-    /** Whether both have the same source, chain, key and OCSP response. */
+    public Validity validity() {
+        return pair.validity;
+    }
+
+    /** Only for one from files. */
+    public Lifetime lifetime() {
+        return source.lifetime;
+    }
+
+    /** Whether both were made from the same file contents, with the same OCSP response. Only for those from files. */
     public boolean isSameAs(Identity other) {
-        return Objects.equals(source, other.source)
-                && chain.equals(other.chain)
-                && key.equals(other.key)
-                && Arrays.equals(ocspOrNull(), other.ocspOrNull());
+        return Arrays.equals(source.digest, other.source.digest) && Arrays.equals(ocspOrNull(), other.ocspOrNull());
     }
 
     private byte[] ocspOrNull() {
@@ -87,14 +136,14 @@ public record Identity(
         if (answer == null && beforeOrNull != null) {
             answer = beforeOrNull.stapleOrNull.response();
         }
-        return pair == null || answer == null ? null : pair.with(Staple.of(files.ocsp(), answer, pair.chain));
+        return pair == null || answer == null ? null : pair.with(Staple.of(files.ocsp(), answer, pair.chain()));
     }
 
     /** This one, unless only {@code activeOrNull} is valid now. That stays until it expires or this one begins. */
     public Identity orValid(Identity activeOrNull, Loading loading) {
         Instant now = loading.now();
-        Validity own = Validity.of(leaf());
-        Validity active = activeOrNull == null ? null : Validity.of(activeOrNull.leaf());
+        Validity own = validity();
+        Validity active = activeOrNull == null ? null : activeOrNull.validity();
         if (own.includes(now) || active == null || !active.includes(now)) {
             return this;
         }
@@ -109,7 +158,7 @@ public record Identity(
     }
 
     private Identity with(Staple staple) {
-        return new Identity(files, chain, key, staple, names, source);
+        return new Identity(files, pair, staple, names, source);
     }
 
     /** Unchanged contents are not parsed or checked again. */
@@ -122,8 +171,8 @@ public record Identity(
         if (password != null || files.passwordFile() == null) {
             keyFile = oneFile ? chainFile : loading.readOrNull(files.key());
         }
-        ByteBuffer digest = chainFile == null || keyFile == null ? null : digest(chainFile, keyFile, password);
-        if (beforeOrNull != null && beforeOrNull.source.digest.equals(digest)) {
+        byte[] digest = chainFile == null || keyFile == null ? null : digest(chainFile, keyFile, password);
+        if (beforeOrNull != null && Arrays.equals(beforeOrNull.source.digest, digest)) {
             loading.warnOfReaders(files.key(), "private key");
             return beforeOrNull;
         }
@@ -142,11 +191,12 @@ public record Identity(
                             + " (expected: the key of one of the certificates in that file)");
             return null;
         }
-        Source source = new Source(digest, unusedWarningOrNull(files.chain(), certificates, chain));
-        return new Identity(files, chain, key, null, Chain.names(chain.get(0)), source);
+        Source source = new Source(
+                digest, unusedWarningOrNull(files.chain(), certificates, chain), Lifetime.ofChain(files.chain(), chain));
+        return new Identity(files, EncodedPair.of(chain, key), null, Chain.names(chain.get(0)), source);
     }
 
-    private static ByteBuffer digest(byte[] chainFile, byte[] keyFile, char[] passwordOrNull) {
+    private static byte[] digest(byte[] chainFile, byte[] keyFile, char[] passwordOrNull) {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
             sha.update(ByteBuffer.allocate(2 * Integer.BYTES)
@@ -160,7 +210,7 @@ public record Identity(
             if (passwordOrNull != null) {
                 sha.update(StandardCharsets.UTF_8.encode(CharBuffer.wrap(passwordOrNull)));
             }
-            return ByteBuffer.wrap(sha.digest());
+            return sha.digest();
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

@@ -3,11 +3,13 @@ package io.millrace.proxy.net.tls.keys;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.net.loop.WallClock;
 import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Date;
+import java.util.List;
 
 /**
  * How long what a file says is good.
@@ -24,11 +26,11 @@ public record Lifetime(Of of, String file, String subject, Instant begin, Instan
     }
 
     /** That of the certificate which ends first, of all that are shown: without any of them some clients find no way to their authority. */
-    public static Lifetime of(Identity identity) {
-        return identity.chain().stream()
+    static Lifetime ofChain(FileRef file, List<X509Certificate> chain) {
+        return chain.stream()
                 .map(certificate -> new Lifetime(
                         Of.CERTIFICATE,
-                        identity.files().chain().toString(),
+                        file.toString(),
                         ClientCertificate.name(certificate.getSubjectX500Principal()),
                         certificate.getNotBefore().toInstant(),
                         certificate.getNotAfter().toInstant()))

@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +42,8 @@ public final class Loading {
 
     private final List<ConfigProblem> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
-    private final Map<Path, FileStamp> stamps = new LinkedHashMap<>();
+    private final Map<Path, FileStamp> stamps = new HashMap<>();
+    private int holds;
     private long parsedBytes;
     private boolean lackedHeap;
     private final Instant now;
@@ -69,6 +69,7 @@ public final class Loading {
 
     void hold(String warning, Instant until) {
         warn(warning);
+        holds++;
         heldUntil = until.isBefore(heldUntil) ? until : heldUntil;
     }
 
@@ -89,6 +90,33 @@ public final class Loading {
     /** How each file looked before it was read. */
     public Map<Path, FileStamp> stamps() {
         return Collections.unmodifiableMap(new HashMap<>(stamps));
+    }
+
+    /** Whether {@link #stamps} equals these. It copies nothing. */
+    public boolean hasStamps(Map<Path, FileStamp> others) {
+        return stamps.equals(others);
+    }
+
+    /** Records how a file looks before it is read. The first stamp of a file counts, so no later change is missed. */
+    public void note(Path file, FileStamp stamp) {
+        stamps.putIfAbsent(file, stamp);
+    }
+
+    FileStamp stampOrNull(Path file) {
+        return stamps.get(file);
+    }
+
+    /** How many files were refused or held back. */
+    int faults() {
+        return problems.size() + holds;
+    }
+
+    int warningCount() {
+        return warnings.size();
+    }
+
+    List<String> warningsAfter(int count) {
+        return List.copyOf(warnings.subList(count, warnings.size()));
     }
 
     /** Adds what is wrong with the files of {@code part}, a pass over the files of one user of many. */
@@ -155,7 +183,7 @@ public final class Loading {
     public byte[] readOrNull(FileRef file) {
         try {
             FileStamp stamp = FileStamp.of(file.path());
-            stamps.put(file.path(), stamp);
+            note(file.path(), stamp);
             // The size spares a large buffer for each small file, but the file may have grown since.
             byte[] bytes = read(file.path(), (int) Math.min(stamp.bytes(), MAX_BYTES) + 1);
             return bytes.length > stamp.bytes() ? read(file.path(), MAX_BYTES + 1) : bytes;

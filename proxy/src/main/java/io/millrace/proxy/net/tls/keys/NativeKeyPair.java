@@ -29,10 +29,11 @@ public final class NativeKeyPair {
     }
 
     public static NativeKeyPair of(Identity identity) throws SSLException {
-        long key = parseKey(identity.key().getEncoded());
+        EncodedPair pair = identity.pair();
+        long key = parseKey(pair.key);
         try {
-            StringBuilder chain = new StringBuilder();
-            for (X509Certificate certificate : identity.chain()) {
+            StringBuilder chain = new StringBuilder(pem("CERTIFICATE", pair.leaf));
+            for (X509Certificate certificate : pair.issuers) {
                 chain.append(pem("CERTIFICATE", certificate.getEncoded()));
             }
             return new NativeKeyPair(parse(chain.toString(), SSL::parseX509Chain), key);

@@ -82,7 +82,7 @@ public final class PrivateKeys {
         return Der.value(Der.SEQUENCE, VERSION_ZERO, identifier, Der.value(Der.OCTET_STRING, key));
     }
 
-    private static PrivateKey pkcs8(byte[] key) throws MaterialException {
+    static PrivateKey pkcs8(byte[] key) throws MaterialException {
         ByteBuffer fields = Der.take(ByteBuffer.wrap(key), Der.SEQUENCE);
         Der.take(fields, Der.INTEGER);
         byte[] algorithm = Der.bytes(Der.take(Der.take(fields, Der.SEQUENCE), Der.OBJECT_IDENTIFIER));

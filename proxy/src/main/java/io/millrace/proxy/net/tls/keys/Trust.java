@@ -17,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -42,7 +43,13 @@ public record Trust(X509ExtendedTrustManager manager, List<X509Certificate> auth
     private static final Duration LEEWAY = Duration.ofMinutes(15);
 
     public boolean isSameAs(Trust other) {
-        return authorities.equals(other.authorities) && revoked.equals(other.revoked);
+        return authorities == null
+                ? other.authorities == null && issuers().equals(other.issuers())
+                : authorities.equals(other.authorities) && revoked.equals(other.revoked);
+    }
+
+    private Set<X509Certificate> issuers() {
+        return new HashSet<>(Arrays.asList(manager.getAcceptedIssuers()));
     }
 
     /** Equal where {@link #isSameAs} holds, also in another process. */

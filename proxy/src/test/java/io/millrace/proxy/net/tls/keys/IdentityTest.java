@@ -87,7 +87,7 @@ class IdentityTest {
                 .buildIssuedBy(Certificates.authority());
         Certificates.write(folder, "a", Certificates.server(between, CertificateBuilder.Algorithm.ecp256, "a.test"));
 
-        Lifetime lifetime = Lifetime.of(Identity.loadOrNull(files, new Loading()));
+        Lifetime lifetime = Identity.loadOrNull(files, new Loading()).lifetime();
         assertThat(lifetime.end()).isEqualTo(soon);
         assertThat(lifetime.subject()).isEqualTo("CN=between");
     }
