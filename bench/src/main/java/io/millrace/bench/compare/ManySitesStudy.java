@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -71,8 +72,21 @@ record ManySitesStudy(String name, String title, Fleet fleet) implements Study.O
                 && (fleet.equals(Fleet.SITES) || contender instanceof Millrace || contender instanceof Peer);
     }
 
+    /** The proxy also gets the load's core, which is idle during a start. */
     @Override
     public Measured measure(Lab lab, Contender contender) {
+        Cores usual = lab.cores();
+        List<Integer> both =
+                Stream.concat(usual.proxy().stream(), usual.load().stream()).toList();
+        lab.use(new Cores(both, usual.load()));
+        try {
+            return startAndServe(lab, contender);
+        } finally {
+            lab.use(usual);
+        }
+    }
+
+    private Measured startAndServe(Lab lab, Contender contender) {
         int sites = fleet.size();
         Path certificates = lab.file("sites-" + sites);
         if (!Files.exists(certificates)) {
