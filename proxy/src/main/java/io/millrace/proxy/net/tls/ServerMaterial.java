@@ -8,6 +8,7 @@ import io.millrace.proxy.net.tls.keys.Identity;
 import io.millrace.proxy.net.tls.keys.IdentityReader;
 import io.millrace.proxy.net.tls.keys.Lifetime;
 import io.millrace.proxy.net.tls.keys.Loading;
+import io.millrace.proxy.net.tls.keys.ParallelIdentities;
 import io.millrace.proxy.net.tls.keys.Provider;
 import io.millrace.proxy.net.tls.keys.Trust;
 import java.nio.file.Path;
@@ -77,13 +78,9 @@ final class ServerMaterial {
             earlierOrNull.contexts.forEach(
                     context -> byFiles.put(context.identity().files(), context));
         }
-        List<Identity> identities = new ArrayList<>();
-        IdentityReader reader = new IdentityReader(plan.config().certificates().size(), plan.provider(), loading);
-        for (CertificateFiles files : plan.config().certificates()) {
-            ServerContext known = byFiles.get(files);
-            // A broken file is a problem even if its old content is returned.
-            identities.add(reader.readOrNull(files, known == null ? null : known.identity()));
-        }
+        List<Identity> identities = earlierOrNull == null
+                ? ParallelIdentities.read(plan.config().certificates(), plan.provider(), loading)
+                : readAgain(plan, byFiles, loading);
         if (!keepsBroken && loading.problems().size() > earlierProblems) {
             return null;
         }
@@ -111,6 +108,19 @@ final class ServerMaterial {
         }
         return new ServerMaterial(
                 listener, contexts, trust, lifetimes(plan.config().clientAuth(), contexts, trust), loading.stamps());
+    }
+
+    /** On one thread, because the other cores have clients. */
+    private static List<Identity> readAgain(
+            ServerTls.Plan plan, Map<CertificateFiles, ServerContext> byFiles, Loading loading) {
+        List<Identity> identities = new ArrayList<>();
+        IdentityReader reader = new IdentityReader(plan.config().certificates().size(), plan.provider(), loading);
+        for (CertificateFiles files : plan.config().certificates()) {
+            ServerContext known = byFiles.get(files);
+            // A broken file is a problem even if its old content is returned.
+            identities.add(reader.readOrNull(files, known == null ? null : known.identity()));
+        }
+        return identities;
     }
 
     private static List<Lifetime> lifetimes(ClientAuthConfig auth, List<ServerContext> contexts, Trust trustOrNull) {

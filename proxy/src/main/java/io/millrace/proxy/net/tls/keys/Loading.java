@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One pass over the files that a part of the configuration names: their contents, how they looked when they were read, and
@@ -44,7 +45,10 @@ public final class Loading {
     private final List<String> warnings = new ArrayList<>();
     private final Map<Path, FileStamp> stamps = new HashMap<>();
     private int holds;
-    private long parsedBytes;
+
+    /** Shared with its parts. */
+    private final AtomicLong parsedBytes;
+
     private boolean lackedHeap;
     private final Instant now;
     private Instant heldUntil = Instant.MAX;
@@ -55,7 +59,12 @@ public final class Loading {
 
     /** @param now the time by which the dates of certificates are judged */
     public Loading(Instant now) {
+        this(now, new AtomicLong());
+    }
+
+    private Loading(Instant now, AtomicLong parsedBytes) {
         this.now = now;
+        this.parsedBytes = parsedBytes;
     }
 
     public Instant now() {
@@ -123,14 +132,11 @@ public final class Loading {
     public void add(Loading part) {
         problems.addAll(part.problems);
         warnings.addAll(part.warnings);
-        parsedBytes = Math.max(parsedBytes, part.parsedBytes);
     }
 
-    /** A pass to {@link #add} later. Its files count as heap that this one has taken. */
+    /** A pass to {@link #add} later, which another thread may use. Its files count as heap that this one has taken. */
     public Loading newPart() {
-        Loading part = new Loading();
-        part.parsedBytes = parsedBytes;
-        return part;
+        return new Loading(now, parsedBytes);
     }
 
     /** Whether the heap had no room for a file, so that a later pass may succeed with the same files. */
@@ -196,12 +202,12 @@ public final class Loading {
     /** Only files that are parsed count: a renewal reads all certificates of a listener, but parses only its own. */
     private void requireHeap(long fileBytes) {
         try {
-            HeapRoom.require(parsedBytes * EXPANSION, fileBytes * EXPANSION);
+            HeapRoom.require(parsedBytes.get() * EXPANSION, fileBytes * EXPANSION);
         } catch (HeapRoom.FullException full) {
             lackedHeap = true;
             throw full;
         }
-        parsedBytes += fileBytes;
+        parsedBytes.addAndGet(fileBytes);
     }
 
     /** What a file is made of, such as certificates; null when it cannot be used, which is a problem then. */

@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +84,24 @@ final class IdentityReaderTest {
         assertThat(identity.seal).isNotNull().isSameAs(seal);
         assertThat(loading.warnings()).hasSize(1).isEqualTo(first.warnings());
         assertThat(loading.stamps()).hasSize(4).isEqualTo(first.stamps());
+    }
+
+    @Test
+    void severalThreadsReportWhatOneDoesInTheSameOrder() {
+        List<CertificateFiles> all = IntStream.range(0, 3 * IdentityReader.MANY + 1)
+                .mapToObj(i -> i % 50 == 7 ? new CertificateFiles(ref("no" + i), ref("a.key"), null, null) : files)
+                .toList();
+        Loading alone = new Loading();
+        List<Boolean> usable = all.stream()
+                .map(each -> Identity.loadOrNull(each, null, Provider.BORINGSSL, alone) != null)
+                .toList();
+
+        assertThat(ParallelIdentities.read(all, Provider.BORINGSSL, loading))
+                .map(Objects::nonNull)
+                .isEqualTo(usable);
+        assertThat(loading.problems()).hasSize(4).isEqualTo(alone.problems());
+        assertThat(loading.warnings()).isEqualTo(alone.warnings());
+        assertThat(loading.stamps()).isEqualTo(alone.stamps());
     }
 
     @Test
