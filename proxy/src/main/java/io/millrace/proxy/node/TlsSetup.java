@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +63,16 @@ public record TlsSetup(
 
     /** The same, and returns what could be loaded. */
     public static TlsSetup check(Config config, Loading loading) {
-        return load(config, NONE, loading);
+        return NONE.trial(config, loading);
+    }
+
+    /** The same beside this setup, which stays as it is, and spares the work for its unchanged certificates. */
+    public TlsSetup trial(Config config, Loading loading) {
+        return load(
+                config,
+                NONE,
+                (name, plan) -> read(loading, files -> ServerTls.trialOrNull(plan, listeners.get(name), files)),
+                loading);
     }
 
     /**
@@ -72,6 +82,11 @@ public record TlsSetup(
      * <p>Errors: problems in {@code loading}; then what cannot be used is left out.
      */
     static TlsSetup load(Config config, TlsSetup before, Loading loading) {
+        return load(config, before, (name, plan) -> loadOrNull(plan, before.listeners.get(name), loading), loading);
+    }
+
+    private static TlsSetup load(
+            Config config, TlsSetup before, BiFunction<String, ServerTls.Plan, ServerTls> ofListener, Loading loading) {
         ClusterTls cluster = clusterOrNull(config.cluster(), before.cluster, loading);
         if (!isNamed(config)) {
             return new TlsSetup(Map.of(), Map.of(), null, cluster);
@@ -81,7 +96,7 @@ public record TlsSetup(
         for (ListenerConfig listener : config.listeners()) {
             if (listener.tls() != null) {
                 ServerTls.Plan plan = new ServerTls.Plan(listener.tls(), protocols(listener), provider);
-                ServerTls made = loadOrNull(plan, before.listeners.get(listener.name()), loading);
+                ServerTls made = ofListener.apply(listener.name(), plan);
                 if (made != null) {
                     listeners.put(listener.name(), made);
                 }

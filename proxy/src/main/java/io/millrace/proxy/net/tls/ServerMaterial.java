@@ -58,27 +58,40 @@ final class ServerMaterial {
      * @param earlierOrNull the same listener's under the configuration before, whose unchanged contexts are reused
      */
     static ServerMaterial loadOrNull(ServerTls.Plan plan, ServerMaterial earlierOrNull, Loading loading) {
-        return loadOrNull(plan, earlierOrNull, false, loading);
+        return loadOrNull(plan, earlierOrNull, earlierOrNull, false, loading);
+    }
+
+    /** As {@link #loadOrNull}, but shares only the unchanged certificates with {@code activeOrNull}, and no context. */
+    static ServerMaterial trialOrNull(ServerTls.Plan plan, ServerMaterial activeOrNull, Loading loading) {
+        return loadOrNull(plan, activeOrNull, null, false, loading);
     }
 
     /** Reads the same files again. What cannot be used stays as it was, so that one broken file holds up no other. */
     ServerMaterial rereadOrNull(ServerTls.Plan plan, Loading loading) {
-        return loadOrNull(plan, this, true, loading);
+        return loadOrNull(plan, this, this, true, loading);
     }
 
+    /**
+     * @param knownOrNull whose unchanged certificates are reused
+     * @param earlierOrNull the same if its contexts are reused too
+     */
     private static ServerMaterial loadOrNull(
-            ServerTls.Plan plan, ServerMaterial earlierOrNull, boolean keepsBroken, Loading loading) {
+            ServerTls.Plan plan,
+            ServerMaterial knownOrNull,
+            ServerMaterial earlierOrNull,
+            boolean keepsBroken,
+            Loading loading) {
         int earlierProblems = loading.problems().size();
         Trust trust = trustOrNull(plan.config().clientAuth(), keepsBroken ? earlierOrNull : null, loading);
         if (trust != null && !keepsBroken && plan.provider() == Provider.BORINGSSL) {
             ClientKeys.warnOfCas(plan.config().clientAuth().ca(), trust, loading);
         }
         Map<CertificateFiles, ServerContext> byFiles = new HashMap<>();
-        if (earlierOrNull != null) {
-            earlierOrNull.contexts.forEach(
+        if (knownOrNull != null) {
+            knownOrNull.contexts.forEach(
                     context -> byFiles.put(context.identity().files(), context));
         }
-        List<Identity> identities = earlierOrNull == null
+        List<Identity> identities = knownOrNull == null
                 ? ParallelIdentities.read(plan.config().certificates(), plan.provider(), loading)
                 : readAgain(plan, byFiles, loading);
         if (!keepsBroken && loading.problems().size() > earlierProblems) {

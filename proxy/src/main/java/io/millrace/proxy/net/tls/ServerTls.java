@@ -98,6 +98,17 @@ public final class ServerTls {
         return made;
     }
 
+    /**
+     * Reads and checks the files as {@link #loadOrNull} does, for a configuration that is not put to use.
+     *
+     * @param activeOrNull the same listener's, which stays as it is; its unchanged certificates are not checked again
+     */
+    public static ServerTls trialOrNull(Plan plan, ServerTls activeOrNull, Loading loading) {
+        ServerMaterial material =
+                ServerMaterial.trialOrNull(plan, activeOrNull == null ? null : activeOrNull.material, loading);
+        return material == null ? null : new ServerTls(plan, material, null, loading);
+    }
+
     /** Writes the ticket keys for a successor process, with the rules under which the tickets' clients were admitted. */
     public void writeTicketKeys(DataOutput out) throws IOException {
         ListenerTickets own = tickets;

@@ -81,7 +81,7 @@ public final class ReloadPreview {
                 CookieSecrets.load(config, files);
                 checkAdmin.accept(config, files);
                 Extensions.of(Feature.class).forEach(feature -> feature.checkFiles(config, files, node.context()));
-                return TlsSetup.check(config, files);
+                return node.tls().material().tls().trial(config, files);
             }
         } catch (HeapRoom.FullException full) {
             tooLarge = Objects.requireNonNull(full.getMessage());

@@ -415,6 +415,24 @@ class ServerTlsTest {
     }
 
     @Test
+    void aTrialSharesUnchangedCertificatesAndReportsBrokenOnesWithoutChangingTheActiveOnes() throws Exception {
+        CertificateFiles renewed = home.write("b", Certificates.ecdsa("b.test"));
+        ServerTls active = load(config(null, home.write("a", Certificates.ecdsa("a.test")), renewed));
+        List<Identity> before = active.identities();
+        home.write("b", Certificates.ecdsa("c.test"));
+
+        ServerTls trial = ServerTls.trialOrNull(active.plan(), active, new Loading());
+        assertThat(trial.identities().get(0)).isSameAs(before.get(0));
+        assertThat(trial.identities().get(1).names()).containsExactly("c.test");
+
+        Files.writeString(renewed.key().path(), "broken");
+        Loading loading = new Loading();
+        assertThat(ServerTls.trialOrNull(active.plan(), active, loading)).isNull();
+        assertThat(loading.problems()).hasSize(1);
+        assertThat(active.identities()).isEqualTo(before);
+    }
+
+    @Test
     void aCertificateIsFirstUsedAsItWasLoadedThoughItsFilesAreGone() throws Exception {
         for (X509Bundle bundle : List.of(Certificates.ecdsa("a.test"), Certificates.rsa("a.test"))) {
             CertificateFiles files = home.write("a", bundle);
