@@ -4,6 +4,7 @@ import io.millrace.bench.compare.events.EventsStudy;
 import io.millrace.bench.compare.forwarding.ForwardingStudy;
 import io.millrace.bench.compare.host.CannotCompare;
 import io.millrace.bench.compare.host.Commands;
+import io.millrace.bench.compare.interfaces.InterfacesStudy;
 import io.millrace.bench.compare.kubernetes.KubernetesStudy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench/compare",
         description = "Measures Millrace beside its peers, in turns on one machine, and prints a table.",
-        subcommands = {ForwardingStudy.class, KubernetesStudy.class, EventsStudy.class},
+        subcommands = {ForwardingStudy.class, KubernetesStudy.class, EventsStudy.class, InterfacesStudy.class},
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
 public final class CompareMain implements Callable<Integer> {
