@@ -58,11 +58,10 @@ final class Latency {
         return Math.max(1, Math.min(HALF_NANOS + Math.floorMod(nowNanos, HALF_NANOS), nowNanos - sinceNanos));
     }
 
-    /** @param sums by the buckets of {@link Scale} */
-    void addLastMinuteTo(long[] sums, long nowNanos) {
+    void addLastMinuteTo(Percentiles sums, long nowNanos) {
         turnTo(nowNanos);
         for (int index = 0; index < size(); index++) {
-            sums[recent.bucketAt(index)] += recent.countAt(index);
+            sums.add(recent.bucketAt(index), recent.countAt(index));
         }
     }
 

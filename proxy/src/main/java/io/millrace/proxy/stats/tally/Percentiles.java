@@ -12,15 +12,33 @@ public final class Percentiles {
 
     private final long[] counts = new long[Scale.BUCKETS];
 
+    /** The buckets in use. A report of thousands of quiet pools must not pass over all buckets for each. */
+    private int first = Scale.BUCKETS;
+
+    private int last = -1;
+    private long total;
+
     /** Adds what {@code tally} has of the last minute before {@code nowNanos}. */
     public Percentiles add(Tally tally, Phase phase, long nowNanos) {
-        tally.addLastMinuteTo(counts, phase, nowNanos);
+        tally.addLastMinuteTo(this, phase, nowNanos);
         return this;
+    }
+
+    void add(int bucket, long count) {
+        counts[bucket] += count;
+        total += count;
+        first = Math.min(first, bucket);
+        last = Math.max(last, bucket);
     }
 
     /** Begins again with nothing. */
     public void clear() {
-        Arrays.fill(counts, 0);
+        if (first <= last) {
+            Arrays.fill(counts, first, last + 1, 0);
+        }
+        first = Scale.BUCKETS;
+        last = -1;
+        total = 0;
     }
 
     /** How much time that covers, where counting began at {@code sinceNanos}: at most a minute. */
@@ -30,10 +48,6 @@ public final class Percentiles {
 
     /** How many latencies there are. */
     public long total() {
-        long total = 0;
-        for (long count : counts) {
-            total += count;
-        }
         return total;
     }
 
@@ -43,8 +57,7 @@ public final class Percentiles {
      * @param permille from 1 to 1000
      */
     public long nanosAt(int permille) {
-        long total = total();
-        return total == 0 ? 0 : Scale.nanosOf(indexAt(permille, total, bucket -> counts[bucket]));
+        return total == 0 ? 0 : Scale.nanosOf(first + indexAt(permille, total, index -> counts[first + index]));
     }
 
     /** The index at which the counts reach that share of their {@code total}, which is above 0. */

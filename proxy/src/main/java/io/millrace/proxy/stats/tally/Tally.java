@@ -142,7 +142,7 @@ public final class Tally {
         }
     }
 
-    void addLastMinuteTo(long[] sums, Phase phase, long nowNanos) {
+    void addLastMinuteTo(Percentiles sums, Phase phase, long nowNanos) {
         synchronized (GUARD) {
             latency(phase).addLastMinuteTo(sums, nowNanos);
         }
