@@ -565,6 +565,40 @@ public class ConsoleIT {
         browser.photograph(PICTURES.resolve("500-endpoints.png"));
     }
 
+    @Test
+    @Tag("admin")
+    void manyPoolsArePagedWithTheFaultyOnesFirst() throws Exception {
+        traffic.close();
+        node.edit("""
+                admin: { bind: "127.0.0.1:0" }
+                listeners: [ { name: web, bind: "127.0.0.1:0", protocol: http, pool: p0 } ]
+                pools:
+                %s  - { name: broken, health-check: { type: tcp }, endpoints: [ "127.0.0.1:9" ] }
+                """.formatted(IntStream.range(0, 119)
+                .mapToObj(i -> "  - { name: p" + i + ", endpoints: [ \"127.0.0.1:9\" ] }\n")
+                .collect(Collectors.joining())));
+        assertThat(node.reloads().reload().problems()).isEmpty();
+        browser.open("about:blank");
+        browser.open(page());
+        browser.await("document.querySelector('tr.pool b')?.textContent === 'broken'");
+        assertThat(browser.run("""
+                        const seen = new Set();
+                        const sizes = [];
+                        for (let page = 0; page < 3; page++) {
+                          sizes.push(document.querySelectorAll('tr.pool').length);
+                          document.querySelectorAll('tr.pool b').forEach(name => seen.add(name.textContent));
+                          document.querySelector('.pages button:last-child:not([hidden])')?.click();
+                        }
+                        return `${sizes} ${seen.size}`;
+                        """).asString()).isEqualTo("50,50,20 120");
+        assertThat(browser.run("""
+                        const find = document.querySelector('.flows input');
+                        find.value = 'p77';
+                        find.dispatchEvent(new Event('input'));
+                        return [...document.querySelectorAll('tr.pool b')].map(name => name.textContent).join();
+                        """).asString()).isEqualTo("p77");
+    }
+
     /** Returns how many different endpoints the pages show. */
     private static int pageThroughEndpoints() {
         return browser.run("""

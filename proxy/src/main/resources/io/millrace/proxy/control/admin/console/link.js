@@ -3,6 +3,9 @@
 const EVERY_MILLIS = 1000;
 /** A tab that nobody looks at asks less often. */
 const HIDDEN_MILLIS = 10_000;
+/** A large status takes long to make and to draw, so the pause after it is at least this many times as long. */
+const REST = 3;
+const LONGEST_REST_MILLIS = 3000;
 const PATIENCE_MILLIS = 5000;
 const LONGEST_PAUSE_MILLIS = 5000;
 const TOKEN = 'millrace-token';
@@ -54,9 +57,11 @@ export class Link {
     this.timer = null;
     let pause = document.hidden ? HIDDEN_MILLIS : EVERY_MILLIS;
     try {
+      const began = performance.now();
       const answer = await this.request('status', {signal: AbortSignal.timeout(PATIENCE_MILLIS)});
       this.failures = 0;
       this.listener.onStatus(await answer.json());
+      pause = Math.max(pause, Math.min(REST * (performance.now() - began), LONGEST_REST_MILLIS));
     } catch (error) {
       if (this.locked) {
         return;

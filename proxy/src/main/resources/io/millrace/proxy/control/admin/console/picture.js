@@ -10,6 +10,11 @@ function worst(states) {
   return WORST.find((state) => states.includes(state)) ?? 'unknown';
 }
 
+/** Items of one state keep their order. */
+export function worstFirst(items, stateOf) {
+  return WORST.flatMap((state) => items.filter((item) => stateOf(item) === state));
+}
+
 /** Red is only for unserved clients. */
 function faultIn(pool) {
   return pool.losesClients ? 'bad' : 'down';
@@ -43,7 +48,10 @@ export function pictureOf(report, history) {
   const forwarding = report.forwarding?.services ?? [];
   const listeners = report.listeners.map((listener) => listenerOf(listener, forwarding, history));
   const unserved = new Set(report.summary.unservedPools);
-  const pools = report.pools.map((pool) => poolOf({...pool, losesClients: unserved.has(pool.name)}, listeners, orders, history));
+  const sources = Map.groupBy(listeners.flatMap(({name, pools}) => pools.map((pool) => ({name, pool}))), ({pool}) => pool);
+  const ordersByPool = Map.groupBy(orders, ({pool}) => pool);
+  const pools = report.pools.map((pool) =>
+    poolOf({...pool, losesClients: unserved.has(pool.name)}, sources.get(pool.name) ?? [], ordersByPool.get(pool.name) ?? [], history));
   const queries = report.gtm && history.note('gtm', report.gtm.queries, 0).rate;
   const cache = report.cache && cacheOf(report.cache, history);
   history.end();
@@ -170,7 +178,7 @@ function listenerOf(listener, services, history) {
   };
 }
 
-function poolOf(pool, listeners, orders, history) {
+function poolOf(pool, sources, orders, history) {
   const zones = pool.zones.map((zone) => zoneOf(zone, pool, history));
   const endpoints = zones.flatMap((zone) => zone.endpoints);
   const high = pool.latency?.p99Millis;
@@ -178,7 +186,7 @@ function poolOf(pool, listeners, orders, history) {
   zones.forEach((zone) => steer(zone, zones, orders));
   return {
     name: pool.name,
-    from: listeners.filter((listener) => listener.pools.includes(pool.name)).map((listener) => listener.name),
+    from: sources.map(({name}) => name),
     failingBack: pool.mayFailBack && {word: 'Fail back', title: pool.name, path: `pools/${encodeURIComponent(pool.name)}/failback`, body: {}, reason: 'it is well',
       about: 'Its primary zones take their traffic again now, without the rest of their time of waiting.'},
     zones,
@@ -276,9 +284,8 @@ function steer(zone, zones, orders) {
 /** Zones over all pools. */
 function zonesOf(pools, orders, here) {
   const rate = sum(pools, (pool) => pool.rate);
-  const names = [...new Set(pools.flatMap((pool) => pool.zones.map(({name}) => name)))];
-  return names.map((name) => {
-    const parts = pools.flatMap((pool) => pool.zones.filter((zone) => zone.name === name));
+  return [...Map.groupBy(pools.flatMap(({zones}) => zones), ({name}) => name)].map(([name, parts]) => {
+    const allFault = parts.every(hasFault);
     const reason = parts.map((part) => part.reason).find(Boolean) ?? '';
     const alone = parts.filter((part) => part.alone).map(({pool}) => pool);
     return {
@@ -287,7 +294,7 @@ function zonesOf(pools, orders, here) {
       serving: sum(parts, ({serving}) => serving),
       total: sum(parts, ({total}) => total),
       share: rate ? share(sum(parts, (part) => part.rate) / rate) : null,
-      state: worst(parts.map((part) => part.state === 'bad' || parts.every(hasFault) ? part.state : asPart(part))),
+      state: worst(parts.map((part) => part.state === 'bad' || allFault ? part.state : asPart(part))),
       steering: steeringOf({zone: name}, orders, parts.every(({closed}) => closed), reason, alone),
     };
   });

@@ -2,7 +2,8 @@
 
 import {Following, el, mark, say, sign, turn} from './dom.js';
 import {Figures, headings} from './figures.js';
-import {list, many, percent} from './words.js';
+import {worstFirst} from './picture.js';
+import {count, list, many, percent} from './words.js';
 
 /** A zone with more endpoints than this shows only those that need a look; the others come page by page. */
 const SHOWN_AT_ONCE = 12;
@@ -11,13 +12,16 @@ const PAGE = 50;
 /** A pool with more endpoints than this is folded while it is well. */
 const OPEN_AT_FIRST = 40;
 
+/** More pools than this come page by page, those that need a look first. */
+const POOLS_AT_ONCE = 50;
+
 export class TrafficView {
   /** @param orders `steer(steering)` is what buttons do */
   constructor(parent, orders) {
     const zones = el('section', {class: 'zones', 'aria-label': 'Zones'});
     const listeners = el('tbody');
     this.find = el('input', {type: 'search', placeholder: 'Find a pool or endpoint', 'aria-label': 'Find a pool, zone or endpoint',
-      on: {input: () => this.show(this.picture)}});
+      on: {input: () => this.turnTo(0)}});
     const table = el('table', {class: 'flows'},
       el('caption', {class: 'unseen'}, 'Listeners, and pools with their zones and endpoints'),
       el('thead', {}, el('tr', {},
@@ -28,7 +32,12 @@ export class TrafficView {
         el('th', {scope: 'col', class: 'act'}, el('span', {class: 'unseen'}, 'Steer')))),
       listeners);
     this.none = el('p', {class: 'empty'});
-    this.element = el('div', {}, zones, table, this.none);
+    this.first = 0;
+    this.range = el('span');
+    this.back = el('button', {type: 'button', on: {click: () => this.turnTo(this.first - POOLS_AT_ONCE)}}, 'Back');
+    this.next = el('button', {type: 'button', on: {click: () => this.turnTo(this.first + POOLS_AT_ONCE)}});
+    this.pages = el('p', {class: 'pages', hidden: true}, this.range, ' ', this.back, ' ', this.next);
+    this.element = el('div', {}, zones, this.pages, table, this.none);
     parent.append(this.element);
     this.zones = new Following(zones, () => new ZoneTile(orders));
     this.listeners = new Following(listeners, () => new ListenerLine());
@@ -48,15 +57,35 @@ export class TrafficView {
     const pools = picture.pools.map((pool) => ({pool, found: wanted.length ? matching(pool, wanted) : null}));
     this.zones.show(picture.zones, (zone) => zone.name);
     this.listeners.show(wanted.length ? [] : picture.listeners, (listener) => listener.name);
-    this.pools.show(pools, ({pool}) => pool.name);
-    this.none.hidden = pools.some(({found}) => found === null || found.size > 0);
+    const listed = pools.filter(({found}) => found === null || found.size > 0);
+    const paged = pools.length > POOLS_AT_ONCE;
+    this.pools.show(paged ? this.page(listed) : pools, ({pool}) => pool.name);
+    this.pages.hidden = listed.length <= POOLS_AT_ONCE;
+    this.none.hidden = listed.length > 0;
     say(this.none, wanted.length ? `Nothing is called ${this.find.value}.` : 'There is no pool in the configuration.');
+  }
+
+  /** The pools of the current page. */
+  page(pools) {
+    this.first = Math.max(0, Math.min(this.first, (Math.ceil(pools.length / POOLS_AT_ONCE) - 1) * POOLS_AT_ONCE));
+    const end = Math.min(this.first + POOLS_AT_ONCE, pools.length);
+    say(this.range, `Pools ${count(this.first + 1)} to ${count(end)} of ${count(pools.length)}`);
+    this.back.hidden = this.first === 0;
+    this.next.hidden = end === pools.length;
+    say(this.next, `Next ${Math.min(POOLS_AT_ONCE, pools.length - end)}`);
+    return worstFirst(pools, ({pool}) => pool.state).slice(this.first, end);
+  }
+
+  turnTo(first) {
+    this.first = first;
+    this.show(this.picture);
   }
 
   /** Unfolds a pool and goes there. */
   look(name) {
     this.find.value = '';
-    this.show(this.picture);
+    const place = worstFirst(this.picture.pools, ({state}) => state).findIndex((pool) => pool.name === name);
+    this.turnTo(place - place % POOLS_AT_ONCE);
     this.pools.views.get(name)?.look();
   }
 }
@@ -98,7 +127,7 @@ class ZoneTile {
     turn(this.sign, zone.state);
     say(this.name, zone.name);
     this.here.hidden = !zone.here;
-    say(this.words, `${percent(zone.share)} of requests · ${zone.serving} of ${zone.total} ${zone.total === 1 ? 'endpoint' : 'endpoints'} up`);
+    say(this.words, `${percent(zone.share)} of requests · ${count(zone.serving)} of ${count(zone.total)} ${zone.total === 1 ? 'endpoint' : 'endpoints'} up`);
     this.level.style.width = `${zone.share * 100}%`;
     this.button.show(zone.steering);
   }
