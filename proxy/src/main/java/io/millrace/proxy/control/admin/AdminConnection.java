@@ -9,7 +9,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderResult;
@@ -218,18 +217,8 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         if (answer instanceof Answer.Whole whole) {
             boolean room = server.unsent().hasRoomFor(whole.body().length);
             answer(channel, room ? whole : Answer.of(TOO_MUCH_UNSENT), keepAlive);
-        } else if (answer instanceof Answer.Buffered buffered) {
-            if (server.unsent().hasRoomFor(buffered.body().readableBytes())) {
-                ByteBuf body = buffered.body().retainedDuplicate();
-                send(
-                        channel,
-                        response(HttpResponseStatus.OK, buffered.type(), body, keepAlive && mayGoOn()),
-                        keepAlive);
-            } else {
-                answer(channel, Answer.of(TOO_MUCH_UNSENT), keepAlive);
-            }
         } else if (answer instanceof Answer.Large large) {
-            if (server.unsent().hasRoomFor(large.body().heldBytes())) {
+            if (server.unsent().hasRoomFor(BodyWriter.heldBytes(large))) {
                 send(channel, large, keepAlive && mayGoOn() && !server.upgrading());
             } else {
                 answer(channel, Answer.of(TOO_MUCH_UNSENT), keepAlive);
@@ -271,12 +260,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         awaitClient(channel);
         DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         setCommonFields(head.headers(), large.type());
-        HttpUtil.setContentLength(head, large.body().length());
+        HttpUtil.setContentLength(head, large.length());
         HttpUtil.setKeepAlive(head, keepAlive);
         channel.write(head);
-        ChannelPromise sent = channel.newPromise();
-        large.body().send(sent);
-        continueAfter(channel, sent, large.body().heldBytes(), keepAlive);
+        continueAfter(channel, server.send(channel.channel(), large), BodyWriter.heldBytes(large), keepAlive);
     }
 
     private void continueAfter(ChannelHandlerContext channel, ChannelFuture answered, int size, boolean keepAlive) {
@@ -292,12 +279,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     static FullHttpResponse response(Answer.Whole answer, boolean keepAlive) {
-        return response(answer.status(), answer.type(), Unpooled.wrappedBuffer(answer.body()), keepAlive);
-    }
-
-    private static FullHttpResponse response(HttpResponseStatus status, String type, ByteBuf body, boolean keepAlive) {
+        HttpResponseStatus status = answer.status();
+        ByteBuf body = Unpooled.wrappedBuffer(answer.body());
         FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
-        setCommonFields(response.headers(), type);
+        setCommonFields(response.headers(), answer.type());
         HttpUtil.setContentLength(response, body.readableBytes());
         HttpUtil.setKeepAlive(response, keepAlive);
         if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {

@@ -6,6 +6,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -270,6 +271,10 @@ public final class AdminServer implements AutoCloseable {
 
     Unsent unsent() {
         return crew.unsent();
+    }
+
+    ChannelFuture send(Channel client, Answer.Large large) {
+        return BodyWriter.send(client, large, crew.work(), crew.turns());
     }
 
     /** Calls {@code then} on the loop: with null for one of the {@link Operators}, else with the refusal. */

@@ -1,8 +1,9 @@
 package io.millrace.proxy.control.admin;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.InputStream;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** What a client gets. */
 public sealed interface Answer {
@@ -10,11 +11,12 @@ public sealed interface Answer {
     /** A complete body of some type. Ownership: the bytes are not changed any more. */
     record Whole(HttpResponseStatus status, String type, byte[] body) implements Answer {}
 
-    /** A complete body with status 200, in a buffer that its owner reuses. Each connection retains it until it has been sent. */
-    record Buffered(String type, ByteBuf body) implements Answer {}
-
-    /** A body with status 200 that is too large to hold uncompressed. */
-    record Large(String type, CompressedBody body) implements Answer {}
+    /**
+     * A body with status 200 that is written as each client reads it.
+     *
+     * @param heldBytes the memory that {@code body} keeps in use
+     */
+    record Large(String type, long length, int heldBytes, Supplier<InputStream> body) implements Answer {}
 
     /**
      * Events as they come, until the client leaves.
@@ -34,7 +36,7 @@ public sealed interface Answer {
     }
 
     static Answer json(HttpResponseStatus status, Object value) {
-        return new Whole(status, "application/json", Json.bytes(value));
+        return new Whole(status, Json.CONTENT_TYPE, Json.bytes(value));
     }
 
     static Whole of(Problem problem) {

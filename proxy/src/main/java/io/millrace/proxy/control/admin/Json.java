@@ -3,6 +3,7 @@ package io.millrace.proxy.control.admin;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.proxy.control.report.Words;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
@@ -28,6 +29,8 @@ import tools.jackson.databind.ser.std.StdSerializer;
  * <p>Threading: any. Limits: {@value #MAX_DEPTH} levels, texts of {@value #MAX_TEXT} characters; unknown and repeated names are refused.
  */
 public final class Json {
+
+    static final String CONTENT_TYPE = "application/json";
 
     private static final int MAX_DEPTH = 8;
     private static final int MAX_TEXT = 1024;
@@ -82,6 +85,10 @@ public final class Json {
 
     public static byte[] bytes(Object value) {
         return MAPPER.writeValueAsBytes(value);
+    }
+
+    static void write(Object value, OutputStream out) {
+        MAPPER.writeValue(out, value);
     }
 
     /** What a client sent, as a {@code type}. Errors: a problem with the place and what was expected. */

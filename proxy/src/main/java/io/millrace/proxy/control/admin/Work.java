@@ -9,6 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -34,24 +35,33 @@ public final class Work implements AutoCloseable {
     /** Enough for the status of a thousand endpoints, which takes some milliseconds, several times a second. */
     static final int PERCENT_FOR_QUESTIONS = 3;
 
+    /** On a node with next to no traffic. Not all of a core, because that may be all of a container's quota. */
+    static final int PERCENT_WHEN_IDLE = 50;
+
     private final EventLoop loop;
     private final LongSupplier clock;
     private final LongSupplier cpuClock;
+    private final BooleanSupplier nodeIdle;
     private final ThreadPoolExecutor thread;
     private final Lane orders;
     private final Lane questions;
     private boolean busy;
+    private long unpaidNanos;
 
-    /** @param clock tells the time in nanoseconds */
-    public Work(String threadName, EventLoop loop, LongSupplier clock) {
-        this(threadName, loop, clock, Work::processorNanos);
+    /**
+     * @param clock tells the time in nanoseconds
+     * @param nodeIdle whether the workers have next to nothing to do
+     */
+    public Work(String threadName, EventLoop loop, LongSupplier clock, BooleanSupplier nodeIdle) {
+        this(threadName, loop, clock, Work::processorNanos, nodeIdle);
     }
 
     /** @param cpuClock returns the CPU time of the calling thread in nanoseconds */
-    Work(String threadName, EventLoop loop, LongSupplier clock, LongSupplier cpuClock) {
+    Work(String threadName, EventLoop loop, LongSupplier clock, LongSupplier cpuClock, BooleanSupplier nodeIdle) {
         this.loop = loop;
         this.clock = clock;
         this.cpuClock = cpuClock;
+        this.nodeIdle = nodeIdle;
         orders = new Lane(new Budget(PERCENT_FOR_ORDERS, clock.getAsLong()));
         questions = new Lane(new Budget(PERCENT_FOR_QUESTIONS, clock.getAsLong()));
         thread = new ThreadPoolExecutor(
@@ -73,6 +83,15 @@ public final class Work implements AutoCloseable {
     void question(Object question, Supplier<Answer> action, Consumer<Answer> then) {
         questions.add(question, action, then, clock.getAsLong());
         next();
+    }
+
+    boolean isNodeIdle() {
+        return nodeIdle.getAsBoolean();
+    }
+
+    /** Notes time that a response has taken after its task, which the next question pays for. */
+    void chargeQuestions(long spentNanos) {
+        unpaidNanos += spentNanos;
     }
 
     /** Why: made when it is needed, since the library that writes it takes longer to load than a node has for its start. */
@@ -109,10 +128,20 @@ public final class Work implements AutoCloseable {
     /** Sending is paid for as well, since many may wait for one large answer. */
     private void finish(Task task, Answer answer, Lane lane, long spentNanos) {
         long beforeNanos = cpuClock.getAsLong();
+        long earlierNanos = unpaidNanos;
         task.answer(answer);
         long sendingNanos = cpuClock.getAsLong() - beforeNanos;
         busy = false;
-        long pauseNanos = lane.spend(spentNanos + sendingNanos, clock.getAsLong());
+        long costNanos = spentNanos + sendingNanos;
+        if (lane == questions) {
+            costNanos += earlierNanos;
+            // What was charged during the answer is part of the sending.
+            unpaidNanos = 0;
+        }
+        if (isNodeIdle()) {
+            costNanos = costNanos * (lane == orders ? PERCENT_FOR_ORDERS : PERCENT_FOR_QUESTIONS) / PERCENT_WHEN_IDLE;
+        }
+        long pauseNanos = lane.spend(costNanos, clock.getAsLong());
         if (pauseNanos > 0) {
             loop.schedule(() -> rested(lane), pauseNanos, TimeUnit.NANOSECONDS);
         }

@@ -63,7 +63,8 @@ final class CauseRows {
 
     /** Whether a problem might leave the clients of a listener unserved. */
     boolean threatens(ListenerReport listener) {
-        return listener.routes().stream()
+        // The first test spares a healthy node the pass over its routes.
+        return explained.keySet().stream().anyMatch(topic -> topic.kind() == Kind.CLIENTS_LOST) && listener.routes().stream()
                 .flatMap(route -> route.pools().stream())
                 .anyMatch(pool -> explained.containsKey(Kind.CLIENTS_LOST.of(pool)));
     }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the problems of the node, its cluster, its pools and its overrides from a status report. */
 @NullMarked
@@ -28,14 +29,23 @@ final class CoreProblems {
     private final List<ProblemReport> found = new ArrayList<>();
 
     private final ZoneCauses zones;
-    private final Set<String> routedPools;
+    private final List<ListenerReport> listeners;
+    private @Nullable Set<String> routedPools;
 
     private CoreProblems(StatusReport status) {
         zones = new ZoneCauses(status.pools());
-        routedPools = status.listeners().stream()
-                .flatMap(listener -> listener.routes().stream())
-                .flatMap(route -> Stream.concat(Stream.ofNullable(route.pool()), route.pools().stream()))
-                .collect(Collectors.toSet());
+        listeners = status.listeners();
+    }
+
+    /** Found at the first call, because a node may have many routes and no problem. */
+    private Set<String> routedPools() {
+        if (routedPools == null) {
+            routedPools = listeners.stream()
+                    .flatMap(listener -> listener.routes().stream())
+                    .flatMap(route -> Stream.concat(Stream.ofNullable(route.pool()), route.pools().stream()))
+                    .collect(Collectors.toSet());
+        }
+        return routedPools;
     }
 
     static List<ProblemReport> of(StatusReport status) {
@@ -150,7 +160,7 @@ final class CoreProblems {
             ProblemReport problem = inPool(pool, "service", severity, condition.words() + count)
                     .following(suspects)
                     .explaining(severity == Severity.CRITICAL ? List.of(Kind.POOL_LOST.of(pool.name())) : List.of());
-            found.add(routedPools.contains(pool.name()) && !stillServes(pool) ? problem : problem.survivable());
+            found.add(routedPools().contains(pool.name()) && !stillServes(pool) ? problem : problem.survivable());
         }
     }
 

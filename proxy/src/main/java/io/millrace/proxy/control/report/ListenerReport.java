@@ -10,7 +10,8 @@ public record ListenerReport(
         String name,
         Protocol protocol,
         List<String> addresses,
-        List<RouteReport> routes,
+
+        @JsonPropertyDescription("Empty with omit=routes") List<RouteReport> routes,
 
         @JsonPropertyDescription("Open connections or UDP flows")
         int open,
@@ -44,6 +45,25 @@ public record ListenerReport(
 
         @JsonPropertyDescription("What clients got in the last 10 s")
         OutcomeReport recent) {
+
+    ListenerReport withoutRoutes() {
+        return new ListenerReport(
+                name,
+                protocol,
+                addresses,
+                List.of(),
+                open,
+                forwarded,
+                accepted,
+                refused,
+                paused,
+                exchanges,
+                failures,
+                unserved,
+                latency,
+                http3Problem,
+                recent);
+    }
 
     /** The text of the problem of a paused listener, which is also its ID. */
     public static String pausedProblem(String listener) {

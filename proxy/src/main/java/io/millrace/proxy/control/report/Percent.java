@@ -1,6 +1,5 @@
 package io.millrace.proxy.control.report;
 
-import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 
 /** Percentages as commands and reports show them. A share is a part of 1. */
@@ -11,7 +10,7 @@ public final class Percent {
 
     /** For a value that is in percent already: "70 %" or "0.4 %". */
     public static String coarse(double percent) {
-        return digits(percent, percent > 0 && percent < 1 ? 1 : 0) + " %";
+        return Words.decimal(percent, percent > 0 && percent < 1 ? 1 : 0) + " %";
     }
 
     /** For example "33.3 %" or "0.25 %". */
@@ -25,10 +24,6 @@ public final class Percent {
     }
 
     private static String trimmed(double share, int decimals) {
-        return digits(100 * share, decimals).replaceFirst("\\.?0+$", "");
-    }
-
-    private static String digits(double percent, int decimals) {
-        return String.format(Locale.ROOT, "%." + decimals + "f", percent);
+        return Words.decimal(100 * share, decimals).replaceFirst("\\.?0+$", "");
     }
 }

@@ -58,6 +58,15 @@ public record StatusReport(
     /** This report with the problems that follow from its other members, and those that the node has watched arise. */
     public StatusReport withProblems(List<ProblemReport> ofFeatures, List<ProblemReport> watched) {
         List<ProblemReport> all = ProblemList.merged(CoreProblems.of(this), ofFeatures, watched);
+        return with(listeners, ProblemList.of(all), Summary.of(this, all));
+    }
+
+    /** The problems follow from the routes too, so call this last. */
+    public StatusReport withoutRoutes() {
+        return with(listeners.stream().map(ListenerReport::withoutRoutes).toList(), problems, summary);
+    }
+
+    private StatusReport with(List<ListenerReport> listeners, ProblemList problems, Summary summary) {
         return new StatusReport(
                 at,
                 uptimeMillis,
@@ -75,7 +84,7 @@ public record StatusReport(
                 lastReload,
                 reload,
                 warmUp,
-                ProblemList.of(all),
-                Summary.of(this, all));
+                problems,
+                summary);
     }
 }

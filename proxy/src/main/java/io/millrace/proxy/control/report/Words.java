@@ -1,10 +1,13 @@
 package io.millrace.proxy.control.report;
 
 import io.millrace.proxy.config.OverrideScope;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Figures of a node as people read them. A figure that is missing is a dash. */
@@ -12,10 +15,28 @@ public final class Words {
 
     private static final String[] BYTES = {"B", "KiB", "MiB", "GiB", "TiB"};
 
+    /** By ordinal. A large status has hundreds of thousands of them. */
+    private static final ClassValue<List<String>> CONSTANTS = new ClassValue<>() {
+        @Override
+        protected List<String> computeValue(Class<?> type) {
+            return Stream.of(type.getEnumConstants())
+                    .map(constant ->
+                            ((Enum<?>) constant).name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                    .toList();
+        }
+    };
+
     private Words() {}
 
     public static String millis(double millis) {
-        return String.format(Locale.ROOT, millis < 10 ? "%.1f ms" : "%.0f ms", millis);
+        return decimal(millis, millis < 10 ? 1 : 0) + " ms";
+    }
+
+    /** As {@code %.Nf}, which is too slow for tables of thousands of rows. */
+    static String decimal(double value, int decimals) {
+        return Double.isFinite(value)
+                ? BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP).toPlainString()
+                : Double.toString(value);
     }
 
     public static String p99(LatencyReport latencyOrNull) {
@@ -65,7 +86,7 @@ public final class Words {
     public static String word(@Nullable Enum<?> constant) {
         return constant == null
                 ? "unknown"
-                : constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+                : CONSTANTS.get(constant.getDeclaringClass()).get(constant.ordinal());
     }
 
     /** The end of a sentence about an override. */

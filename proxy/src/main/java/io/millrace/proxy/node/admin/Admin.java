@@ -14,6 +14,7 @@ import io.millrace.proxy.control.admin.Tokens;
 import io.millrace.proxy.control.admin.Turns;
 import io.millrace.proxy.control.admin.Unsent;
 import io.millrace.proxy.control.admin.Work;
+import io.millrace.proxy.net.loop.IdleWorkers;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.SideLoop;
 import io.millrace.proxy.net.socket.FreeBind;
@@ -34,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -178,13 +180,14 @@ public final class Admin implements AutoCloseable, UpgradePart {
         loop = new SideLoop(THREAD_PREFIX, AdminSockets.TRANSPORT);
         Turns turns = new Turns(loop.loop());
         Unsent unsent = new Unsent();
+        BooleanSupplier idle = new IdleWorkers(node.context().workers())::isIdle;
         crew = new Crew(
                 loop.loop(),
                 turns,
-                new Work(THREAD_PREFIX + "-work", loop.loop(), NanoClock::now),
-                new Work(THREAD_PREFIX + "-waiting", loop.loop(), NanoClock::now),
-                new Work("millrace-reload", loop.loop(), NanoClock::now),
-                new Work(THREAD_PREFIX + "-users", loop.loop(), NanoClock::now),
+                new Work(THREAD_PREFIX + "-work", loop.loop(), NanoClock::now, idle),
+                new Work(THREAD_PREFIX + "-waiting", loop.loop(), NanoClock::now, idle),
+                new Work("millrace-reload", loop.loop(), NanoClock::now, idle),
+                new Work(THREAD_PREFIX + "-users", loop.loop(), NanoClock::now, idle),
                 new EventClients(loop.loop(), turns, node.health().journal(), unsent),
                 unsent);
         if (door != null) {

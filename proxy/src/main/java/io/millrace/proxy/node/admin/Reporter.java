@@ -49,6 +49,7 @@ import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.control.store.MissingStateDirectory;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Pacer;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.quic.QuicRouter;
 import io.millrace.proxy.node.Node;
@@ -58,8 +59,10 @@ import io.millrace.proxy.node.cluster.NodeCluster;
 import io.millrace.proxy.node.cluster.Recovery;
 import io.millrace.proxy.node.reload.Reloads;
 import io.millrace.proxy.stats.outcome.Outcome;
+import io.millrace.proxy.stats.outcome.OutcomeCounts;
 import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.sessionsync.table.SessionTable;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -80,7 +83,6 @@ import java.util.stream.Stream;
 public final class Reporter {
 
     private static final int EVENTS_SHOWN = 100;
-    private static final Set<Outcome> UNSERVED = Set.of(Outcome.FAILED, Outcome.ABANDONED, Outcome.SHED);
 
     private final Node node;
     private volatile List<String> frozenReasons;
@@ -227,18 +229,29 @@ public final class Reporter {
                 listener.httpCounters().failures().values().stream()
                         .mapToLong(LongAdder::sum)
                         .sum(),
-                listener.outcomes().snapshot().count(UNSERVED),
+                unserved(listener.outcomes()),
                 LatencyReport.ofOrNull(figures.listener(listener.name())),
                 bound.config().http3() ? QuicRouter.unavailability() : null,
                 node.problems().recent(listener.outcomes()));
     }
 
+    /** A view, so that each of thousands of reports is garbage as soon as it is written. */
     private static List<RouteReport> routes(ListenerConfig listener) {
-        return listener.pool() != null
-                ? List.of(RouteReport.of(new RouteConfig(null, null, listener.pool())))
+        List<RouteConfig> routes = listener.pool() != null
+                ? List.of(new RouteConfig(null, null, listener.pool()))
                 : Stream.concat(listener.passthrough().stream(), listener.routes().stream())
-                        .map(RouteReport::of)
                         .toList();
+        return new AbstractList<>() {
+            @Override
+            public RouteReport get(int index) {
+                return RouteReport.of(routes.get(index));
+            }
+
+            @Override
+            public int size() {
+                return routes.size();
+            }
+        };
     }
 
     /** In the order of the configuration. */
@@ -247,7 +260,13 @@ public final class Reporter {
     }
 
     private List<PoolReport> pools(NodeFigures figures) {
-        return node.inForce().pools().stream().map(pool -> pool(pool, figures)).toList();
+        Pacer pacer = new Pacer(node.context().workers());
+        List<PoolReport> pools = new ArrayList<>();
+        for (Pool pool : node.inForce().pools()) {
+            pools.add(pool(pool, figures));
+            pacer.run();
+        }
+        return pools;
     }
 
     /** Null for one that is not there. */
@@ -279,7 +298,7 @@ public final class Reporter {
                 tiers(pool, status),
                 zones,
                 unavailable,
-                pool.counters().outcomes().snapshot().count(UNSERVED),
+                unserved(pool.counters().outcomes()),
                 pool.counters().connectFailovers().sum(),
                 pool.counters().replays().sum(),
                 LatencyReport.ofOrNull(figures.pool(pool.name())),
@@ -289,6 +308,10 @@ public final class Reporter {
                         unavailable + sum(zones, EndpointReport::failures),
                         NanoClock.now()),
                 node.problems().recent(pool.counters().outcomes()));
+    }
+
+    private static long unserved(OutcomeCounts counts) {
+        return counts.count(Outcome.FAILED) + counts.count(Outcome.ABANDONED) + counts.count(Outcome.SHED);
     }
 
     private static long sum(List<ZoneReport> zones, ToLongFunction<EndpointReport> counter) {

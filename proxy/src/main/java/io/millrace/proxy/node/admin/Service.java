@@ -11,11 +11,11 @@ import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
+import io.millrace.proxy.control.admin.LargeJson;
 import io.millrace.proxy.control.admin.LogLevelRoutes;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.admin.Scoped;
-import io.millrace.proxy.control.admin.Scrapes;
 import io.millrace.proxy.control.admin.Steering;
 import io.millrace.proxy.control.admin.Steering.Change;
 import io.millrace.proxy.control.admin.Steering.Reason;
@@ -54,7 +54,6 @@ public final class Service {
     private static final String NOTE = "Says that clients which the kernel forwards are left out; may be missing";
 
     private final Node node;
-    private final Scrapes scrapes;
     private final ReloadRoutes reloading;
     private final Reporter reporter;
     private final Steering steering;
@@ -63,13 +62,6 @@ public final class Service {
 
     Service(Node node, ReloadRoutes reloading) {
         this.node = node;
-        this.scrapes = new Scrapes((out, afterBlock) -> {
-            Pacer pacer = new Pacer(node.context().workers());
-            PrometheusText.write(node.meters(), out, () -> {
-                afterBlock.run();
-                pacer.run();
-            });
-        });
         this.reloading = reloading;
         this.reporter = new Reporter(node, reloading);
         this.steering = node == null ? null : new Steering(node.decisions(), node.health());
@@ -77,9 +69,33 @@ public final class Service {
         this.alarmTests = new AlarmTests(node);
     }
 
+    /** What {@code GET /status} can leave out. */
+    private enum Omission {
+        ROUTES
+    }
+
+    private Pacer newPacer() {
+        return new Pacer(node.context().workers());
+    }
+
+    private Answer large(Object report) {
+        return LargeJson.of(report, newPacer());
+    }
+
+    private Answer status(Call call) throws Problem {
+        boolean omitRoutes = call.word("omit", Omission.class, null) != null;
+        Reporter.Status status = reporter.status();
+        return large(omitRoutes ? new Reporter.Status(status.core().withoutRoutes(), status.features()) : status);
+    }
+
+    private Answer metrics() {
+        PrometheusText text = new PrometheusText(node.meters(), newPacer());
+        return new Answer.Large(PrometheusText.CONTENT_TYPE, text.length(), text.heldBytes(), text::open);
+    }
+
     private Answer activeConfig() throws Problem {
         try {
-            return Answer.json(reporter.config());
+            return large(reporter.config());
         } catch (HeapRoom.FullException full) {
             throw new Problem(HttpResponseStatus.SERVICE_UNAVAILABLE, "showing the configuration " + full.getMessage());
         }
@@ -150,14 +166,11 @@ public final class Service {
                                         "Also require that this pool has a healthy endpoint and serves its clients; may be repeated"))
                         .or(HttpResponseStatus.SERVICE_UNAVAILABLE)
                         .openToAll(),
-                Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> scrapes.next()),
-                Route.get(
-                        "/status",
-                        "Show the whole node status",
-                        StatusReport.class,
-                        call -> Answer.json(reporter.status())),
-                Route.get("/pools", "List all pools", Pools.class, call -> Answer.json(new Pools(reporter.pools()))),
-                Route.get("/pools/{pool}", "Show one pool", PoolReport.class, call -> Answer.json(pool(call))),
+                Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> metrics()),
+                Route.get("/status", "Show the whole node status", StatusReport.class, this::status)
+                        .asking(Map.of("omit", "routes leaves out the routes of the listeners")),
+                Route.get("/pools", "List all pools", Pools.class, call -> large(new Pools(reporter.pools()))),
+                Route.get("/pools/{pool}", "Show one pool", PoolReport.class, call -> large(pool(call))),
                 Route.post(
                         "/pools/{pool}/failback",
                         "Start failback to healthy tiers that are waiting for it",
@@ -202,7 +215,7 @@ public final class Service {
                         "/zones/{zone}",
                         "Show the zones of this name in all pools",
                         ZoneInPools.class,
-                        call -> Answer.json(zones(call))),
+                        call -> large(zones(call))),
                 Route.post(
                         "/zones/{zone}",
                         "Override the state of a zone in all pools",
@@ -360,7 +373,11 @@ public final class Service {
 
     /** Refuses a zone that no pool has. */
     private Scope scopeOfZones(Call call) throws Problem {
-        zones(call);
+        if (node.inForce().pools().stream()
+                .flatMap(pool -> pool.config().zones().stream())
+                .noneMatch(zone -> zone.name().equals(call.named("zone")))) {
+            throw missing("zone");
+        }
         return Scope.ofZoneInAllPools(call.named("zone"));
     }
 

@@ -11,8 +11,6 @@ import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.net.tls.CertificateWatch;
 import io.millrace.proxy.net.tls.FromFiles;
-import io.millrace.proxy.net.tls.keys.Lifetime;
-import io.millrace.proxy.stats.metrics.MeterTable;
 import io.millrace.proxy.stats.metrics.TableRegistry;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import io.millrace.proxy.traffic.listener.Admission;
@@ -26,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * The counters of the data path as meters. The data path adds to its own counters; they are read only when somebody asks.
@@ -42,7 +39,7 @@ public final class NodeMeters {
     private final PoolMeters pools;
     private final OverloadMetrics overload;
     private final RouteMetrics routes;
-    private final MeterTable<ServedHost> hostCertificates = new MeterTable<>(ServedHost::tags);
+    private final ExpiryMetrics expiries;
     private final HostNames hostNames;
     private final CertificateWatch certificates;
     private final Map<Object, List<Meter>> metersOf = new HashMap<>();
@@ -57,11 +54,7 @@ public final class NodeMeters {
         this.routes = new RouteMetrics(registry);
         this.hostNames = hostNames;
         this.certificates = certificates;
-        hostCertificates.gauge(
-                "millrace.tls.certificate.left.seconds",
-                "Time until the certificate or CRL expires; negative once it has expired",
-                each -> each.listener().tls().secondsLeft(each.host()));
-        registry.add(hostCertificates);
+        this.expiries = new ExpiryMetrics(registry);
     }
 
     /**
@@ -86,8 +79,7 @@ public final class NodeMeters {
                 .forEach(alarm -> wanted.put(new AlarmNamed(alarm), meters -> health.addAlarm(meters, alarm)));
         want(wanted, hostNames, this::addHostNames);
         want(wanted, certificates, this::addCertificates);
-        tls.forEach(files -> wanted.put(files, meters -> addLifetimes(meters, files)));
-        hostCertificates.setRows(() -> tls.stream().flatMap(ServedHost::of));
+        expiries.update(tls);
         logs.forEach(log -> want(wanted, log, meters -> addLog(meters, log)));
         listeners.values().forEach(listener -> want(wanted, listener, meters -> ListenerMeters.add(meters, listener)));
         listeners.values().stream()
@@ -187,22 +179,6 @@ public final class NodeMeters {
                 certificates.unstapled());
     }
 
-    /** One gauge for each file: they stay the same as long as the configuration does, whatever the files say. */
-    private static void addLifetimes(Registration meters, FromFiles files) {
-        Tags tags = Tags.of(files.owner().kind(), files.owner().name());
-        List<Lifetime> lifetimes = files.lifetimes();
-        for (int i = 0; i < lifetimes.size(); i++) {
-            int index = i;
-            String of = Registration.label(lifetimes.get(i).of());
-            meters.gauge(
-                    "millrace.tls." + of + ".left.seconds",
-                    "Time until the certificate or CRL expires; negative once it has expired",
-                    tags.and(of, lifetimes.get(i).file()),
-                    files,
-                    present -> present.lifetimes().get(index).secondsLeft());
-        }
-    }
-
     private void addHostNames(Registration meters) {
         meters.gauge(
                 "millrace.names.known",
@@ -229,18 +205,6 @@ public final class NodeMeters {
                 "Addresses ignored because a host name had too many",
                 Tags.empty(),
                 counters.addressesLeftOut());
-    }
-
-    private record ServedHost(FromFiles.OfListener listener, String host) {
-        static Stream<ServedHost> of(FromFiles files) {
-            return files instanceof FromFiles.OfListener listener
-                    ? listener.tls().hostPatterns().stream().map(host -> new ServedHost(listener, host))
-                    : Stream.empty();
-        }
-
-        Tags tags() {
-            return Tags.of(listener.owner().kind(), listener.owner().name(), "certificate", "host:" + host);
-        }
     }
 
     private record AlarmNamed(String name) {}

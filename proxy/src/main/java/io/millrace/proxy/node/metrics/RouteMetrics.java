@@ -20,7 +20,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RouteMetrics {
 
-    private final MeterTable<Row> all = new MeterTable<>(Row::tags);
     private final MeterTable<Row> http = new MeterTable<>(Row::tags);
     private final MeterTable<Row> layer4 = new MeterTable<>(Row::tags);
     private final MeterTable<PolicyRow> policies = new MeterTable<>(PolicyRow::tags);
@@ -40,7 +39,8 @@ final class RouteMetrics {
     }
 
     RouteMetrics(TableRegistry registry) {
-        addTraffic(all);
+        addTraffic(http);
+        addTraffic(layer4);
         addRequests(http);
         addConnections(layer4);
         policies.counter(
@@ -48,7 +48,6 @@ final class RouteMetrics {
                 "Requests that a policy acted on, by outcome; the route is empty for a listener's policy",
                 row -> row.counter().count());
         registry.add(policies);
-        registry.add(all);
         registry.add(http);
         registry.add(layer4);
     }
@@ -64,7 +63,6 @@ final class RouteMetrics {
             Collection<Listener> listeners) {
         Function<Listener, Stream<Row>> rows = listener -> tallies.byLabel(listener.name()).entrySet().stream()
                 .map(route -> new Row(listener.name(), route.getKey(), route.getValue()));
-        all.setRows(() -> listeners.stream().flatMap(rows));
         http.setRows(() ->
                 listeners.stream().filter(each -> each.protocol().speaksHttp()).flatMap(rows));
         layer4.setRows(() ->

@@ -9,6 +9,7 @@ import io.millrace.proxy.stats.tally.Phase;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -58,7 +59,6 @@ public final class MeterTable<T> {
 
     record Row<T>(T subject, Object key, Labels labels) {}
 
-    /** @param labels gives the same label names for every object */
     public MeterTable(Function<T, Tags> labels) {
         this(labels, subject -> subject);
     }
@@ -102,22 +102,43 @@ public final class MeterTable<T> {
         return columns;
     }
 
-    synchronized List<Row<T>> rows() {
+    /** @param pace runs after each row that is looked at after a change */
+    synchronized List<Row<T>> rows(Runnable pace) {
         Supplier<Stream<T>> subjects = pending.getAndSet(null);
         if (subjects != null) {
-            Map<Object, Row<T>> known = new HashMap<>(2 * rows.size());
-            rows.forEach(row -> known.put(row.key(), row));
-            rows = subjects.get()
-                    .map(subject -> known.computeIfAbsent(
-                            keys.apply(subject), key -> new Row<>(subject, key, Labels.of(labels.apply(subject)))))
-                    .toList();
+            rows = follow(subjects.get().iterator(), pace);
         }
         return rows;
     }
 
+    /** Keeps the known rows. Most changes keep their order too, and then need no index of them. */
+    private List<Row<T>> follow(Iterator<T> subjects, Runnable pace) {
+        List<Row<T>> next = new ArrayList<>(rows.size());
+        Map<Object, Row<T>> unmatched = new HashMap<>();
+        Iterator<Row<T>> known = rows.iterator();
+        while (subjects.hasNext()) {
+            T subject = subjects.next();
+            Object key = keys.apply(subject);
+            Row<T> row = unmatched.remove(key);
+            // Two for each subject, so that the search catches up after removals.
+            for (int looks = 0; row == null && looks < 2 && known.hasNext(); looks++) {
+                Row<T> candidate = known.next();
+                if (candidate.key().equals(key)) {
+                    row = candidate;
+                } else {
+                    unmatched.put(candidate.key(), candidate);
+                }
+            }
+            Labels neighbour = next.isEmpty() ? null : next.getLast().labels();
+            next.add(row != null ? row : new Row<>(subject, key, Labels.of(labels.apply(subject), neighbour)));
+            pace.run();
+        }
+        return next;
+    }
+
     /** Creates a Micrometer meter for every cell. */
     void addMetersTo(List<Meter> meters) {
-        for (Row<T> row : rows()) {
+        for (Row<T> row : rows(() -> {})) {
             Tags tags = labels.apply(row.subject());
             columns.forEach(column -> meters.add(column.meter(column.id().withTags(tags), row.subject())));
         }

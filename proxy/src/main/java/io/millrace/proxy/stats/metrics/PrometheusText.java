@@ -1,21 +1,18 @@
 package io.millrace.proxy.stats.metrics;
 
+import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
 import io.millrace.proxy.stats.metrics.MeterTable.Column;
 import io.millrace.proxy.stats.metrics.MeterTable.HistogramColumn;
 import io.millrace.proxy.stats.metrics.MeterTable.Row;
 import io.millrace.proxy.stats.metrics.MeterTable.ValueColumn;
-import io.millrace.proxy.stats.tally.Bounds;
-import io.millrace.proxy.stats.tally.Histogram;
-import io.netty.buffer.ByteBuf;
-import java.math.BigDecimal;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
+import java.util.function.BiConsumer;
 
 /**
  * The meters of a registry as a scrape of Prometheus reads them.
@@ -23,7 +20,9 @@ import java.util.stream.IntStream;
  * <p>A meter {@code millrace.pool.replays} is {@code millrace_pool_replays_total} there: counters end in {@code _total}, and dots are
  * underscores. A value that is not known, which is NaN here, has no line, nor has a histogram of nothing.
  *
- * <p>Threading: any thread but a worker, since thousands of meters take milliseconds.
+ * <p>It holds the values of one moment, and writes the text as a client reads it: that of 10,000 sites has hundreds of megabytes.
+ *
+ * <p>Threading: any thread but a worker, since thousands of meters take milliseconds. Immutable once it is made.
  * <br>Spec: text format 0.0.4, which every version of Prometheus reads.
  * <br>Why not Micrometer's own registry for Prometheus: it wants a second set of all meters, some 10 MB for a thousand endpoints.
  */
@@ -31,42 +30,70 @@ public final class PrometheusText {
 
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-    private static final byte[] NO_BOUND = {};
+    /** So many rows stay in the CPU's cache while all their columns are read. */
+    static final int ROWS_AT_ONCE = 512;
 
-    private static final byte[][] BOUNDS = IntStream.range(0, Bounds.count())
-            .mapToObj(range -> Labels.encode("le", text(Bounds.seconds(range))))
-            .toArray(byte[][]::new);
+    private static final int READ_BYTES = 16 << 10;
+    private static final int PART_BYTES = 256;
+    private static final byte[] NO_HEADING = {};
 
-    private final TextBlock out;
-    private final Map<String, Family> families = new TreeMap<>();
+    private final List<Part> parts = new ArrayList<>();
 
-    /** The meters of one name: the first one's id, and what writes the samples of each, given the name. */
-    private record Family(Meter.Id id, List<Consumer<byte[]>> samples) {}
+    /** @param heading the comments before the first samples of a name; else empty */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Part(byte[] heading, Samples samples) {}
 
-    private PrometheusText(ByteBuf out, Runnable afterBlock) {
-        this.out = new TextBlock(out, afterBlock);
+    /** The meters of one name: the first one's id, and the samples of each. */
+    private record Family(Meter.Id id, List<Samples> samples) {}
+
+    /** Reads all meters of {@code registry}. {@code pace} runs between small steps. */
+    public PrometheusText(TableRegistry registry, Runnable pace) {
+        Map<String, Family> families = new TreeMap<>();
+        TextBlock scratch = new TextBlock();
+        BiConsumer<Meter.Id, Samples> add = (id, samples) -> {
+            families.computeIfAbsent(name(id), name -> new Family(id, new ArrayList<>()))
+                    .samples()
+                    .add(samples);
+            pace.run();
+        };
+        registry.registered().forEach(meter -> add.accept(meter.getId(), read(meter, scratch)));
+        registry.tables().forEach(table -> read(table, pace, scratch, add));
+        families.forEach((name, family) -> {
+            byte[] heading = heading(name, family.id());
+            for (Samples samples : family.samples()) {
+                parts.add(new Part(heading, samples));
+                heading = NO_HEADING;
+            }
+        });
     }
 
-    /** Writes all meters of {@code registry}, those of one name together, in the order of names. {@code afterBlock} runs every few kilobytes, and may empty {@code out}. */
-    public static void write(TableRegistry registry, ByteBuf out, Runnable afterBlock) {
-        PrometheusText writer = new PrometheusText(out, afterBlock);
-        registry.registered().forEach(meter -> writer.add(meter.getId(), name -> writer.writeMeter(name, meter)));
-        registry.tables().forEach(writer::addTable);
-        writer.families.forEach(writer::writeFamily);
-        writer.out.flush();
+    private static Samples read(Meter meter, TextBlock scratch) {
+        Iterable<Measurement> measurements = meter.measure();
+        List<Row<Meter>> row = List.of(new Row<>(meter, meter, Labels.of(meter.getId().getTagsAsIterable())));
+        BiConsumer<Meter, TextBlock> read = measurements instanceof Timed timed
+                ? (unused, out) -> Samples.addHistogram(timed.histogramOrNull(), out)
+                : (unused, out) -> Samples.addValue(measurements.iterator().next().getValue(), out);
+        return new Samples(name(meter.getId()), Labels.NONE, measurements instanceof Timed, row, read, scratch);
     }
 
-    private void add(Meter.Id id, Consumer<byte[]> samples) {
-        families.computeIfAbsent(name(id), name -> new Family(id, new ArrayList<>()))
-                .samples()
-                .add(samples);
-    }
-
-    private <T> void addTable(MeterTable<T> table) {
-        List<Row<T>> rows = table.rows();
-        out.flush();
-        if (!rows.isEmpty()) {
-            table.columns().forEach(column -> add(column.id(), name -> writeColumn(name, column, rows)));
+    private static <T> void read(
+            MeterTable<T> table, Runnable pace, TextBlock scratch, BiConsumer<Meter.Id, Samples> add) {
+        List<Row<T>> all = table.rows(pace);
+        for (int from = 0; from < all.size(); from += ROWS_AT_ONCE) {
+            List<Row<T>> rows = all.subList(from, Math.min(all.size(), from + ROWS_AT_ONCE));
+            for (Column<T> column : table.columns()) {
+                BiConsumer<T, TextBlock> read =
+                        switch (column) {
+                            case ValueColumn<T> values ->
+                                (subject, out) -> Samples.addValue(values.value().applyAsDouble(subject), out);
+                            case HistogramColumn<T> times ->
+                                (subject, out) -> Samples.addHistogram(
+                                        times.tally().apply(subject).histogramOrNull(times.phase()), out);
+                        };
+                Meter.Id id = column.id();
+                Labels extra = Labels.of(id.getTagsAsIterable());
+                add.accept(id, new Samples(name(id), extra, column instanceof HistogramColumn, rows, read, scratch));
+            }
         }
     }
 
@@ -76,46 +103,9 @@ public final class PrometheusText {
         return id.getType() == Meter.Type.COUNTER ? name + "_total" : name;
     }
 
-    private void writeFamily(String name, Family family) {
-        String help = family.id().getDescription();
-        if (help != null) {
-            out.add("# HELP " + name + " " + help + "\n");
-        }
-        out.add("# TYPE " + name + " " + type(family.id()) + "\n");
-        byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
-        family.samples().forEach(samples -> samples.accept(encoded));
-    }
-
-    private void writeMeter(byte[] name, Meter meter) {
-        Labels labels = Labels.of(meter.getId().getTagsAsIterable());
-        if (meter.measure() instanceof Timed timed) {
-            writeHistogram(name, labels, timed.histogramOrNull());
-        } else {
-            writeSample(
-                    name,
-                    "",
-                    labels,
-                    Labels.NONE,
-                    NO_BOUND,
-                    meter.measure().iterator().next().getValue());
-        }
-    }
-
-    private <T> void writeColumn(byte[] name, Column<T> column, List<Row<T>> rows) {
-        if (column instanceof ValueColumn<T> values) {
-            Labels extra = Labels.of(column.id().getTagsAsIterable());
-            for (Row<T> row : rows) {
-                writeSample(
-                        name, "", row.labels(), extra, NO_BOUND, values.value().applyAsDouble(row.subject()));
-            }
-        } else if (column instanceof HistogramColumn<T> histograms) {
-            for (Row<T> row : rows) {
-                writeHistogram(
-                        name,
-                        row.labels(),
-                        histograms.tally().apply(row.subject()).histogramOrNull(histograms.phase()));
-            }
-        }
+    private static byte[] heading(String name, Meter.Id id) {
+        String help = id.getDescription() == null ? "" : "# HELP " + name + " " + id.getDescription() + "\n";
+        return (help + "# TYPE " + name + " " + type(id) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     static String type(Meter.Id id) {
@@ -126,53 +116,57 @@ public final class PrometheusText {
         };
     }
 
-    private void writeHistogram(byte[] name, Labels labels, Histogram histogramOrNull) {
-        if (histogramOrNull == null) {
-            return;
-        }
-        long upToHere = 0;
-        for (int range = 0; range < Bounds.count(); range++) {
-            upToHere += histogramOrNull.counts()[range];
-            writeSample(name, "_bucket", labels, Labels.NONE, BOUNDS[range], upToHere);
-        }
-        writeSample(name, "_sum", labels, Labels.NONE, NO_BOUND, histogramOrNull.sumNanos() / 1e9);
-        writeSample(name, "_count", labels, Labels.NONE, NO_BOUND, upToHere);
+    /** The bytes of the text. */
+    public long length() {
+        return parts.stream()
+                .mapToLong(part -> part.heading().length + part.samples().length())
+                .sum();
     }
 
-    /** @param bound the encoded {@code le} label of a histogram's bucket, which comes last */
-    private void writeSample(byte[] name, String suffix, Labels labels, Labels extra, byte[] bound, double value) {
-        if (Double.isNaN(value)) {
-            return;
-        }
-        out.add(name);
-        out.add(suffix);
-        out.add('{');
-        labels.writeMerged(extra, out);
-        out.add(bound);
-        // That is the comma after the last label, or the brace if there is none.
-        if (out.removeLast() == ',') {
-            out.add('}');
-        }
-        out.add(' ');
-        if (value == (long) value && value >= 0) {
-            writeDigits((long) value);
-        } else {
-            out.add(text(value));
-        }
-        out.endLine();
+    /** About the memory that it keeps in use. */
+    public int heldBytes() {
+        return parts.stream()
+                .mapToInt(part -> PART_BYTES + part.samples().heldBytes())
+                .sum();
     }
 
-    private void writeDigits(long value) {
-        if (value >= 10) {
-            writeDigits(value / 10);
-        }
-        out.add((char) ('0' + value % 10));
+    /** The text: the meters of one name together, in the order of names. */
+    public InputStream open() {
+        return new Text();
     }
 
-    private static String text(double value) {
-        if (Double.isInfinite(value)) {
-            return value > 0 ? "+Inf" : "-Inf";
+    private final class Text extends InputStream {
+        private final TextBlock unread = new TextBlock();
+        private int part;
+        private int row;
+        private int position;
+
+        @Override
+        public int read() {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
         }
-        return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+
+        @Override
+        public int read(byte[] target, int offset, int length) {
+            while (unread.length() < Math.min(length, READ_BYTES) && part < parts.size()) {
+                writeRow(parts.get(part));
+            }
+            int count = Math.min(length, unread.length());
+            unread.moveTo(target, offset, count);
+            return count == 0 && length > 0 ? -1 : count;
+        }
+
+        private void writeRow(Part current) {
+            if (row == 0) {
+                unread.add(current.heading());
+            }
+            position = current.samples().write(row++, position, unread);
+            if (row == current.samples().rows()) {
+                part++;
+                row = 0;
+                position = 0;
+            }
+        }
     }
 }

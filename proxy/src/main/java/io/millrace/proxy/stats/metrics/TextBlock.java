@@ -1,23 +1,17 @@
 package io.millrace.proxy.stats.metrics;
 
-import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
-/** Some lines of a scrape on their way to its buffer, where each small write would be costly. Threading: one thread. */
+/** A growing piece of text in UTF-8, without the locks of a stream. Threading: one thread. */
 @NullMarked
 final class TextBlock {
-    private static final int FLUSH_BYTES = 8 << 10;
-
-    private final ByteBuf out;
-    private final Runnable afterFlush;
-    private byte[] bytes = new byte[2 * FLUSH_BYTES];
+    private byte[] bytes = new byte[256];
     private int length;
 
-    TextBlock(ByteBuf out, Runnable afterFlush) {
-        this.out = out;
-        this.afterFlush = afterFlush;
+    int length() {
+        return length;
     }
 
     void add(String text) {
@@ -25,9 +19,13 @@ final class TextBlock {
     }
 
     void add(byte[] text) {
-        makeRoom(text.length);
-        System.arraycopy(text, 0, bytes, length, text.length);
-        length += text.length;
+        add(text, 0, text.length);
+    }
+
+    void add(byte[] text, int from, int to) {
+        makeRoom(to - from);
+        System.arraycopy(text, from, bytes, length, to - from);
+        length += to - from;
     }
 
     void add(char ascii) {
@@ -35,22 +33,23 @@ final class TextBlock {
         bytes[length++] = (byte) ascii;
     }
 
-    /** The line must not be empty. */
+    /** The text must not be empty. */
     byte removeLast() {
         return bytes[--length];
     }
 
-    void endLine() {
-        add('\n');
-        if (length >= FLUSH_BYTES) {
-            flush();
-        }
+    /** Returns the text, and begins a new one. */
+    byte[] take() {
+        byte[] text = Arrays.copyOf(bytes, length);
+        length = 0;
+        return text;
     }
 
-    void flush() {
-        out.writeBytes(bytes, 0, length);
-        length = 0;
-        afterFlush.run();
+    /** Moves the first {@code count} bytes to {@code target}. */
+    void moveTo(byte[] target, int offset, int count) {
+        System.arraycopy(bytes, 0, target, offset, count);
+        length -= count;
+        System.arraycopy(bytes, count, bytes, 0, length);
     }
 
     private void makeRoom(int more) {

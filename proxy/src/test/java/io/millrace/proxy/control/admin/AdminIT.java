@@ -76,6 +76,18 @@ class AdminIT {
     }
 
     @Test
+    void theStatusCanLeaveOutTheRoutes() throws Exception {
+        JsonNode whole = node.json("/status");
+        JsonNode brief = node.json("/status?omit=routes");
+        assertThat(whole.at("/listeners/0/routes")).isNotEmpty();
+        assertThat(brief.propertyNames()).containsExactlyElementsOf(whole.propertyNames());
+        assertThat(brief.at("/listeners/0/routes").toString()).isEqualTo("[]");
+        assertThat(brief.at("/listeners/0/name")).isEqualTo(whole.at("/listeners/0/name"));
+        assertThat(brief.get("pools")).hasSameSizeAs(whole.get("pools"));
+        assertThat(node.get("/status?omit=pools").status()).isEqualTo(400);
+    }
+
+    @Test
     void tellsPercentilesWithinOnePercentToPrometheusToo() throws Exception {
         sendRequestAndAwaitItsFigures();
         String name = "millrace_route_answer_percentile_seconds{listener=\"web\",percentile=\"99\",route=\"*\"} ";

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +21,8 @@ class WorkTest {
     private final AtomicLong nowNanos = new AtomicLong();
     private final AtomicLong cpuNanos = new AtomicLong();
     private final EventLoop loop = new DefaultEventLoop();
-    private final Work work = new Work("work", loop, nowNanos::get, cpuNanos::get);
+    private final AtomicBoolean idle = new AtomicBoolean();
+    private final Work work = new Work("work", loop, nowNanos::get, cpuNanos::get, idle::get);
     private final CountDownLatch goOn = new CountDownLatch(1);
     private final List<String> done = new CopyOnWriteArrayList<>();
     private final List<Integer> answers = new CopyOnWriteArrayList<>();
@@ -94,6 +96,45 @@ class WorkTest {
         Await.until("all are answered", () -> answers.size() == 2);
         assertThat(System.nanoTime() - beganNanos).isGreaterThanOrEqualTo(pauseNanos);
         assertThat(done).containsExactly("expensive", "next");
+    }
+
+    /** Whether a question that takes so long keeps the next one waiting. */
+    private boolean pausesAfter(long spentNanos) {
+        onLoop(() -> question(() -> {
+            cpuNanos.addAndGet(spentNanos);
+            return action("expensive").get();
+        }));
+        Await.until("it is answered", () -> answers.size() == 1);
+        // An order overtakes only a question that waits.
+        onLoop(() -> {
+            question(action("next"));
+            order(action("order"));
+        });
+        Await.until("the order is done", () -> done.contains("order"));
+        return done.get(1).equals("order");
+    }
+
+    @Test
+    void aBusyNodePausesAfterALargeReport() {
+        assertThat(pausesAfter(2 * Budget.FIRST_NANOS)).isTrue();
+    }
+
+    @Test
+    void anIdleNodeDoesNot() {
+        idle.set(true);
+        assertThat(pausesAfter(2 * Budget.FIRST_NANOS)).isFalse();
+    }
+
+    @Test
+    void anIdleNodeStillLimitsAFlood() {
+        idle.set(true);
+        assertThat(pausesAfter(Budget.FIRST_NANOS * Work.PERCENT_WHEN_IDLE)).isTrue();
+    }
+
+    @Test
+    void theNextQuestionPaysForTheSendingOfALargeBody() {
+        onLoop(() -> work.chargeQuestions(2 * Budget.FIRST_NANOS));
+        assertThat(pausesAfter(0)).isTrue();
     }
 
     @Test
