@@ -33,12 +33,13 @@ import io.millrace.proxy.node.admin.Service.Pools;
 import io.millrace.proxy.node.admin.Service.Sessions;
 import io.millrace.proxy.node.admin.Service.ZoneInPools;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -77,7 +78,7 @@ final class CtlCommand extends Ctl {
 
     @Command(description = "Show node status and current problems.")
     void status() throws CommandFailure {
-        Answer answer = client().get("/status");
+        Answer answer = json ? client().get("/status") : client().statusWithoutRoutes();
         show(answer, json ? List.of() : overview(NodeStatus.of(answer)));
     }
 
@@ -93,8 +94,7 @@ final class CtlCommand extends Ctl {
             return lines;
         }
         lines.add(Line.plain(""));
-        Set<String> unserved = Set.copyOf(status.summary().unservedPools());
-        lines.addAll(Tables.pools(status.pools(), unserved));
+        lines.addAll(Tables.pools(status.pools(), unservedPools(status)));
         lines.addAll(all.tables());
         lines.add(Line.plain(""));
         lines.addAll(Tables.listeners(status.listeners()));
@@ -107,53 +107,62 @@ final class CtlCommand extends Ctl {
 
     @Command(description = "List the pools.")
     void pools() throws CommandFailure {
-        AdminClient client = client();
-        show(client.get("/pools"), Pools.class, answer -> Tables.pools(answer.pools(), unservedPools(client)));
+        showPools(Tables::pools);
     }
 
-    /** The pools that {@code ctl status} shows in red. */
-    private static Set<String> unservedPools(AdminClient client) {
+    /** The status has the pools, and also says which of them are shown in red. */
+    private void showPools(BiFunction<List<PoolReport>, Set<String>, List<Line>> table) throws CommandFailure {
+        if (json) {
+            show(client().get("/pools"), List.of());
+        } else {
+            Answer answer = client().statusWithoutRoutes();
+            StatusReport status = answer.as(StatusReport.class);
+            show(answer, table.apply(status.pools(), unservedPools(status)));
+        }
+    }
+
+    private static Set<String> unservedPools(StatusReport status) {
+        return status.summary() == null ? Set.of() : Set.copyOf(status.summary().unservedPools());
+    }
+
+    @Command(description = "List the endpoints of all pools, or of one pool.")
+    void endpoints(@Parameters(arity = "0..1", paramLabel = "POOL", description = "Pool name.") String pool)
+            throws CommandFailure {
+        if (pool == null) {
+            showPools((pools, unserved) -> Tables.endpoints(Member.of(pools), unserved));
+        } else {
+            AdminClient client = client();
+            show(
+                    existingPool(pool, client),
+                    PoolReport.class,
+                    answer -> Tables.endpoints(Member.of(List.of(answer)), unservedPools(answer, client)));
+        }
+    }
+
+    /** Asks for the whole status only if it can change the colour of an endpoint of this pool. */
+    private static Set<String> unservedPools(PoolReport pool, AdminClient client) {
         try {
-            return Set.copyOf(
-                    NodeStatus.of(client.get("/status")).core().summary().unservedPools());
+            return pool.endpoints().stream().anyMatch(Tables::isCritical)
+                    ? unservedPools(client.statusWithoutRoutes().as(StatusReport.class))
+                    : Set.of();
         } catch (CommandFailure noStatus) {
             // It only decides colours, so the table is still worth showing.
             return Set.of();
         }
     }
 
-    @Command(description = "List the endpoints of all pools, or of one pool.")
-    void endpoints(@Parameters(arity = "0..1", paramLabel = "POOL", description = "Pool name.") String pool)
-            throws CommandFailure {
-        AdminClient client = client();
-        if (pool == null) {
-            show(
-                    client.get("/pools"),
-                    Pools.class,
-                    answer -> Tables.endpoints(Member.of(answer.pools()), unservedPools(client)));
-        } else {
-            show(
-                    client.get(pathOf(pool, client)),
-                    PoolReport.class,
-                    answer -> Tables.endpoints(Member.of(List.of(answer)), unservedPools(client)));
+    /** The report of a pool. Errors: for one that is not there, with the name that was meant. */
+    private static Answer existingPool(String pool, AdminClient client) throws CommandFailure {
+        Answer answer = client.getOrNull(AdminClient.path("pools", pool));
+        if (answer != null) {
+            return answer;
         }
-    }
-
-    /** The path of a pool. Errors: for one that is not there, with the name that was meant. */
-    private static String pathOf(String pool, AdminClient client) throws CommandFailure {
-        Map<String, String> paths = new HashMap<>();
-        for (PoolReport each : client.get("/pools").as(Pools.class).pools()) {
-            String name = each.name();
-            paths.put(name, AdminClient.path("pools", name));
-        }
-        if (!paths.containsKey(pool)) {
-            List<String> near = Target.suggestions(pool, paths.keySet());
-            throw CommandFailure.misused("no pool is called " + pool
-                    + (near.isEmpty()
-                            ? " (`ctl pools` lists them)"
-                            : " (did you mean " + String.join(" or ", near) + "?)"));
-        }
-        return paths.get(pool);
+        Set<String> names = client.get("/pools").as(Pools.class).pools().stream()
+                .map(PoolReport::name)
+                .collect(Collectors.toSet());
+        List<String> near = Target.suggestions(pool, names);
+        throw CommandFailure.misused("no pool is called " + pool
+                + (near.isEmpty() ? " (`ctl pools` lists them)" : " (did you mean " + String.join(" or ", near) + "?)"));
     }
 
     @Command(description = "List recent events and their causes, oldest first.")
@@ -236,7 +245,13 @@ final class CtlCommand extends Ctl {
     }
 
     private static Target target(String words, AdminClient client) throws CommandFailure {
-        Answer status = client.get("/status");
+        int slash = words.indexOf('/');
+        Answer pool = slash > 0 ? client.getOrNull(AdminClient.path("pools", words.substring(0, slash))) : null;
+        Target inPool = pool == null ? null : Target.inPoolOrNull(words, pool.as(PoolReport.class));
+        if (inPool != null) {
+            return inPool;
+        }
+        Answer status = client.statusWithoutRoutes();
         Map<Drainable, List<String>> others = new LinkedHashMap<>();
         for (Feature feature : Extensions.of(Feature.class)) {
             for (Drainable kind : feature.drainables()) {
@@ -301,8 +316,9 @@ final class CtlCommand extends Ctl {
             @Mixin ScopeOption scope)
             throws CommandFailure {
         AdminClient client = client();
+        existingPool(pool, client);
         show(
-                client.post(pathOf(pool, client) + "/failback", scope.addTo(because(reason))),
+                client.post(AdminClient.path("pools", pool, "failback"), scope.addTo(because(reason))),
                 PoolReport.class,
                 answer -> Tables.pools(List.of(answer), Set.of()));
     }

@@ -8,6 +8,7 @@ import io.millrace.proxy.control.client.ReportReader;
 import io.millrace.proxy.control.report.StatusReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,19 +21,23 @@ import org.jspecify.annotations.NullMarked;
 record NodeStatus(StatusReport core, List<Line> summaries, List<Line> tables) {
 
     static NodeStatus of(AdminClient.Answer answer) throws CommandFailure {
+        NodeStatus status = new NodeStatus(core(answer), new ArrayList<>(), new ArrayList<>());
+        Map<String, Object> reports = StatusMember.reports(answer);
+        StatusMember.all().forEach(member -> status.add(member, reports));
+        return status;
+    }
+
+    /** Without the features' members. */
+    static StatusReport core(AdminClient.Answer answer) throws CommandFailure {
         StatusReport core = answer.as(StatusReport.class);
         if (core.node() == null) {
             throw ReportReader.unexpected("names no node");
         }
-        NodeStatus status = new NodeStatus(core, new ArrayList<>(), new ArrayList<>());
-        for (StatusMember<?> member : StatusMember.all()) {
-            status.add(member, answer);
-        }
-        return status;
+        return core;
     }
 
-    private <T> void add(StatusMember<T> member, AdminClient.Answer answer) throws CommandFailure {
-        T report = ReportReader.member(answer.text(), member.name(), member.type());
+    private <T> void add(StatusMember<T> member, Map<String, Object> reports) {
+        T report = member.in(reports);
         if (report != null) {
             addBlock(summaries, member.summary(report));
             addBlock(tables, member.table(report));

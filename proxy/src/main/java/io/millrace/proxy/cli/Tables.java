@@ -13,6 +13,7 @@ import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.ListenerReport;
 import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.PoolReport;
+import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
@@ -48,6 +49,11 @@ final class Tables {
                     .flatMap(pool -> of(pool.name(), pool.endpoints()).stream())
                     .toList();
         }
+    }
+
+    /** Only such an endpoint has another colour in a pool whose clients go unserved. */
+    static boolean isCritical(EndpointReport endpoint) {
+        return Condition.ofEndpoint(endpoint).with(endpoint.recent()).severity() == Severity.CRITICAL;
     }
 
     /** Red is only for unserved clients. */

@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
  * What an operator steers: an endpoint, a zone of a pool, a zone in all pools, or something of a feature.
  *
  * @param pool empty for all
- * @param path of the admin API
+ * @param segments of its path in the admin API; only the name for something of a feature
  * @param other null for an endpoint or a zone
  */
-record Target(Kind kind, String pool, String path, Drainable other) {
+record Target(Kind kind, String pool, List<String> segments, Drainable other) {
 
     enum Kind {
         ENDPOINT,
@@ -77,7 +77,17 @@ record Target(Kind kind, String pool, String path, Drainable other) {
     }
 
     private static Target other(Drainable kind, String name) {
-        return new Target(Kind.OTHER, "", kind.path(name), kind);
+        return new Target(Kind.OTHER, "", List.of(name), kind);
+    }
+
+    /** What {@code pool/endpoint} or {@code pool/zone} means in that pool; null unless it is one thing. */
+    static Target inPoolOrNull(String words, PoolReport pool) {
+        Set<Target> meant = known(List.of(pool)).getOrDefault(words, Set.of());
+        return meant.size() == 1 ? meant.iterator().next() : null;
+    }
+
+    String path() {
+        return other != null ? other.path(segments.getFirst()) : AdminClient.path(segments.toArray(String[]::new));
     }
 
     private static Map<String, Set<Target>> known(List<PoolReport> pools) {
@@ -100,7 +110,7 @@ record Target(Kind kind, String pool, String path, Drainable other) {
 
     private static void add(Map<String, Set<Target>> known, String name, Kind kind, String pool, String... path) {
         known.computeIfAbsent(name, unused -> new LinkedHashSet<>())
-                .add(new Target(kind, pool, AdminClient.path(path), null));
+                .add(new Target(kind, pool, List.of(path), null));
     }
 
     /** Names that have the words in them, as those of a pool have its name; else the one that is spelled most alike. */

@@ -53,11 +53,11 @@ final class TopCommand implements Callable<Integer> {
             tell(client, out);
             return ExitCode.FINE;
         }
-        StatusReport first = NodeStatus.of(client.get("/status")).core();
+        StatusReport first = NodeStatus.core(client.statusWithoutRoutes());
         if (once || !Screen.isTerminal()) {
             isOverInASecond();
             Screen.print(
-                    new TopPicture(first, NodeStatus.of(client.get("/status")).core()).lines(ALL_LINES), out);
+                    new TopPicture(first, NodeStatus.core(client.statusWithoutRoutes())).lines(ALL_LINES), out);
             return ExitCode.FINE;
         }
         try (Terminal terminal = new Terminal(out, quit)) {
@@ -88,7 +88,7 @@ final class TopCommand implements Callable<Integer> {
             Terminal.Size size = terminal.size();
             List<Line> lines;
             try {
-                StatusReport next = NodeStatus.of(client.get("/status")).core();
+                StatusReport next = NodeStatus.core(client.statusWithoutRoutes());
                 before = now;
                 now = next;
                 lines = new TopPicture(before, now).lines(size.height());

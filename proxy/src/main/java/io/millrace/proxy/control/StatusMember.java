@@ -1,12 +1,17 @@
 package io.millrace.proxy.control;
 
 import io.millrace.proxy.config.schema.Extensions;
+import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.Line;
+import io.millrace.proxy.control.client.ReportReader;
 import io.millrace.proxy.control.report.ProblemReport;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +39,18 @@ public abstract class StatusMember<T> {
                 .<StatusMember<?>>map(Feature::statusMember)
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /** The reports of all features in a response to {@code GET /status}, for {@link #in}. */
+    public static Map<String, Object> reports(AdminClient.Answer status) throws CommandFailure {
+        return ReportReader.members(
+                status.text(), all().stream().collect(Collectors.toMap(StatusMember::name, StatusMember::type)));
+    }
+
+    /** This member's report among {@link #reports}; null if it is missing. */
+    @SuppressWarnings("unchecked") // It was read as type().
+    public final @Nullable T in(Map<String, Object> reports) {
+        return (T) reports.get(name);
     }
 
     /** The {@code T} of a direct subclass. */

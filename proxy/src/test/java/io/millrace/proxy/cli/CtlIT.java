@@ -2,6 +2,7 @@ package io.millrace.proxy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -19,6 +20,9 @@ import java.io.Reader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -339,6 +343,24 @@ class CtlIT {
         assertThat(err.toString())
                 .startsWith("millrace: nobody answers at http://127.0.0.1:1 ")
                 .hasLineCount(1);
+    }
+
+    @Test
+    void asksAnOlderNodeForItsWholeStatus() throws Exception {
+        HttpServer older = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        older.createContext("/status", exchange -> {
+            byte[] body = "{\"pools\":[{\"name\":\"shop\"}]}".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(exchange.getRequestURI().getQuery() == null ? 200 : 400, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        older.start();
+        try {
+            assertThat(at("http://127.0.0.1:" + older.getAddress().getPort(), "ctl", "pools")).as(err.toString()).isZero();
+            assertThat(out.toString()).contains("shop");
+        } finally {
+            older.stop(0);
+        }
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.millrace.proxy.cli;
 import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.CommandFailure;
-import io.millrace.proxy.control.client.ReportReader;
 import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.StatusReport;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ final class StatusJson {
 
     private static <T> List<ProblemReport> problems(StatusMember<T> member, AdminClient.Answer answer)
             throws CommandFailure {
-        T report = ReportReader.member(answer.text(), member.name(), member.type());
+        T report = member.in(StatusMember.reports(answer));
         return report == null ? List.of() : member.problems(report);
     }
 

@@ -64,6 +64,25 @@ public final class AdminClient {
         return answer(request(path));
     }
 
+    /** Null if the node has no such thing. */
+    public Answer getOrNull(String path) throws CommandFailure {
+        return getOrNull(path, 404);
+    }
+
+    /** The status without the routes of the listeners, which no command prints. A node before 0.6.0 sends them too. */
+    public Answer statusWithoutRoutes() throws CommandFailure {
+        Answer answer = getOrNull("/status?omit=routes", 400);
+        return answer != null ? answer : get("/status");
+    }
+
+    private Answer getOrNull(String path, int statusForNull) throws CommandFailure {
+        Answer answer = fetch(request(path));
+        if (answer.status() != 200 && answer.status() != statusForNull) {
+            throw refused(answer);
+        }
+        return answer.status() == 200 ? answer : null;
+    }
+
     public boolean exists(String path) throws CommandFailure {
         return fetch(request(path)).status() == 200;
     }

@@ -31,6 +31,13 @@ public final class Harmless {
     }
 
     private static String replaced(String text, IntPredicate fine, IntFunction<String> other) {
+        int plain = 0;
+        while (plain < text.length() && text.charAt(plain) >= ' ' && text.charAt(plain) <= '~') {
+            plain++;
+        }
+        if (plain == text.length()) {
+            return text;
+        }
         StringBuilder shown = new StringBuilder(text.length());
         text.codePoints().forEach(character -> {
             if (fine.test(character)) {

@@ -17,7 +17,9 @@ public final class Screen {
     }
 
     public static void print(List<Line> lines, PrintWriter out) {
-        lines.forEach(line -> out.println(line.shown(Integer.MAX_VALUE, isColoured())));
+        boolean coloured = isColoured();
+        // Not println, which flushes each line.
+        lines.forEach(line -> out.append(line.shown(Integer.MAX_VALUE, coloured)).append(System.lineSeparator()));
         out.flush();
     }
 }

@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Rows in aligned columns below their titles, numbers to the right. */
 public final class TextTable {
@@ -24,11 +23,12 @@ public final class TextTable {
 
     /** Adds a row with a cell for each title; null or an empty text is a dash. */
     public void add(Tone tone, Object... cells) {
-        rows.add(new Row(
-                tone,
-                Stream.of(cells)
-                        .map(cell -> cell == null || cell.toString().isEmpty() ? "-" : Harmless.line(cell.toString()))
-                        .toList()));
+        List<String> texts = new ArrayList<>(cells.length);
+        for (Object cell : cells) {
+            String text = cell == null ? "" : cell.toString();
+            texts.add(text.isEmpty() ? "-" : Harmless.line(text));
+        }
+        rows.add(new Row(tone, texts));
     }
 
     public TextTable worstFirst() {
@@ -49,6 +49,8 @@ public final class TextTable {
 
     private boolean isNumeric(int column) {
         return rows.stream()
-                .allMatch(row -> NUMBER.matcher(row.cells().get(column)).matches());
+                .map(row -> row.cells().get(column))
+                .distinct()
+                .allMatch(NUMBER.asMatchPredicate());
     }
 }
