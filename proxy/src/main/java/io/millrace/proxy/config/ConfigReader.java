@@ -5,6 +5,7 @@ import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.config.schema.ConfigFile;
 import io.millrace.proxy.config.schema.FileLimits;
 import io.millrace.proxy.config.schema.HeapRoom;
+import io.millrace.proxy.config.schema.Outline;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.SectionCache;
 import io.millrace.proxy.config.schema.Spot;
@@ -71,31 +72,27 @@ public final class ConfigReader {
 
     /** The configuration in a file, which is called in problems what the user called it. */
     public static Result readFile(Path file) {
-        return readFile(file, bytes -> read(file.toString(), bytes));
+        return readFile(file, new SectionCache(), () -> {});
     }
 
     /**
-     * The same result as {@link #readFile(Path)}, but unchanged routes and pools are those of the last reading.
+     * The same result as {@link #readFile(Path)}, at the cost of what has changed since the last valid reading.
+     * Unchanged routes, pools and certificates are the same objects.
      *
      * @param pacer runs between small steps, and may wait
      */
     public static Result rereadFile(Path file, Valid running, Runnable pacer) {
-        return readFile(
-                file,
-                bytes -> read(
-                        file.toString(),
-                        bytes,
-                        null,
-                        System.getenv(),
-                        running.text().sections(),
-                        !running.warnings().isEmpty(),
-                        pacer));
+        return readFile(file, running.text().sections(), pacer);
     }
 
-    private static Result readFile(Path file, Function<byte[], Result> reader) {
-        Reading reading = new Reading(file.toString(), Map.of());
-        byte[] bytes = ConfigFile.bytesOrNull(file, reading);
-        return bytes == null ? new Invalid(reading.problems()) : reader.apply(bytes);
+    private static Result readFile(Path file, SectionCache sections, Runnable pacer) {
+        return read(
+                file.toString(),
+                reading -> ConfigFile.bytesOrNull(file, reading),
+                null,
+                System.getenv(),
+                sections,
+                pacer);
     }
 
     /** The configuration in UTF-8, or in UTF-16 with a byte order mark. */
@@ -119,41 +116,46 @@ public final class ConfigReader {
 
     private static Result read(
             String fileName, byte[] bytes, List<IncludedFile> keptOrNull, Map<String, String> environment) {
-        return read(fileName, bytes, keptOrNull, environment, new SectionCache(), true, () -> {});
+        return read(fileName, reading -> bytes, keptOrNull, environment, new SectionCache(), () -> {});
     }
 
     private static Result read(
             String fileName,
-            byte[] bytes,
+            Function<Reading, byte[]> bytesOrNull,
             List<IncludedFile> keptOrNull,
             Map<String, String> environment,
             SectionCache sections,
-            boolean exactPositions,
             Runnable pacer) {
-        SectionCache.Pass pass = sections.begin(exactPositions);
-        Result result;
-        try {
-            result = read(
-                    bytes,
-                    keptOrNull,
-                    new Reading(fileName, environment, pass, pacer),
-                    document -> new ConfigText(fileName, bytes, document, environment, sections));
-        } catch (HeapRoom.FullException full) {
-            return new Invalid(List.of(new ConfigProblem(fileName, 0, 0, "", full.getMessage())));
-        }
-        if (pass.hasStalePositions()
-                && !(result instanceof Valid valid && valid.warnings().isEmpty())) {
-            return read(fileName, bytes, keptOrNull, environment, sections, true, pacer);
-        }
-        if (result instanceof Valid) {
-            pass.commit();
-        }
-        return result;
+        return sections.use(fileName, pass -> {
+            try {
+                Reading reading = new Reading(fileName, environment, pass, pacer);
+                Outline main = outlineOrNull(bytesOrNull.apply(reading), reading);
+                if (main == null) {
+                    return new Invalid(reading.problems());
+                }
+                Result result = read(
+                        main,
+                        keptOrNull,
+                        reading,
+                        document -> new ConfigText(fileName, main.text(), document, environment, sections));
+                if (result instanceof Valid) {
+                    pass.commit();
+                }
+                return result;
+            } catch (HeapRoom.FullException full) {
+                return new Invalid(List.of(new ConfigProblem(fileName, 0, 0, "", full.getMessage())));
+            }
+        });
     }
 
-    private static Result read(
-            byte[] bytes, List<IncludedFile> keptOrNull, Reading reading, Function<ConfigDocument, ConfigText> text) {
-        ConfigDocument document = ConfigDocument.parse(bytes, keptOrNull, reading);
+    /** The bytes of a large file must be garbage before the next collection, which would move them to the old heap. */
+    private static Outline outlineOrNull(byte[] bytes, Reading reading) {
+        return bytes == null ? null : Outline.of(bytes, reading);
+    }
+
+    static Result read(
+            Outline main, List<IncludedFile> keptOrNull, Reading reading, Function<ConfigDocument, ConfigText> text) {
+        ConfigDocument document = ConfigDocument.parse(main, keptOrNull, reading);
         Node root = document.root();
         Values values = root == null ? null : ConfigSpec.read(root, reading);
         if (values != null) {
@@ -161,7 +163,7 @@ public final class ConfigReader {
             CrossChecks.check(values, reading);
         }
         if (root != null && !reading.clean()) {
-            document.refuseFalseSpaces(bytes, reading);
+            document.refuseFalseSpaces(main.text(), reading);
         }
         if (reading.clean()) {
             ConfigText kept = text.apply(document);

@@ -4,7 +4,9 @@ import io.millrace.proxy.config.include.ConfigDocument;
 import io.millrace.proxy.config.include.IncludePatterns;
 import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.config.schema.ConfigFile;
+import io.millrace.proxy.config.schema.FileText;
 import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Outline;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.SectionCache;
@@ -16,7 +18,7 @@ import io.millrace.proxy.config.value.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +41,7 @@ public final class ConfigText {
     public static final String HIDDEN = "***";
 
     private final String file;
-    private final byte[] bytes;
+    private final FileText text;
     private final List<Located<String>> patterns;
     private final List<IncludedFile> included;
     private final Map<String, String> environment;
@@ -49,13 +51,13 @@ public final class ConfigText {
 
     ConfigText(
             String file,
-            byte[] bytes,
+            FileText text,
             ConfigDocument document,
             Map<String, String> environment,
             SectionCache sections) {
         this.sections = sections;
         this.file = file;
-        this.bytes = bytes;
+        this.text = text;
         this.patterns = document.patterns();
         this.included = document.included();
         this.environment = environment;
@@ -73,7 +75,7 @@ public final class ConfigText {
 
     /** The file's content, with its secrets. */
     public byte[] bytes() {
-        return bytes.clone();
+        return text.bytes();
     }
 
     /** The included files in their order, with their secrets. */
@@ -85,14 +87,14 @@ public final class ConfigText {
     public String sha256() {
         String known = sha256;
         if (known == null) {
-            known = hash(bytes, included);
+            known = hash(text.parts(), included);
             sha256 = known;
         }
         return known;
     }
 
-    private static String hash(byte[] main, List<IncludedFile> included) {
-        StringBuilder hashes = new StringBuilder(Sha256.hex(main));
+    private static String hash(byte[][] main, List<IncludedFile> included) {
+        StringBuilder hashes = new StringBuilder(HexFormat.of().formatHex(Sha256.of(main)));
         included.forEach(each ->
                 hashes.append(Sha256.hex(each.bytes())).append(each.name()).append('\0'));
         return included.isEmpty()
@@ -110,8 +112,10 @@ public final class ConfigText {
     /** Whether a reload would read the same text. Nothing is parsed: an unchanged main file has the same patterns. */
     public boolean isOnDisk(Path main) {
         Reading reading = new Reading(main.toString(), environment);
-        return Arrays.equals(bytes, ConfigFile.bytesOrNull(main, reading))
-                && sha256().equals(hash(bytes, new IncludePatterns(patterns, reading).read(bytes.length)))
+        byte[] bytes = ConfigFile.bytesOrNull(main, reading);
+        return bytes != null
+                && bytes.length == text.length()
+                && sha256().equals(hash(new byte[][] {bytes}, new IncludePatterns(patterns, reading).read(bytes.length)))
                 && reading.clean();
     }
 
@@ -121,8 +125,7 @@ public final class ConfigText {
             return Map.of();
         }
         Reading reading = new Reading(file, environment);
-        Values root =
-                ConfigSpec.read(ConfigDocument.parse(bytes, included, reading).root(), reading);
+        Values root = ConfigSpec.read(parse(reading), reading);
         return root.items(ConfigSpec.LISTENERS).stream()
                 .map(Located::value)
                 .collect(Collectors.toMap(
@@ -167,9 +170,14 @@ public final class ConfigText {
                 : ((ScalarNode) node).getValue();
     }
 
+    private Node parse(Reading reading) {
+        return ConfigDocument.parse(Outline.of(text.bytes(), reading), included, reading)
+                .root();
+    }
+
     private Map<String, Object> tree(Function<Node, Object> mask) {
         Reading reading = new Reading(file, environment);
-        Node root = ConfigDocument.parse(bytes, included, reading).root();
+        Node root = parse(reading);
         ConfigSpec.read(root, reading);
         List<NodeTuple> entries = ((MappingNode) root).getValue();
         return shown(

@@ -114,13 +114,19 @@ public record ListenerConfig(
                 loginHeaders);
     }
 
-    /** The names of all pools that it, its routes and their policies use. */
+    /** The names of all pools that it, its routes and their policies use, in a new set. */
     public Set<String> pools() {
         Set<String> pools = new HashSet<>(policies.pools());
         Stream.ofNullable(pool).forEach(pools::add);
         for (RouteConfig route : routes) {
-            pools.addAll(route.action().pools());
-            pools.addAll(route.policies().pools());
+            if (route.pool() == null) {
+                pools.addAll(route.action().pools());
+            } else {
+                pools.add(route.pool());
+            }
+            if (!route.policies().pools().isEmpty()) {
+                pools.addAll(route.policies().pools());
+            }
         }
         passthrough.forEach(route -> pools.add(route.pool()));
         return pools;

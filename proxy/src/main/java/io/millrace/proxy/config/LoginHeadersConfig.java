@@ -2,6 +2,7 @@ package io.millrace.proxy.config;
 
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,10 +32,12 @@ public record LoginHeadersConfig(Set<String> everywhere, Map<String, Set<String>
     }
 
     public static LoginHeadersConfig of(Policies listener, List<RouteConfig> routes) {
-        List<PolicyConfig> policies = Stream.concat(
-                        Stream.of(listener), routes.stream().map(RouteConfig::policies))
-                .flatMap(each -> each.all().stream())
-                .toList();
+        List<PolicyConfig> policies = new ArrayList<>(listener.all());
+        for (RouteConfig route : routes) {
+            if (!route.policies().byType().isEmpty()) {
+                policies.addAll(route.policies().all());
+            }
+        }
         return new LoginHeadersConfig(filledBy(policies, Set.of()), Map.of());
     }
 

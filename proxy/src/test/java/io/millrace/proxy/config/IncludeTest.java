@@ -209,7 +209,7 @@ final class IncludeTest {
         assertThat(tls.certificates())
                 .extracting(files -> files.chain().path())
                 .containsExactly(directory.resolve("all.pem"), directory.resolve("c.pem"));
-        assertThat(tls.certificates().get(1).chain().origin().file()).endsWith("sites/c.yaml");
+        assertThat(tls.certificates().get(1).chain().origin().spot().file()).endsWith("sites/c.yaml");
         assertThat(tls.managed().names()).containsExactlyInAnyOrder("a.test", "c.test");
         write("sites/b.yaml", "listeners: { name: web, tls: { acme: off } }");
         assertThat(problems()).singleElement().asString().contains("sites/c.yaml:1:", "off on line 1 of sites/b.yaml");

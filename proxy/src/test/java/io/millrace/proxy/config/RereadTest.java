@@ -131,7 +131,7 @@ class RereadTest {
     void routesAndPoolsThatOnlyMoveStayTheSameObjects() throws IOException {
         Valid first = (Valid) ConfigReader.readFile(write(sites("a")));
 
-        // The host "off" has a warning, which needs exact positions.
+        // The host "off" has a warning.
         for (String added : List.of("b", "off")) {
             Config next = ((Valid) ConfigReader.rereadFile(write(sites(added, "a")), first, () -> {})).config();
 

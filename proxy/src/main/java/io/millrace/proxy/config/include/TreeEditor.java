@@ -77,7 +77,7 @@ final class TreeEditor {
         List<Node> items = counted(list, ((SequenceNode) list).getValue());
         String path = spot(list).path();
         for (int i = 0; i < items.size(); i++) {
-            reading.writtenAt(items.get(i), path + "[" + i + "]");
+            reading.writtenAt(items.get(i), path, i);
         }
         return items;
     }

@@ -9,12 +9,22 @@ import org.jspecify.annotations.NullMarked;
  * Once it is spent, every comparison is false, so that nothing more is reported.
  */
 @NullMarked
-final class ComparisonBudget {
+public final class ComparisonBudget {
+    public static final long FULL = 3_000_000;
 
     /** A unit is about one comparison of two paths, or this many steps of a regular expression. */
     private static final int REGEX_STEPS = 16;
 
-    private long left = 3_000_000;
+    private long left;
+
+    public ComparisonBudget(long units) {
+        left = units;
+    }
+
+    /** Negative once it is spent. */
+    public long left() {
+        return left;
+    }
 
     boolean tryTake(long units) {
         left -= units;

@@ -18,7 +18,7 @@ record RouteRankWarnings(
         List<RouteConfig> routes, List<Located<Values>> written, ComparisonBudget budget, Reading reading) {
 
     /** In file order: the routes whose requests an earlier one takes all. */
-    void warnOfUnreachable() {
+    void addUnreachable(Map<Integer, String> warnings) {
         Map<String, List<Integer>> byHost = new HashMap<>();
         for (int i = 0; i < routes.size(); i++) {
             reading.pace();
@@ -31,8 +31,8 @@ record RouteRankWarnings(
                     .filter(earlier -> MatchCoverage.covers(match(earlier), match(route), budget)
                             && budget.imply(conditions(route), conditions(earlier)))
                     .min(Integer::compare)
-                    .ifPresent(earlier -> reading.warn(
-                            written.get(route).spot(),
+                    .ifPresent(earlier -> warnings.put(
+                            route,
                             "this route can never match: " + name(earlier)
                                     + " takes its requests, because it comes first"));
             hosts.forEach(host ->

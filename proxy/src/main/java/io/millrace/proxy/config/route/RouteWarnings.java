@@ -1,7 +1,6 @@
 package io.millrace.proxy.config.route;
 
 import com.google.re2j.Pattern;
-import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.MatchConfig;
@@ -12,6 +11,7 @@ import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,22 +48,21 @@ public final class RouteWarnings {
         entries.forEach((host, ofHost) -> byHost.put(host, new RoutePrecedence(ofHost, routes, budget)));
     }
 
-    /** {@code listeners} were built from {@code written}, which has the routes of each. */
-    public static void check(List<ListenerConfig> listeners, List<List<Located<Values>>> written, Reading reading) {
-        ComparisonBudget budget = new ComparisonBudget();
-        for (int i = 0; i < listeners.size(); i++) {
-            List<Located<Values>> routes = written.get(i);
-            List<RouteConfig> built = listeners.get(i).routes();
-            if (routes.isEmpty()) {
-                continue;
-            }
-            if (listeners.get(i).routeOrder() == RouteOrder.FILE) {
-                new RouteRankWarnings(built, routes, budget, reading).warnOfUnreachable();
-            } else if (built.stream().map(RouteConfig::match).noneMatch(RouteWarnings::isComparedDecoded)) {
-                new RouteWarnings(built, true, routes, budget, reading).warn();
-                new RouteWarnings(built, false, routes, budget, reading).warn();
-            }
+    /** The warnings by the index of their route. {@code routes} belong to one listener, and were built from {@code written}. */
+    public static Map<Integer, String> find(
+            List<RouteConfig> routes,
+            List<Located<Values>> written,
+            RouteOrder order,
+            ComparisonBudget budget,
+            Reading reading) {
+        Map<Integer, String> warnings = new LinkedHashMap<>();
+        if (order == RouteOrder.FILE) {
+            new RouteRankWarnings(routes, written, budget, reading).addUnreachable(warnings);
+        } else if (routes.stream().map(RouteConfig::match).noneMatch(RouteWarnings::isComparedDecoded)) {
+            new RouteWarnings(routes, true, written, budget, reading).addUnreachable(warnings);
+            new RouteWarnings(routes, false, written, budget, reading).addUnreachable(warnings);
         }
+        return warnings;
     }
 
     /** Sample paths are never decoded, so they prove nothing about such a match. */
@@ -71,12 +70,12 @@ public final class RouteWarnings {
         return match.pathForm() == PathForm.DECODED && match.pathText().matches(".*(?:[% ]|\\\\[?sSx]).*");
     }
 
-    private void warn() {
+    private void addUnreachable(Map<Integer, String> warnings) {
         for (int route = 0; route < byRoute.size(); route++) {
             reading.pace();
             String warning = byRoute.get(route).isEmpty() ? null : unreachable(route);
             if (warning != null) {
-                reading.warn(written.get(route).spot(), warning);
+                warnings.put(route, warning);
             }
         }
     }

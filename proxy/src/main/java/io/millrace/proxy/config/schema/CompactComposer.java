@@ -4,7 +4,6 @@ import java.util.AbstractList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.comments.CommentLine;
 import org.snakeyaml.engine.v2.common.Anchor;
@@ -25,11 +24,8 @@ import org.snakeyaml.engine.v2.parser.Parser;
  * aliases refer to them.
  */
 @NullMarked
-final class CompactComposer extends Composer {
+class CompactComposer extends Composer {
     private static final int[] NO_TEXT = {};
-
-    /** The word last seen with each hash. */
-    private final @Nullable String[] words = new String[4096];
 
     private final String file;
     private final Reading reading;
@@ -46,13 +42,14 @@ final class CompactComposer extends Composer {
         Node node = super.composeScalarNode(anchor, comments);
         return anchor.isEmpty() && node instanceof ScalarNode scalar
                 ? new Scalar(
-                        scalar.getTag(), shared(scalar.getValue()), scalar.getScalarStyle(), file, positionOf(scalar))
+                        scalar.getTag(), Words.shared(scalar.getValue()), scalar.getScalarStyle(), file, positionOf(scalar))
                 : node;
     }
 
     @Override
     protected SequenceNode composeSequenceNode(Optional<Anchor> anchor) {
         SequenceNode node = super.composeSequenceNode(anchor);
+        onSequence(node);
         return anchor.isEmpty() ? new Sequence(node, file) : node;
     }
 
@@ -63,15 +60,8 @@ final class CompactComposer extends Composer {
         return anchor.isEmpty() && node instanceof MappingNode mapping ? new Mapping(mapping, file) : node;
     }
 
-    private String shared(String word) {
-        int slot = word.hashCode() & (words.length - 1);
-        String known = words[slot];
-        if (known != null && known.equals(word)) {
-            return known;
-        }
-        words[slot] = word;
-        return word;
-    }
+    /** Runs when a list has its items, which can still be changed. */
+    void onSequence(SequenceNode list) {}
 
     private static long positionOf(Node node) {
         Mark mark = node.getStartMark().orElseThrow();
@@ -79,7 +69,11 @@ final class CompactComposer extends Composer {
     }
 
     private static Optional<Mark> markAt(String file, long position) {
-        return Optional.of(new Mark(file, 0, (int) (position >>> 32), (int) position, NO_TEXT, 0));
+        return markAt(file, (int) (position >>> 32), (int) position);
+    }
+
+    static Optional<Mark> markAt(String file, int line, int column) {
+        return Optional.of(new Mark(file, 0, line, column, NO_TEXT, 0));
     }
 
     private static final class Scalar extends ScalarNode {

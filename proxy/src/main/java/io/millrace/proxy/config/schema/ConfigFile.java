@@ -7,9 +7,12 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /** The bytes of a configuration file, read up to a limit whatever the file claims to be. */
 public final class ConfigFile {
+    private static final int READ_BYTES = 64 * 1024;
+
     private ConfigFile() {}
 
     /**
@@ -28,9 +31,10 @@ public final class ConfigFile {
             return null;
         }
         try (InputStream in = Files.newInputStream(file)) {
-            // The blocks that are read, and their copy.
-            HeapRoom.require(2 * Math.min(Files.size(file), FileLimits.bytes()));
-            return in.readNBytes(FileLimits.bytes() + 1);
+            int size = (int) Math.min(Files.size(file), FileLimits.bytes());
+            // The bytes, and their copy in pieces.
+            HeapRoom.require(2L * size);
+            return read(in, size);
         } catch (HeapRoom.FullException full) {
             reading.refuseFile(full.getMessage());
         } catch (NoSuchFileException missing) {
@@ -43,5 +47,21 @@ public final class ConfigFile {
             reading.refuseFile("cannot be read: " + failed.getMessage());
         }
         return null;
+    }
+
+    /** A pipe has no size, and a file may change while it is read. */
+    private static byte[] read(InputStream in, int size) throws IOException {
+        byte[] bytes = new byte[size];
+        int count = 0;
+        // The JDK reads through a native buffer of the size that is asked for, and keeps it.
+        for (int step = 1; step > 0 && count < size; count += step) {
+            step = in.readNBytes(bytes, count, Math.min(READ_BYTES, size - count));
+        }
+        byte[] more = in.readNBytes(FileLimits.bytes() + 1 - count);
+        if (count + more.length != size) {
+            bytes = Arrays.copyOf(bytes, count + more.length);
+        }
+        System.arraycopy(more, 0, bytes, count, more.length);
+        return bytes;
     }
 }

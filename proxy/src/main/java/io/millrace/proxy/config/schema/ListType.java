@@ -53,8 +53,14 @@ public record ListType<T>(String itemName, ValueType<T> item, int min, int max, 
     }
 
     private List<Located<T>> items(List<Node> nodes, String path, Reading reading) {
-        List<Located<T>> items = new ArrayList<>();
+        List<Located<T>> items = new ArrayList<>(Math.min(nodes.size(), max));
+        SectionCache.Pass cache = item.section() != null && item.section().isCached() ? reading.cacheOrNull() : null;
         for (int i = 0; i < Math.min(nodes.size(), max); i++) {
+            Located<T> cached = cache == null ? null : cache.readOrNull(item, nodes.get(i), path, i, reading);
+            if (cached != null) {
+                items.add(cached);
+                continue;
+            }
             String inside = reading.pathOf(nodes.get(i), path + "[" + i + "]");
             if (!reading.tryVisit(nodes.get(i), inside)) {
                 break;

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -50,6 +51,17 @@ final class MergeKeys {
     }
 
     private void visit(Node node) {
+        ListItem item = ListItem.of(node);
+        if (item != null) {
+            // It merges when it is parsed. Its sources stand above it, so they are finished.
+            for (ListItem.Alias alias : item.aliases) {
+                merged += alias.merged && alias.target instanceof MappingNode source
+                        ? 1 + source.getValue().size()
+                        : 0;
+                merged = Math.min(merged, maxMerged + 1);
+            }
+            return;
+        }
         if (node instanceof ScalarNode || finished.putIfAbsent(node, false) != null) {
             return;
         }
@@ -60,30 +72,33 @@ final class MergeKeys {
                 visit(entry.getKeyNode());
                 visit(entry.getValueNode());
             }
-            if (mapping.getValue().stream().anyMatch(MergeKeys::isMerge)) {
-                mapping.setValue(flattened(mapping.getValue()));
+            List<NodeTuple> merges =
+                    mapping.getValue().stream().filter(MergeKeys::isMerge).toList();
+            if (merges.size() > 1) {
+                refuse(
+                        merges.get(1).getKeyNode(),
+                        "duplicate key \"<<\" (expected: once, with a list: <<: [ *a, *b ])");
+            }
+            if (!merges.isEmpty()) {
+                mapping.setValue(flattened(mapping.getValue(), this::entriesOf));
             }
         }
         finished.put(node, true);
     }
 
-    private List<NodeTuple> flattened(List<NodeTuple> written) {
-        List<NodeTuple> merges = written.stream().filter(MergeKeys::isMerge).toList();
-        if (merges.size() > 1) {
-            refuse(merges.get(1).getKeyNode(), "duplicate key \"<<\" (expected: once, with a list: <<: [ *a, *b ])");
-        }
+    /** The entries with the first merge key resolved. {@code entriesOf} gets a source and the merge key. */
+    static List<NodeTuple> flattened(List<NodeTuple> written, BiFunction<Node, Node, List<NodeTuple>> entriesOf) {
+        NodeTuple merge =
+                written.stream().filter(MergeKeys::isMerge).findFirst().orElseThrow();
         List<NodeTuple> entries = new ArrayList<>(written);
         entries.removeIf(MergeKeys::isMerge);
         Set<@Nullable String> taken = new HashSet<>();
         entries.forEach(entry -> taken.add(name(entry)));
-        Node key = merges.get(0).getKeyNode();
-        Node value = merges.get(0).getValueNode();
+        Node key = merge.getKeyNode();
+        Node value = merge.getValueNode();
         for (Node source : value instanceof SequenceNode list ? list.getValue() : List.of(value)) {
-            if (merged > maxMerged) {
-                break;
-            }
             // Duplicates within one source are kept, so that they are reported like any other duplicate key.
-            List<NodeTuple> added = entriesOf(source, key).stream()
+            List<NodeTuple> added = entriesOf.apply(source, key).stream()
                     .filter(entry -> !taken.contains(name(entry)))
                     .toList();
             added.forEach(entry -> taken.add(name(entry)));
@@ -94,6 +109,9 @@ final class MergeKeys {
 
     private List<NodeTuple> entriesOf(Node source, Node key) {
         List<NodeTuple> entries = List.of();
+        if (merged > maxMerged) {
+            return entries;
+        }
         if (!NodeKind.mapping(source)) {
             refuse(key, "cannot merge: " + NodeKind.wrong(source, EXPECTED));
         } else if (!finished.getOrDefault(source, false)) {
@@ -109,9 +127,11 @@ final class MergeKeys {
     }
 
     private static boolean isMerge(NodeTuple entry) {
-        return entry.getKeyNode() instanceof ScalarNode key
-                && key.isPlain()
-                && key.getValue().equals(KEY);
+        return isMergeKey(entry.getKeyNode());
+    }
+
+    static boolean isMergeKey(Node node) {
+        return node instanceof ScalarNode key && key.isPlain() && key.getValue().equals(KEY);
     }
 
     private static @Nullable String name(NodeTuple entry) {

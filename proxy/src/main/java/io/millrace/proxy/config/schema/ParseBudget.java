@@ -9,4 +9,10 @@ final class ParseBudget {
     int nodes;
     /** Sources and entries of merge keys. */
     int merged;
+
+    void copyFrom(ParseBudget other) {
+        maxNodes = other.maxNodes;
+        nodes = other.nodes;
+        merged = other.merged;
+    }
 }

@@ -35,6 +35,32 @@ public final class Reading {
     /** About the heap that parsing or reading one value takes. */
     private static final long STEP_BYTES = 128;
 
+    /**
+     * Something that reading a value does beside giving the value, and that is done again when the value is reused.
+     */
+    public interface Step {
+        /** Whether the value is still right. It must change nothing. */
+        default boolean holds(Reading reading) {
+            return true;
+        }
+
+        default void apply(Reading reading) {}
+    }
+
+    private record PrivatePath(Path path) implements Step {
+        @Override
+        public void apply(Reading reading) {
+            reading.privatePaths.add(path);
+        }
+    }
+
+    private record Scheme(Spot spot, String scheme) implements Step {
+        @Override
+        public void apply(Reading reading) {
+            reading.schemes.put(spot, scheme);
+        }
+    }
+
     private final String file;
     /** The position of each included file, from 1. */
     private final Map<String, Integer> included = new HashMap<>();
@@ -56,6 +82,9 @@ public final class Reading {
     private final Variables variables;
     private final SectionCache.Pass cacheOrNull;
     private final Runnable pacer;
+    /** Null outside an item of the cache. */
+    private List<Step> recorded;
+
     private int steps;
     private int effects;
     private boolean untrusted;
@@ -105,12 +134,13 @@ public final class Reading {
         return cacheOrNull;
     }
 
-    /** A count that rises when a value has a message, names a file, keeps its position, or uses state of this reading. */
-    int effects() {
+    /** A count that rises when a value has a message, reads a file, or keeps a position that cannot move. */
+    public int effects() {
         return effects + problems.size() + leftOut;
     }
 
-    void noteEffect() {
+    /** Keeps the route or pool that is being read out of the cache. */
+    public void noteEffect() {
         effects++;
     }
 
@@ -118,11 +148,51 @@ public final class Reading {
         return values;
     }
 
-    /** Counts values that were read before, unless they would exceed the limit. */
-    boolean tryCount(int visits) {
-        boolean fits = values + visits <= maxValues;
-        values += fits ? visits : 0;
-        return fits;
+    boolean hasRoomFor(int visits) {
+        return values + visits <= maxValues;
+    }
+
+    /** Does a step now, and whenever the cache reuses the value that is being read. */
+    public void repeatably(Step step) {
+        step.apply(this);
+        if (recorded != null) {
+            recorded.add(step);
+        }
+    }
+
+    void recordSteps() {
+        recorded = new ArrayList<>();
+    }
+
+    List<Step> recordedSteps() {
+        List<Step> all = List.copyOf(recorded);
+        recorded = null;
+        return all;
+    }
+
+    /** Does all that reading a value did before, unless the value is outdated or would exceed the limit. */
+    boolean tryRepeat(int visits, List<Step> done) {
+        boolean holds = hasRoomFor(visits);
+        for (int i = 0; holds && i < done.size(); i++) {
+            holds = done.get(i).holds(this);
+        }
+        for (int i = 0; holds && i < done.size(); i++) {
+            done.get(i).apply(this);
+        }
+        values += holds ? visits : 0;
+        return holds;
+    }
+
+    /** What the last valid reading has left under this type; null for nothing. */
+    public <T> T noteOrNull(Class<T> type) {
+        return cacheOrNull == null ? null : cacheOrNull.note(type);
+    }
+
+    /** Leaves a note for the next reading, if this one turns out valid. */
+    public <T> void leaveNote(Class<T> type, T note) {
+        if (cacheOrNull != null) {
+            cacheOrNull.leaveNote(type, note);
+        }
     }
 
     /** Runs a step that reads or parses an included file, so that its nodes and problems name that file. */
@@ -151,9 +221,26 @@ public final class Reading {
         writtenPaths.put(node, path);
     }
 
+    /** The same for an item of a list. */
+    public void writtenAt(Node node, String list, int index) {
+        ListItem item = ListItem.of(node);
+        if (item == null) {
+            writtenAt(node, list + "[" + index + "]");
+        } else {
+            item.place(list, index);
+            item.placedIn = cacheOrNull.number();
+        }
+    }
+
     /** The path of a node in its own file, which is {@code path} unless it was merged. */
     public String pathOf(Node node, String path) {
-        return writtenPaths.isEmpty() ? path : writtenPaths.getOrDefault(node, path);
+        if (writtenPaths.isEmpty()) {
+            return path;
+        }
+        ListItem item = ListItem.of(node);
+        return item != null && item.placedIn == cacheOrNull.number()
+                ? item.path()
+                : writtenPaths.getOrDefault(node, path);
     }
 
     /** The text of a scalar with its variables expanded; null after reporting a variable that has no value. */
@@ -189,6 +276,11 @@ public final class Reading {
     /** A file by its name, which is taken from the folder of this one. */
     public Path beside(String name) {
         effects++;
+        return besideUnread(name);
+    }
+
+    /** The same for a value that does not depend on the file's content or existence. */
+    public Path besideUnread(String name) {
         if (untrusted) {
             throw new IllegalStateException("an untrusted value names a file");
         }
@@ -198,8 +290,7 @@ public final class Reading {
 
     /** Notes a file or directory that no client may get. */
     public void notePrivate(Path path) {
-        effects++;
-        privatePaths.add(path.toAbsolutePath());
+        repeatably(new PrivatePath(path.toAbsolutePath()));
     }
 
     /** Notes a pattern of {@code include}, whose files no client may get. */
@@ -209,12 +300,20 @@ public final class Reading {
 
     /** What has been noted so far. */
     public PrivatePaths privatePaths() {
-        return new PrivatePaths(Set.copyOf(privatePaths), beside("").toAbsolutePath(), List.copyOf(includePatterns));
+        PrivatePaths before = noteOrNull(PrivatePaths.class);
+        Set<Path> paths = before != null && privatePaths.equals(before.paths())
+                ? before.paths()
+                : Set.of(privatePaths.toArray(Path[]::new));
+        PrivatePaths noted = new PrivatePaths(paths, beside("").toAbsolutePath(), List.copyOf(includePatterns));
+        leaveNote(PrivatePaths.class, noted);
+        return noted;
     }
 
-    /** What a value type remembers while this file is read. It is created on first use. */
+    /**
+     * What a value type remembers while this file is read. It is created on first use. A value that depends on it
+     * needs a {@link Step}.
+     */
     public <T> T state(Class<T> type, Supplier<T> initial) {
-        effects++;
         return type.cast(states.computeIfAbsent(type, unused -> initial.get()));
     }
 
@@ -225,8 +324,8 @@ public final class Reading {
 
     /** A spot in this file, for problems that are found after the reading. */
     public Origin origin(Spot spot) {
-        effects++;
-        return new Origin(spot.file(), spot.line(), spot.column(), spot.path());
+        effects += spot.movesWithItem() ? 0 : 1;
+        return new Origin(spot);
     }
 
     /** A problem with the file as a whole. */
@@ -289,14 +388,18 @@ public final class Reading {
         maxValues = usual;
     }
 
-    /** Notes that the value of a node is nobody's business. */
+    /** Notes that the value of a node is nobody's business. Only a reading without a cache is shown. */
     public void hide(Node node) {
-        hidden.add(node);
+        if (cacheOrNull == null) {
+            hidden.add(node);
+        }
     }
 
     /** Notes what the admin API shows for a scalar in place of its text. */
     public void show(Node node, Object value) {
-        shown.put(node, value);
+        if (cacheOrNull == null) {
+            shown.put(node, value);
+        }
     }
 
     public Object shown(ScalarNode node) {
@@ -309,12 +412,11 @@ public final class Reading {
 
     /** Notes that the address at a spot was written as a URL. */
     public void noteScheme(Spot spot, String scheme) {
-        effects++;
-        schemes.put(spot, scheme);
+        repeatably(new Scheme(spot, scheme));
     }
 
     public String schemeOrNull(Spot spot) {
-        return schemes.get(spot);
+        return schemes.isEmpty() ? null : schemes.get(spot);
     }
 
     public boolean clean() {

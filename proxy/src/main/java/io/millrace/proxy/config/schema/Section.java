@@ -1,6 +1,5 @@
 package io.millrace.proxy.config.schema;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,6 +21,7 @@ public final class Section implements ValueType<Values> {
     private static final Object SWITCHED_OFF = new Object();
 
     private final List<Key<?>> keys;
+    private final List<Key<?>> required;
     private final Map<String, Key<?>> byName = new LinkedHashMap<>();
     private final Map<String, Object> schemaRules;
     private final List<DependentDefault> defaults;
@@ -40,6 +40,7 @@ public final class Section implements ValueType<Values> {
             List<Key<?>> keys, Map<String, Object> schemaRules, List<DependentDefault> defaults, boolean cached) {
         this.cached = cached;
         this.keys = keys;
+        this.required = keys.stream().filter(Key::required).toList();
         this.defaults = defaults;
         this.schemaRules = schemaRules;
         keys.forEach(key -> byName.put(key.name(), key));
@@ -62,6 +63,10 @@ public final class Section implements ValueType<Values> {
         return new Section(keys, schemaRules, defaults, true);
     }
 
+    boolean isCached() {
+        return cached;
+    }
+
     /** This section with only the named keys, and without its rules for the schema. */
     public Section only(Set<String> names) {
         return new Section(
@@ -75,9 +80,13 @@ public final class Section implements ValueType<Values> {
     @Override
     public Values read(Node node, String path, Reading reading) {
         reading.pace();
-        return cached && reading.cacheOrNull() != null
-                ? reading.cacheOrNull().read(this, node, path, reading, () -> readKeys(node, path, reading))
-                : readKeys(node, path, reading);
+        int effects = reading.effects();
+        Values values = readKeys(node, path, reading);
+        SectionCache.Pass cache = reading.cacheOrNull();
+        if (cached && cache != null && values != null && reading.effects() == effects && !Spot.Scope.isOpen()) {
+            values.shareBuiltThrough(cache);
+        }
+        return values;
     }
 
     private Values readKeys(Node node, String path, Reading reading) {
@@ -97,12 +106,12 @@ public final class Section implements ValueType<Values> {
         }
         Set<String> off = new HashSet<>();
         values.entrySet().removeIf(entry -> entry.getValue().value() == SWITCHED_OFF && off.add(entry.getKey()));
-        for (Key<?> key : keys) {
-            if (key.required() && !values.containsKey(key.name())) {
+        for (Key<?> key : required) {
+            if (!values.containsKey(key.name())) {
                 reading.refuse(Spot.of(node, path), missing(key));
             }
         }
-        Values section = new Values(Map.copyOf(values), Set.copyOf(off));
+        Values section = new Values(values, off.isEmpty() ? Set.of() : Set.copyOf(off));
         for (DependentDefault rule : defaults) {
             section = rule.apply(section);
         }
@@ -119,14 +128,14 @@ public final class Section implements ValueType<Values> {
             return;
         }
         Key<?> key = byName.get(name.getValue());
-        Spot spot = Spot.of(keyNode, path);
         if (key == null) {
-            reading.refuse(spot, Refused.unknown("key", byName.keySet()), name.getValue());
+            reading.refuse(Spot.of(keyNode, path), Refused.unknown("key", byName.keySet()), name.getValue());
         } else if (values.containsKey(key.name())) {
             int first = values.get(key.name()).spot().line();
-            reading.refuse(spot, new Refused("duplicate key", "once; first on line " + first), key.name());
+            reading.refuse(
+                    Spot.of(keyNode, path), new Refused("duplicate key", "once; first on line " + first), key.name());
         } else if (key.mayBeOff() && isOff(entry.getValueNode())) {
-            values.put(key.name(), new Located<>(SWITCHED_OFF, spot));
+            values.put(key.name(), new Located<>(SWITCHED_OFF, Spot.of(keyNode, path)));
         } else {
             values.put(key.name(), located(key, entry.getValueNode(), path, reading));
         }
@@ -167,7 +176,7 @@ public final class Section implements ValueType<Values> {
 
     /** The message for an empty section whose presence switches a feature on, so that empty could mean on or off. */
     private String noValue() {
-        boolean allOptional = keys.stream().noneMatch(Key::required);
+        boolean allOptional = required.isEmpty();
         return "no value (expected: " + (allOptional ? "{} for the defaults, the key left out, or " : "") + expected()
                 + ")";
     }
@@ -189,19 +198,15 @@ public final class Section implements ValueType<Values> {
     @Override
     public Map<String, Object> schema() {
         Map<String, Object> properties = new LinkedHashMap<>();
-        List<Object> required = new ArrayList<>();
         for (Key<?> key : keys) {
             properties.put(key.name(), ConfigSchema.property(key));
-            if (key.required()) {
-                required.add(key.name());
-            }
         }
         Map<String, Object> schema = new LinkedHashMap<>();
         schema.put("type", "object");
         schema.put("additionalProperties", false);
         schema.put("properties", properties);
         if (!required.isEmpty()) {
-            schema.put("required", required);
+            schema.put("required", required.stream().map(Key::name).toList());
         }
         schema.putAll(schemaRules);
         return schema;

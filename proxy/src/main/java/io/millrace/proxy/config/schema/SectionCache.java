@@ -1,130 +1,142 @@
 package io.millrace.proxy.config.schema;
 
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.exceptions.Mark;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.NodeTuple;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
-import org.snakeyaml.engine.v2.nodes.SequenceNode;
-import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * The values of the routes and pools of the last valid reading, by their content. A reload gets the same objects for
- * those that it does not change. A section is not cached if reading it has {@linkplain Reading#effects effects}.
+ * What the last valid reading of a file leaves to the next: above all its {@linkplain ListItem items}. An item with
+ * unchanged text is not parsed or read again, and gives the same objects, unless reading it has {@linkplain
+ * Reading#effects effects}.
  *
- * <p>Threading: any thread. Limits: the sections of one configuration, each of up to {@value #MAX_CHARACTERS} characters.
+ * <p>Threading: any thread; readings take turns. Limits: one configuration.
  */
 @NullMarked
 public final class SectionCache {
-    private static final int MAX_CHARACTERS = 4096;
+    /** Items that are used again between two pauses. */
+    private static final int ITEMS_PER_STEP = 256;
 
-    private record Content(Section type, String text) {}
+    private Map<String, FileText> files = Map.of();
+    private Map<Object, Object> built = Map.of();
+    private Map<Class<?>, Object> notes = Map.of();
+    private String mainFile = "";
+    private int readings;
 
-    /** {@code positions} is a hash of where the values were read, and {@code visits} is their number. */
-    private record Entry(Content content, Values values, long positions, int visits) {}
+    /** Runs one reading, which changes what is kept only if it commits. */
+    public synchronized <T> T use(String file, Function<Pass, T> reading) {
+        if (!file.equals(mainFile)) {
+            // Relative paths start there.
+            new Pass(0).commit();
+            mainFile = file;
+        }
+        return reading.apply(new Pass(++readings));
+    }
 
-    private volatile Map<Content, Entry> entries = Map.of();
-
-    /** The use of the cache by one reading. Threading: one thread. */
+    /** The use of the cache by one reading. */
     public final class Pass {
-        private final Map<Content, Entry> used = new HashMap<>();
-        private final StringBuilder text = new StringBuilder();
-        private final boolean exactPositions;
-        private boolean stalePositions;
-        private long positions;
+        private final int number;
+        private final Map<String, FileText> nextFiles = new HashMap<>();
+        private final Map<Object, Object> nextBuilt = new HashMap<>();
+        private final Map<Class<?>, Object> nextNotes = new HashMap<>();
+        private int nodes;
 
-        private Pass(boolean exactPositions) {
-            this.exactPositions = exactPositions;
+        private Pass(int number) {
+            this.number = number;
         }
 
-        /** Whether some values have the positions of an earlier text, so that messages may name the wrong line. */
-        public boolean hasStalePositions() {
-            return stalePositions;
-        }
-
-        /** Replaces the cached sections with those of this reading. */
+        /** Replaces what is kept with the results of this reading. */
         public void commit() {
-            entries = used;
+            if (!nextFiles.equals(files)) {
+                files = nextFiles;
+            }
+            built = nextBuilt;
+            notes = nextNotes;
         }
 
-        @Nullable
-        Values read(Section type, Node node, String path, Reading reading, Supplier<@Nullable Values> reader) {
-            text.setLength(0);
-            positions = path.hashCode();
-            if (!append(node, 0)) {
-                return reader.get();
+        int number() {
+            return number;
+        }
+
+        Object[] piecesOf(String file) {
+            FileText text = files.get(file);
+            return text == null ? new Object[0] : text.pieces();
+        }
+
+        /** Returns the last version instead, if that is the same. */
+        FileText keep(String file, FileText text) {
+            FileText before = files.get(file);
+            FileText kept = before != null && Arrays.deepEquals(before.pieces(), text.pieces()) ? before : text;
+            nextFiles.put(file, kept);
+            return kept;
+        }
+
+        /** Beyond the limit on values, the library parses the rest and reports it. */
+        boolean hasRoom() {
+            return nodes < FileLimits.values();
+        }
+
+        void count(ListItem item) {
+            nodes += item.nodes;
+        }
+
+        <T> @Nullable T note(Class<T> type) {
+            return type.cast(notes.get(type));
+        }
+
+        <T> void leaveNote(Class<T> type, T note) {
+            nextNotes.put(type, note);
+        }
+
+        /** For what is not built from an item: the equal object of the last valid reading, if there is one. */
+        Object shared(Object result) {
+            Object shared = built.getOrDefault(result, result);
+            nextBuilt.put(shared, shared);
+            return shared;
+        }
+
+        /** Reads a node of a list through the cache; null if the cache does not apply. */
+        @SuppressWarnings({"unchecked", "ReferenceEquality"}) // The same type has read the value.
+        <T> @Nullable Located<T> readOrNull(ValueType<T> type, Node node, String list, int index, Reading reading) {
+            ListItem item = ListItem.of(node);
+            // Through an alias, a list can be read twice.
+            if (item == null || item.readIn == number || !reading.hasRoomFor(1)) {
+                return null;
             }
-            Content content = new Content(type, text.toString());
-            Entry known = entries.get(content);
-            if (known != null && (!exactPositions || known.positions == positions) && reading.tryCount(known.visits)) {
-                stalePositions |= known.positions != positions;
-                used.put(known.content, known);
-                return known.values;
+            item.readIn = number;
+            if (item.placedIn != number) {
+                item.place(list, index);
             }
+            if (item.type != type || !reading.tryRepeat(item.visits, item.steps)) {
+                return read(type, item, reading);
+            }
+            if (index % ITEMS_PER_STEP == 0) {
+                reading.pace();
+            }
+            return (Located<T>) item.value;
+        }
+
+        private <T> Located<T> read(ValueType<T> type, ListItem item, Reading reading) {
             int effects = reading.effects();
             int visits = reading.visits();
-            Values values = reader.get();
-            if (values != null && reading.effects() == effects) {
-                if (known != null) {
-                    values.shareBuilt(known.values);
-                }
-                used.put(content, new Entry(content, values, positions, reading.visits() - visits));
-            }
-            return values;
+            String path = item.path();
+            Spot.Scope scope = new Spot.Scope(item);
+            reading.recordSteps();
+            reading.tryVisit(item.node, path);
+            Located<T> value =
+                    scope.call(() -> new Located<>(type.read(item.node, path, reading), Spot.of(item.node, path)));
+            List<Reading.Step> steps = reading.recordedSteps();
+            boolean reusable =
+                    value.value() != null && reading.effects() == effects && reading.hasRoomFor(0) && !scope.escaped();
+            item.type = reusable ? type : null;
+            item.value = reusable ? value : null;
+            item.visits = reading.visits() - visits;
+            item.steps = steps;
+            return value;
         }
-
-        /** Returns false if the node is too large. An alias can make it endless. */
-        private boolean append(Node node, int depth) {
-            Mark mark = node.getStartMark().orElseThrow();
-            mix(mark.getName().hashCode());
-            mix(mark.getLine());
-            mix(mark.getColumn());
-            if (!NodeKind.mapping(node) && !NodeKind.sequence(node) && !isString(node)) {
-                append('!', node.getTag().getValue());
-            }
-            boolean fits = depth < YamlTree.MAX_DEPTH;
-            if (node instanceof MappingNode mapping) {
-                text.append('{');
-                for (int i = 0; fits && i < mapping.getValue().size(); i++) {
-                    NodeTuple entry = mapping.getValue().get(i);
-                    fits = append(entry.getKeyNode(), depth + 1) && append(entry.getValueNode(), depth + 1);
-                }
-                text.append('}');
-            } else if (node instanceof SequenceNode list) {
-                text.append('[');
-                for (int i = 0; fits && i < list.getValue().size(); i++) {
-                    fits = append(list.getValue().get(i), depth + 1);
-                }
-                text.append(']');
-            } else {
-                ScalarNode scalar = (ScalarNode) node;
-                append(scalar.isPlain() ? ' ' : '"', scalar.getValue());
-            }
-            return fits && text.length() <= MAX_CHARACTERS;
-        }
-
-        /** The length keeps a word from passing for structure. */
-        private void append(char kind, String word) {
-            int length = Math.min(word.length(), MAX_CHARACTERS);
-            text.append(kind).append((char) length).append(word.substring(0, length));
-        }
-
-        private void mix(int value) {
-            positions = Long.rotateLeft((positions + value) * 0x9E3779B97F4A7C15L, 29);
-        }
-    }
-
-    private static boolean isString(Node node) {
-        return node instanceof ScalarNode && node.getTag().equals(Tag.STR);
-    }
-
-    /** Begins a reading. With {@code exactPositions}, it reads the sections again that have moved. */
-    public Pass begin(boolean exactPositions) {
-        return new Pass(exactPositions);
     }
 }

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 public final class Values {
     public static final Values NONE = new Values(Map.of());
 
-    private final Map<String, Located<?>> byName;
+    /** Each name, followed by its {@link Located}. A section has few, and a large file has many sections. */
+    private final Object[] entries;
     /** Defaults that follow another value of this section, by the name of their key. */
     private final Map<String, Object> defaults;
     /** The names of the sections that the file sets to {@code off}. They have no value, as if they were left out. */
@@ -20,6 +21,9 @@ public final class Values {
     private record Built(Object inputs, Object result) {}
 
     private volatile Built built;
+
+    /** Null unless an equal result of the last reading is to replace the first that is built. */
+    private SectionCache.Pass sharing;
 
     /** The values by the name of their key, each of its key's type, as {@link Section} makes sure. */
     public Values(Map<String, Located<?>> byName) {
@@ -31,9 +35,31 @@ public final class Values {
     }
 
     private Values(Map<String, Located<?>> byName, Map<String, Object> defaults, Set<String> switchedOff) {
-        this.byName = byName;
+        this.entries = new Object[2 * byName.size()];
+        int at = 0;
+        for (Map.Entry<String, Located<?>> entry : byName.entrySet()) {
+            entries[at++] = entry.getKey();
+            entries[at++] = entry.getValue();
+        }
         this.defaults = defaults;
         this.switchedOff = switchedOff;
+    }
+
+    private Located<?> named(String name) {
+        for (int i = 0; i < entries.length; i += 2) {
+            if (name.equals(entries[i])) {
+                return (Located<?>) entries[i + 1];
+            }
+        }
+        return null;
+    }
+
+    private Map<String, Located<?>> byName() {
+        Map<String, Located<?>> byName = new HashMap<>();
+        for (int i = 0; i < entries.length; i += 2) {
+            byName.put((String) entries[i], (Located<?>) entries[i + 1]);
+        }
+        return byName;
     }
 
     /** The value or its default; null without either and for a value that was refused. */
@@ -52,31 +78,31 @@ public final class Values {
     /** What the file says; null when it says nothing. */
     @SuppressWarnings("unchecked")
     public <T> Located<T> located(Key<T> key) {
-        return (Located<T>) byName.get(key.name());
+        return (Located<T>) named(key.name());
     }
 
     /** What the file says at a path such as {@code udp.responses}; null when it says nothing. */
     public Located<?> at(String path) {
-        String[] names = path.split("\\.", 2);
-        Located<?> first = byName.get(names[0]);
-        if (first == null || names.length == 1) {
+        int dot = path.indexOf('.');
+        Located<?> first = named(dot < 0 ? path : path.substring(0, dot));
+        if (first == null || dot < 0) {
             return first;
         }
-        return first.value() instanceof Values section ? section.at(names[1]) : null;
+        return first.value() instanceof Values section ? section.at(path.substring(dot + 1)) : null;
     }
 
     /** A copy in which {@code key} has {@code value}. */
     public <T> Values with(Key<T> key, Located<T> value) {
-        Map<String, Located<?>> copy = new HashMap<>(byName);
+        Map<String, Located<?>> copy = byName();
         copy.put(key.name(), value);
         return new Values(copy, defaults, switchedOff);
     }
 
     /** These values, with those of {@code base} for the keys that they do not set. */
     public Values over(Values base) {
-        Map<String, Located<?>> merged = new HashMap<>(base.byName);
+        Map<String, Located<?>> merged = base.byName();
         merged.keySet().removeAll(switchedOff);
-        merged.putAll(byName);
+        merged.putAll(byName());
         Map<String, Object> mergedDefaults = new HashMap<>(base.defaults);
         mergedDefaults.putAll(defaults);
         return new Values(merged, mergedDefaults, switchedOff);
@@ -84,7 +110,7 @@ public final class Values {
 
     /** A copy in which {@code key} is not set. */
     public Values without(Key<?> key) {
-        Map<String, Located<?>> copy = new HashMap<>(byName);
+        Map<String, Located<?>> copy = byName();
         copy.remove(key.name());
         return new Values(copy, defaults, switchedOff);
     }
@@ -93,7 +119,7 @@ public final class Values {
     public <T> Values withDefault(Key<T> key, T value) {
         Map<String, Object> copy = new HashMap<>(defaults);
         copy.put(key.name(), value);
-        return new Values(byName, copy, switchedOff);
+        return new Values(byName(), copy, switchedOff);
     }
 
     /** Whether the file sets a section to {@code off}, which matters where leaving it out would inherit another. */
@@ -109,23 +135,35 @@ public final class Values {
     public <T> T built(Class<T> type, Object inputs, Supplier<T> build) {
         Built known = built;
         if (known == null || !known.inputs().equals(inputs)) {
-            known = new Built(inputs, build.get());
+            known = new Built(inputs, sharing == null ? build.get() : sharing.shared(build.get()));
+            sharing = null;
             built = known;
         }
         return type.cast(known.result());
     }
 
-    void shareBuilt(Values equal) {
-        built = equal.built;
+    void shareBuiltThrough(SectionCache.Pass cache) {
+        sharing = cache;
     }
 
     /** Passes on the name of each key that the file sets, also to {@code off}, in any order. */
     public void forEachName(Consumer<String> action) {
-        byName.forEach((name, value) -> action.accept(name));
+        for (int i = 0; i < entries.length; i += 2) {
+            action.accept((String) entries[i]);
+        }
         switchedOff.forEach(action);
     }
 
     public boolean says(Key<?> key) {
-        return byName.containsKey(key.name());
+        return named(key.name()) != null;
+    }
+
+    /** Whether the file sets no other keys than these, not even to {@code off}. */
+    public boolean saysOnly(List<Key<?>> keys) {
+        int said = 0;
+        for (int i = 0; i < keys.size() && 2 * said < entries.length; i++) {
+            said += says(keys.get(i)) ? 1 : 0;
+        }
+        return 2 * said == entries.length && switchedOff.isEmpty();
     }
 }

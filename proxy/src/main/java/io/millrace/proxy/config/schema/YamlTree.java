@@ -3,6 +3,7 @@ package io.millrace.proxy.config.schema;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -78,6 +79,47 @@ public final class YamlTree {
             reading.refuseFile("is not YAML: " + Refused.quoted(String.valueOf(malformed.getMessage())));
         }
         return null;
+    }
+
+    /** The same for a file of a configuration. Whatever is wrong or unusual is judged by its whole text. */
+    public static Node parseOrNull(Outline outline, Section expected, Reading reading) {
+        boolean whole = outline.runs().isEmpty();
+        Node root = whole ? null : parseOutlineOrNull(outline, reading);
+        if (root != null) {
+            return root;
+        }
+        String text = YamlEncoding.decode(whole ? outline.rest() : outline.text().bytes(), reading);
+        return text == null ? null : parseOrNull(text, expected, reading);
+    }
+
+    /** Reports nothing, and uses none of the budget if it returns null. */
+    private static Node parseOutlineOrNull(Outline outline, Reading reading) {
+        Reading trial = new Reading(reading.currentFile(), Map.of());
+        String text = YamlEncoding.decode(outline.rest(), trial);
+        if (text == null) {
+            return null;
+        }
+        ParseBudget used = reading.state(ParseBudget.class, ParseBudget::new);
+        ParseBudget budget = new ParseBudget();
+        budget.copyFrom(used);
+        try {
+            LoadSettings settings = settings(reading.currentFile(), text);
+            OutlineComposer composer =
+                    new OutlineComposer(settings, parser(text, settings, budget), reading, outline.runs(), budget);
+            Node root = onlyDocumentOrNull(composer, null, trial);
+            if (root == null || !composer.isComplete() || budget.nodes > budget.maxNodes) {
+                return null;
+            }
+            boolean mayMerge = composer.hasAliases() || text.contains("<<");
+            if ((mayMerge && !MergeKeys.resolve(root, budget, trial)) || !trial.clean()) {
+                return null;
+            }
+            used.copyFrom(budget);
+            reading.onParsed(budget.nodes);
+            return root;
+        } catch (TooMuch | YamlEngineException unsure) {
+            return null;
+        }
     }
 
     private static BoundedParser parser(String text, LoadSettings settings, ParseBudget budget) {

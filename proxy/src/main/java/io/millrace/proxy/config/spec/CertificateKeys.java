@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 final class CertificateKeys {
     static final Key<FileRef> KEY = Key.optional(
             "key",
-            new FileType(),
+            new FileType().unread(),
             "the certificate file",
             "Private key, as PEM (PKCS#8, PKCS#1 or SEC1) or PKCS#12. Only the user that runs Millrace should be"
                     + " able to read it");
     static final Key<FileRef> PASSWORD_FILE = Key.optional(
             "password-file",
-            new FileType(),
+            new FileType().unread(),
             "none",
             "File whose first line is the password of the key or PKCS#12 file");
 

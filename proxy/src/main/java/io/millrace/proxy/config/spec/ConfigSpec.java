@@ -6,7 +6,6 @@ import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.config.route.RouteWarnings;
 import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.config.schema.FeatureSpec;
 import io.millrace.proxy.config.schema.Key;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -187,22 +187,16 @@ public final class ConfigSpec {
 
     /** The configuration of values without a problem. */
     public static Config build(Values root, Reading reading) {
-        List<ListenerConfig> listeners = root.items(LISTENERS).stream()
-                .map(l -> ListenerSpec.build(root, l.value()))
+        Edits edits = Edits.of(root, reading);
+        List<Values> written =
+                root.items(LISTENERS).stream().map(Located::value).toList();
+        List<ListenerConfig> listeners = written.stream()
+                .map(listener -> ListenerSpec.build(root, listener, edits.routesOf(listener), false))
                 .toList();
-        List<List<Located<Values>>> routes = root.items(LISTENERS).stream()
-                .map(l -> l.value().items(ListenerSpec.ROUTES))
-                .toList();
-        RouteWarnings.check(listeners, routes, reading);
-        for (int i = 0; i < listeners.size(); i++) {
-            WildcardPaths.warn(listeners.get(i).routes(), routes.get(i), reading);
-        }
-        Set<String> forRequests = listeners.stream()
-                .filter(listener -> listener.protocol().speaksHttp())
-                .flatMap(listener -> listener.pools().stream())
-                .collect(Collectors.toSet());
-        OverloadSpec.warn(root, listeners, reading);
-        Set<String> layer4 = layer4Pools(listeners);
+        edits.finish(written, reading);
+        Set<String> forRequests = poolsOf(listeners, Protocol::speaksHttp);
+        OverloadSpec.warn(root, listeners, forRequests, reading);
+        Set<String> layer4 = poolsOf(listeners, protocol -> !protocol.speaksHttp());
         ClusterConfig cluster = ClusterSpec.buildOrNull(root.of(CLUSTER));
         Map<String, Duration> sharedFlows = cluster == null ? Map.of() : flows(listeners);
         NodeConfig node = NodeSpec.node(root.of(NODE));
@@ -235,11 +229,16 @@ public final class ConfigSpec {
                         .toList());
     }
 
-    private static Set<String> layer4Pools(List<ListenerConfig> listeners) {
+    /** The pools of the listeners with some protocols. */
+    static Set<String> poolsOf(List<ListenerConfig> listeners, Predicate<Protocol> wanted) {
         return listeners.stream()
-                .filter(listener -> !listener.protocol().speaksHttp())
-                .flatMap(listener -> listener.pools().stream())
-                .collect(Collectors.toSet());
+                .filter(listener -> wanted.test(listener.protocol()))
+                .map(ListenerConfig::pools)
+                .reduce((all, more) -> {
+                    all.addAll(more);
+                    return all;
+                })
+                .orElse(Set.of());
     }
 
     /** How long flows are silent at most, by the name of their pool: the longest where several listeners use it. */

@@ -28,6 +28,7 @@ public final class CrossChecks {
     private CrossChecks() {}
 
     public static void check(Values root, Reading reading) {
+        Edits edits = Edits.of(root, reading);
         List<Located<Values>> listeners = present(root.items(ConfigSpec.LISTENERS));
         List<Located<Values>> pools = present(root.items(ConfigSpec.POOLS));
         List<Located<String>> poolNames = said(pools, PoolSpec.NAME);
@@ -40,7 +41,7 @@ public final class CrossChecks {
                 proxyPools(pools),
                 HashSpec.onRequests(pools),
                 AffinitySpec.recognitions(pools));
-        listenerChecks.check(listeners);
+        listenerChecks.check(listeners, edits);
         Located<Values> admin = root.located(ConfigSpec.ADMIN);
         listenerChecks.checkAdmin(admin);
         List<FeatureSpec> features = Extensions.of(FeatureSpec.class);
@@ -50,7 +51,7 @@ public final class CrossChecks {
         said(listeners, ListenerSpec.ACCESS).forEach(access -> AccessSpec.check(access, reading));
         said(listeners, ConnectionLimitSpec.KEY).forEach(limit -> ConnectionLimitSpec.check(limit, reading));
         Values node = root.of(ConfigSpec.NODE);
-        new PoolChecks(reading).check(pools, node == null ? null : node.of(NodeSpec.ZONE));
+        edits.checkPools(node == null ? null : node.of(NodeSpec.ZONE), reading);
         AlarmSpec.check(present(root.items(ConfigSpec.ALARMS)), reading);
         DnsSpec.check(root.of(ConfigSpec.DNS), reading);
         ClusterSpec.check(root.of(ConfigSpec.CLUSTER), reading);
@@ -105,7 +106,7 @@ public final class CrossChecks {
     /** Refuses every item after the first with the same identity; {@code written} is how an item reads in the file. */
     public static <T> void refuseRepeated(
             String what, List<Located<T>> items, Function<T, String> written, Reading reading) {
-        Map<String, Spot> first = new HashMap<>();
+        Map<String, Spot> first = HashMap.newHashMap(items.size());
         for (Located<T> item : items) {
             String identity = written.apply(item.value());
             Spot before = first.putIfAbsent(identity, item.spot());

@@ -157,10 +157,9 @@ public final class Fragments {
                                         .map(bind -> new Located<>(bind, SPOT))
                                         .toList(),
                                 SPOT));
+        Values complete = RoutedListeners.complete(listener, SPOT, Reading.untrusted());
         return ListenerSpec.build(
-                Values.NONE,
-                RoutedListeners.complete(listener, SPOT, Reading.untrusted()),
-                protocol == Protocol.TLS_PASSTHROUGH);
+                Values.NONE, complete, new ListenerRoutes(complete, null), protocol == Protocol.TLS_PASSTHROUGH);
     }
 
     private static void requireClean(Reading reading) throws InvalidException {

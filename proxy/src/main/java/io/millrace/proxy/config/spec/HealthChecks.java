@@ -49,6 +49,14 @@ public final class HealthChecks {
         checkSource(values, endpoints);
     }
 
+    /** Whether the same check, which may be null, can be valid now and invalid later. */
+    static boolean dependsOnSystem(Values check) {
+        return check != null
+                && (check.says(ProbeSpec.CA_FILE)
+                        || check.says(ProbeSpec.COMMAND)
+                        || check.of(ProbeSpec.TYPE) == CheckType.ICMP);
+    }
+
     private void refuseForeign(Values values, CheckType type, HealthCheckSpec.Group group) {
         if (group.types().contains(type)) {
             return;

@@ -2,7 +2,6 @@ package io.millrace.proxy.config.spec;
 
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.config.Protocol;
-import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
@@ -56,7 +55,8 @@ final class ListenerChecks {
         poolNames.forEach(name -> this.poolNames.add(name.value()));
     }
 
-    void check(List<Located<Values>> listeners) {
+    void check(List<Located<Values>> listeners, Edits edits) {
+        boolean lostPool = edits.losesPool(poolNames);
         for (Located<Values> listener : listeners) {
             Protocol protocol = listener.value().of(ListenerSpec.PROTOCOL);
             Map<InetSocketAddress, Map<InetSocketAddress, Spot>> others =
@@ -68,7 +68,7 @@ final class ListenerChecks {
                 }
             }
             PolicySpec.listenerPools(listener.value()).forEach(this::checkPool);
-            checkRoutes(listener, CrossChecks.present(listener.value().items(ListenerSpec.ROUTES)));
+            checkRoutes(listener, edits.routesOf(listener.value()), lostPool);
             if (protocol != null) {
                 checkProtocol(listener, protocol);
             }
@@ -129,18 +129,25 @@ final class ListenerChecks {
         }
     }
 
-    private void checkRoutes(Located<Values> listener, List<Located<Values>> routes) {
-        for (Located<Values> route : routes) {
-            reading.pace();
-            PolicySpec.routePools(route.value()).forEach(this::checkPool);
-            PolicySpec.checkRoute(route, reading);
+    private void checkRoutes(Located<Values> listener, ListenerRoutes routes, boolean lostPool) {
+        List<Located<Values>> all = routes.all();
+        for (int i = 0; i < all.size(); i++) {
+            Located<Values> route = all.get(i);
+            if (lostPool || routes.isNew(i)) {
+                PolicySpec.routePools(route.value()).forEach(this::checkPool);
+            }
+            // The check of a policy may look at files.
+            if (routes.isNew(i) || !RouteSpec.isPlain(route.value())) {
+                reading.pace();
+                PolicySpec.checkRoute(route, reading);
+            }
         }
-        CrossChecks.refuseRepeated("name", CrossChecks.said(routes, RouteSpec.NAME), Function.identity(), reading);
+        List<Located<Values>> selection = routes.selection();
+        CrossChecks.refuseRepeated("name", CrossChecks.said(selection, RouteSpec.NAME), Function.identity(), reading);
         boolean within = routesInAll <= ConfigSpec.MAX_ROUTES;
-        RouteOrder order = listener.value().of(RouteSpec.ORDER);
-        routes.forEach(route -> routesInAll += MatchSpec.entries(route.value().of(RouteSpec.MATCH), order));
+        routesInAll += routes.entries();
         if (routesInAll <= ConfigSpec.MAX_ROUTES) {
-            MatchChecks.check(routes, order, reading);
+            MatchChecks.check(selection, listener.value().of(RouteSpec.ORDER), reading);
         } else if (within) {
             reading.refuse(
                     listener.spot(),
@@ -160,13 +167,13 @@ final class ListenerChecks {
             PolicySpec.checkListener(listener.value(), reading);
         } else {
             refuseHttpOnly(listener.value(), PolicySpec.unsupported(ListenerSpec.HTTP_ONLY, protocol));
+            List<Key<?>> httpOnly = PolicySpec.unsupported(PolicySpec.withRouteKeys(), protocol);
             CrossChecks.present(listener.value().items(ListenerSpec.ROUTES))
-                    .forEach(route -> refuseHttpOnly(
-                            route.value(), PolicySpec.unsupported(PolicySpec.withRouteKeys(), protocol)));
+                    .forEach(route -> refuseHttpOnly(route.value(), httpOnly));
             refuseHttpOnly(limits == null || protocol == Protocol.UDP ? Values.NONE : limits, HttpSpec.HTTP_LIMITS);
             poolsOf(listener.value()).forEach(this::checkHash);
         }
-        if (!recognitions.isEmpty()) {
+        if (recognitions.values().stream().anyMatch(each -> !each.seenBy().contains(protocol))) {
             poolsOf(listener.value()).forEach(pool -> checkAffinity(pool, protocol));
         }
         udp.check(listener.value(), protocol);

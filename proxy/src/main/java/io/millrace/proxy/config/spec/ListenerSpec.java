@@ -186,15 +186,11 @@ public final class ListenerSpec {
         return Map.of("if", when, "then", then);
     }
 
-    static ListenerConfig build(Values root, Values listener) {
-        return build(root, listener, false);
-    }
-
-    static ListenerConfig build(Values root, Values listener, boolean silentRefusals) {
+    static ListenerConfig build(Values root, Values listener, ListenerRoutes listed, boolean silentRefusals) {
         Protocol protocol = listener.of(PROTOCOL);
         boolean onePool = protocol.hasOnePool();
         String pool = listener.of(POOL);
-        List<RouteConfig> routes = onePool ? List.of() : RouteSpec.buildAll(listener);
+        List<RouteConfig> routes = onePool ? List.of() : listed.build();
         Policies policies = PolicySpec.listenerPolicies(listener);
         return new ListenerConfig(
                 listener.of(NAME),

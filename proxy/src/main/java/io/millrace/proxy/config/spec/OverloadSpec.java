@@ -15,8 +15,6 @@ import io.millrace.proxy.config.schema.Values;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +44,9 @@ public final class OverloadSpec {
     private OverloadSpec() {}
 
     /** Warns of keys that do not do what they suggest, in a file without errors. */
-    static void warn(Values root, List<ListenerConfig> listeners, Reading reading) {
-        Set<String> httpPools = poolsOf(listeners, Protocol::speaksHttp);
-        Set<String> streamPools = poolsOf(listeners, protocol -> protocol != Protocol.UDP);
+    static void warn(Values root, List<ListenerConfig> listeners, Set<String> httpPools, Reading reading) {
+        Set<String> tcpPools =
+                ConfigSpec.poolsOf(listeners, protocol -> protocol != Protocol.UDP && !protocol.speaksHttp());
         Set<String> controlled = new HashSet<>();
         for (Located<Values> each : root.items(ConfigSpec.POOLS)) {
             Values pool = each.value();
@@ -59,7 +57,7 @@ public final class OverloadSpec {
             controlled.add(name);
             boolean spill = pool.of(OVERLOAD).of(SPILL);
             // In a TCP pool it only keeps a busy endpoint from failing its health check.
-            boolean keepsBusy = streamPools.contains(name) && pool.of(PoolSpec.HEALTH_CHECK) != null;
+            boolean keepsBusy = tcpPools.contains(name) && pool.of(PoolSpec.HEALTH_CHECK) != null;
             if (!httpPools.contains(name) && (spill || !keepsBusy)) {
                 reading.warn(
                         pool.located(OVERLOAD).spot(),
@@ -70,13 +68,6 @@ public final class OverloadSpec {
             }
         }
         root.items(ConfigSpec.LISTENERS).forEach(listener -> warnOfPriorities(listener.value(), controlled, reading));
-    }
-
-    private static Set<String> poolsOf(List<ListenerConfig> listeners, Predicate<Protocol> wanted) {
-        return listeners.stream()
-                .filter(listener -> wanted.test(listener.protocol()))
-                .flatMap(listener -> listener.pools().stream())
-                .collect(Collectors.toSet());
     }
 
     private static void warnOfSpill(Values pool, Reading reading) {

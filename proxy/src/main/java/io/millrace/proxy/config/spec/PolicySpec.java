@@ -182,6 +182,9 @@ public final class PolicySpec {
         }
         boolean provided = false;
         for (Located<Values> route : CrossChecks.present(listener.items(ListenerSpec.ROUTES))) {
+            if (RouteSpec.isPlain(route.value())) {
+                continue;
+            }
             reading.pace();
             List<PolicyKey<?, ?>> types = setBy(route.value(), TYPES);
             if (!types.isEmpty() && types.stream().anyMatch(type -> providesClaims(type, route.value()))) {

@@ -9,9 +9,11 @@ import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /** The rules between the values of a pool. */
 final class PoolChecks {
@@ -25,30 +27,30 @@ final class PoolChecks {
 
     /** @param nodeZone where this node stands; null when the file does not say */
     void check(List<Located<Values>> pools, String nodeZone) {
+        check(pools, nodeZone, _ -> true);
+    }
+
+    /**
+     * The same, but a pool that is not {@code due}, by its position, is taken to be right by itself.
+     *
+     * @return the pools that are due at each reading, because they have a warning or depend on the system
+     */
+    Set<Values> check(List<Located<Values>> pools, String nodeZone, IntPredicate due) {
+        Set<Values> unsettled = new HashSet<>();
         int endpoints = 0;
         int tables = 0;
-        for (Located<Values> pool : pools) {
-            checkZonesOrEndpoints(pool);
-            List<Located<Values>> zones = CrossChecks.present(PoolSpec.zones(pool.value()));
-            List<Located<Values>> inPool = endpoints(zones);
-            CrossChecks.refuseRepeated(
-                    "zone", CrossChecks.said(zones, PoolSpec.ZONE_NAME), Function.identity(), reading);
-            CrossChecks.refuseRepeated(
-                    "endpoint", CrossChecks.said(inPool, PoolSpec.ADDRESS), PoolChecks::written, reading);
-            checkRoles(pool, zones);
-            zones.forEach(this::checkTier);
-            checkWeights(pool, inPool);
-            inPool.forEach(this::checkResolve);
-            HashSpec.check(pool.value(), inPool.size(), reading);
-            AffinitySpec.check(pool.value(), reading);
-            UpstreamSpec.check(pool.value(), CrossChecks.said(inPool, PoolSpec.ADDRESS), reading);
-            EndpointAddressType.checkSchemes(pool.value(), CrossChecks.said(inPool, PoolSpec.ADDRESS), reading);
-            checkTimeouts(pool.value().of(PoolSpec.TIMEOUTS));
-            healthChecks.check(pool.value().located(PoolSpec.HEALTH_CHECK), CrossChecks.said(inPool, PoolSpec.ADDRESS));
-            TransparentSpec.check(pool.value(), reading);
-            CheckPortSpec.check(pool.value(), inPool, reading);
+        for (int i = 0; i < pools.size(); i++) {
+            Located<Values> pool = pools.get(i);
+            List<Located<Values>> inPool = PoolSpec.endpoints(pool.value());
+            if (due.test(i)) {
+                int effects = reading.effects();
+                checkAlone(pool, inPool);
+                if (reading.effects() != effects
+                        || HealthChecks.dependsOnSystem(pool.value().of(PoolSpec.HEALTH_CHECK))) {
+                    unsettled.add(pool.value());
+                }
+            }
             checkPreferLocal(pool.value().of(PoolSpec.FAILOVER), nodeZone);
-            EjectionSpec.check(pool.value().of(PoolSpec.EJECTION), reading);
             if (AffinitySpec.hasTable(pool.value()) && ++tables == ConfigSpec.MAX_TABLES + 1) {
                 refuse(pool, "too many pools with affinity.table", "at most " + ConfigSpec.MAX_TABLES);
             }
@@ -57,12 +59,29 @@ final class PoolChecks {
                 refuse(pool, "too many endpoints in all pools", "at most " + ConfigSpec.MAX_ENDPOINTS);
             }
         }
+        return unsettled;
     }
 
-    private static List<Located<Values>> endpoints(List<Located<Values>> zones) {
-        List<Located<Values>> endpoints = new ArrayList<>();
-        zones.forEach(zone -> endpoints.addAll(CrossChecks.present(zone.value().items(PoolSpec.ENDPOINTS))));
-        return endpoints;
+    /** The rules that involve nothing else in the file. */
+    private void checkAlone(Located<Values> pool, List<Located<Values>> inPool) {
+        checkZonesOrEndpoints(pool);
+        List<Located<Values>> zones = CrossChecks.present(PoolSpec.zones(pool.value()));
+        List<Located<InetSocketAddress>> addresses = CrossChecks.said(inPool, PoolSpec.ADDRESS);
+        CrossChecks.refuseRepeated("zone", CrossChecks.said(zones, PoolSpec.ZONE_NAME), Function.identity(), reading);
+        CrossChecks.refuseRepeated("endpoint", addresses, PoolChecks::written, reading);
+        checkRoles(pool, zones);
+        zones.forEach(this::checkTier);
+        checkWeights(pool, inPool);
+        inPool.forEach(this::checkResolve);
+        HashSpec.check(pool.value(), inPool.size(), reading);
+        AffinitySpec.check(pool.value(), reading);
+        UpstreamSpec.check(pool.value(), addresses, reading);
+        EndpointAddressType.checkSchemes(pool.value(), addresses, reading);
+        checkTimeouts(pool.value().of(PoolSpec.TIMEOUTS));
+        healthChecks.check(pool.value().located(PoolSpec.HEALTH_CHECK), addresses);
+        TransparentSpec.check(pool.value(), reading);
+        CheckPortSpec.check(pool.value(), inPool, reading);
+        EjectionSpec.check(pool.value().of(PoolSpec.EJECTION), reading);
     }
 
     private void checkZonesOrEndpoints(Located<Values> pool) {

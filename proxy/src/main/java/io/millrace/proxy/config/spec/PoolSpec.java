@@ -294,6 +294,18 @@ public final class PoolSpec {
         return List.of(new Located<>(zone, endpoints.spot()));
     }
 
+    /** The endpoints of all zones, as far as they were not refused. */
+    static List<Located<Values>> endpoints(Values pool) {
+        if (!pool.says(ZONES)) {
+            return CrossChecks.present(pool.items(POOL_ENDPOINTS));
+        }
+        List<Located<Values>> endpoints = new ArrayList<>();
+        CrossChecks.present(pool.items(ZONES))
+                .forEach(zone ->
+                        endpoints.addAll(CrossChecks.present(zone.value().items(ENDPOINTS))));
+        return endpoints;
+    }
+
     private static PoolTimeouts timeouts(Values timeouts) {
         return new PoolTimeouts(
                 timeouts.of(CONNECT),

@@ -5,6 +5,7 @@ import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
@@ -44,12 +45,19 @@ public final class RouteSpec {
             "from match",
             "Name of the route in logs and metrics, unique within its listener");
 
+    private static final List<Key<?>> PLAIN_KEYS = List.of(MATCH, POOL, NAME);
+
     static final Section SECTION = new Section(PolicySpec.withRouteKeys(NAME, MATCH, POOL)).cached();
 
     private RouteSpec() {}
 
-    /** The routes of a listener, or the one for all its traffic if it lists none. */
-    static List<RouteConfig> buildAll(Values listener) {
+    /** Whether a route has no policy, and no action but a pool. */
+    static boolean isPlain(Values route) {
+        return route.saysOnly(PLAIN_KEYS);
+    }
+
+    /** These routes of a listener, or the one for all its traffic if it lists none. */
+    static List<RouteConfig> buildAll(Values listener, List<Located<Values>> items) {
         PathForm form = listener.of(PATH_FORM);
         if (!listener.says(ListenerSpec.ROUTES)) {
             MatchConfig any = MatchSpec.build(Values.NONE, form);
@@ -57,7 +65,7 @@ public final class RouteSpec {
                     new RouteConfig(any, null, listener.of(ListenerSpec.POOL), PolicySpec.listenerAction(listener)));
         }
         boolean fileOrder = listener.of(ORDER) == RouteOrder.FILE;
-        List<RouteConfig> written = listener.items(ListenerSpec.ROUTES).stream()
+        List<RouteConfig> written = items.stream()
                 .map(route -> route.value().built(RouteConfig.class, form, () -> build(route.value(), form)))
                 .toList();
         List<RouteConfig> routes = WildcardPaths.resolve(written, fileOrder);

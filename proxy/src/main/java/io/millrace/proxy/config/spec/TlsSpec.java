@@ -47,10 +47,10 @@ public final class TlsSpec {
     }
 
     static final Key<FileRef> CERTIFICATE =
-            Key.required("certificate", new FileType(), "Certificate and chain, in any order, as PEM or PKCS#12");
-    static final Key<FileRef> OCSP = Key.optional("ocsp", new FileType(), "none", "OCSP response to staple, as DER");
+            Key.required("certificate", new FileType().unread(), "Certificate and chain, in any order, as PEM or PKCS#12");
+    static final Key<FileRef> OCSP = Key.optional("ocsp", new FileType().unread(), "none", "OCSP response to staple, as DER");
     private static final Section CERTIFICATE_FILES =
-            new Section(List.of(CERTIFICATE, CertificateKeys.KEY, CertificateKeys.PASSWORD_FILE, OCSP));
+            new Section(List.of(CERTIFICATE, CertificateKeys.KEY, CertificateKeys.PASSWORD_FILE, OCSP)).cached();
 
     public static final Key<List<Located<Values>>> CERTIFICATES = Key.optional(
             "certificates",
@@ -231,7 +231,8 @@ public final class TlsSpec {
     }
 
     private static CertificateFiles certificate(Values files) {
-        return CertificateKeys.files(files, CERTIFICATE, files.of(OCSP));
+        return files.built(
+                CertificateFiles.class, CERTIFICATE.name(), () -> CertificateKeys.files(files, CERTIFICATE, files.of(OCSP)));
     }
 
     private static TicketConfig ticketsOrNull(Values tickets) {

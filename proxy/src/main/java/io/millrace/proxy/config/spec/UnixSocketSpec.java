@@ -89,12 +89,14 @@ public final class UnixSocketSpec {
 
     static void check(
             @Nullable Values node, List<Located<Values>> listeners, List<Located<Values>> pools, Reading reading) {
-        Set<String> unixPools = CrossChecks.namesOf(pools, UnixSocketSpec::hasUnixEndpoint);
+        List<Located<Values>> withSockets =
+                pools.stream().filter(pool -> hasUnixEndpoint(pool.value())).toList();
+        Set<String> unixPools = CrossChecks.namesOf(withSockets, _ -> true);
         if (node != null && (!unixPools.isEmpty() || listeners.stream().anyMatch(each -> hasUnixBind(each.value())))) {
             checkTransport(node, reading);
         }
         listeners.forEach(listener -> checkListener(listener.value(), unixPools, reading));
-        for (Located<Values> pool : pools) {
+        for (Located<Values> pool : withSockets) {
             for (Located<Values> zone : CrossChecks.present(PoolSpec.zones(pool.value()))) {
                 unixEndpoints(zone.value()).forEach(each -> checkEndpoint(pool.value(), zone.value(), each, reading));
             }
@@ -117,15 +119,24 @@ public final class UnixSocketSpec {
     }
 
     private static boolean hasUnixEndpoint(Values pool) {
-        return CrossChecks.present(PoolSpec.zones(pool)).stream()
-                .anyMatch(zone -> !unixEndpoints(zone.value()).isEmpty());
+        for (Located<Values> endpoint : PoolSpec.endpoints(pool)) {
+            if (isUnix(endpoint.value())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<Values> unixEndpoints(Values zone) {
         return CrossChecks.present(zone.items(PoolSpec.ENDPOINTS)).stream()
                 .map(Located::value)
-                .filter(each -> each.of(PoolSpec.ADDRESS) != null && UnixAddress.isUnix(each.of(PoolSpec.ADDRESS)))
+                .filter(UnixSocketSpec::isUnix)
                 .toList();
+    }
+
+    private static boolean isUnix(Values endpoint) {
+        InetSocketAddress address = endpoint.of(PoolSpec.ADDRESS);
+        return address != null && UnixAddress.isUnix(address);
     }
 
     private static void checkListener(Values listener, Set<String> unixPools, Reading reading) {

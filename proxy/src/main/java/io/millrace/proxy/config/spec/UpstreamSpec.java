@@ -29,14 +29,14 @@ final class UpstreamSpec {
             "true",
             "Verify the name in the certificate; false accepts any that ca has signed");
     static final Key<FileRef> CA =
-            Key.optional("ca", new FileType(), "the JDK's trust store", "Trusted CA certificates, as PEM");
+            Key.optional("ca", new FileType().unread(), "the JDK's trust store", "Trusted CA certificates, as PEM");
     private static final Key<String> SERVER_NAME = Key.optional(
             "server-name",
             ProbeTypes.hostName(),
             "the endpoint's host name, or its address",
             "Name sent as SNI and verified against the certificate");
     static final Key<FileRef> CERTIFICATE =
-            Key.optional("certificate", new FileType(), "none", "Client certificate for mTLS, as PEM or PKCS#12");
+            Key.optional("certificate", new FileType().unread(), "none", "Client certificate for mTLS, as PEM or PKCS#12");
     private static final Key<List<Located<String>>> ALPN = Key.optional(
             "alpn",
             TlsSpec.PROTOCOLS,

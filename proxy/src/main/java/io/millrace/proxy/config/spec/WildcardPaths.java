@@ -3,7 +3,6 @@ package io.millrace.proxy.config.spec;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.Policies;
-import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.Values;
@@ -38,7 +37,10 @@ final class WildcardPaths {
                         routes.stream().map(RouteConfig::match).toList(), fileOrder)
                 .iterator();
         List<RouteConfig> result = new ArrayList<>();
-        routes.forEach(route -> result.add(route.withMatch(resolved.next())));
+        for (RouteConfig route : routes) {
+            MatchConfig match = resolved.next();
+            result.add(match.paths().equals(route.match().paths()) ? route : route.withMatch(match));
+        }
         return List.copyOf(result);
     }
 
@@ -78,26 +80,20 @@ final class WildcardPaths {
                 .toList();
     }
 
-    /** Warns of each asterisk that stays literal, as it does in an open route. The routes were built from {@code written}. */
-    static void warn(List<RouteConfig> routes, List<Located<Values>> written, Reading reading) {
-        for (int route = 0; route < written.size(); route++) {
-            List<String> paths = routes.get(route).match().paths();
-            for (int i = 0; i < paths.size(); i++) {
-                String path = paths.get(i);
-                if (hasAsterisk(path)
-                        && !path.startsWith("=")
-                        && !routes.get(route).isProtected(Policies.NONE)) {
-                    reading.warn(
-                            written.get(route)
-                                    .value()
-                                    .of(RouteSpec.MATCH)
-                                    .items(MatchSpec.PATH)
-                                    .get(i)
-                                    .spot(),
-                            "* in " + Refused.quoted(path) + " matches only a literal asterisk"
-                                    + " (expected: a final /* that repeats no other route's prefix, or a path-regex)");
-                }
+    /** Warns of each asterisk that stays literal, as it does in an open route, and returns whether there is one. */
+    static boolean warn(RouteConfig route, Values written, Reading reading) {
+        boolean any = false;
+        List<String> paths = route.match().paths();
+        for (int i = 0; i < paths.size(); i++) {
+            String path = paths.get(i);
+            if (hasAsterisk(path) && !path.startsWith("=") && !route.isProtected(Policies.NONE)) {
+                any = true;
+                reading.warn(
+                        written.of(RouteSpec.MATCH).items(MatchSpec.PATH).get(i).spot(),
+                        "* in " + Refused.quoted(path) + " matches only a literal asterisk"
+                                + " (expected: a final /* that repeats no other route's prefix, or a path-regex)");
             }
         }
+        return any;
     }
 }

@@ -67,6 +67,9 @@ final class ZoneNetworks {
     }
 
     static void check(List<Located<Values>> pools, Reading reading) {
+        if (pools.stream().noneMatch(pool -> pool.value().says(PoolSpec.ZONES))) {
+            return;
+        }
         List<Values> zones = pools.stream()
                 .flatMap(pool -> CrossChecks.present(PoolSpec.zones(pool.value())).stream())
                 .map(Located::value)

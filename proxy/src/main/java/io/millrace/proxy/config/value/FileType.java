@@ -28,18 +28,33 @@ public final class FileType implements ValueType<FileRef> {
             .expanding(Variables.Scope.START);
 
     private final boolean servable;
+    private final boolean unread;
 
-    public FileType() {
-        this(false);
+    /** No file of the same name stands beside the included file, which would be worth a warning. */
+    private record NoSibling(Path sibling) implements Reading.Step {
+        @Override
+        public boolean holds(Reading reading) {
+            return !Files.exists(sibling);
+        }
     }
 
-    private FileType(boolean servable) {
+    public FileType() {
+        this(false, false);
+    }
+
+    private FileType(boolean servable, boolean unread) {
         this.servable = servable;
+        this.unread = unread;
     }
 
     /** For a file or directory that has no secrets, such as an error page or a document root. */
     public static FileType servable() {
-        return new FileType(true);
+        return new FileType(true, false);
+    }
+
+    /** For a file that nothing looks at to read or build the settings, so that a reload may keep them. */
+    public FileType unread() {
+        return new FileType(servable, true);
     }
 
     @Override
@@ -64,8 +79,8 @@ public final class FileType implements ValueType<FileRef> {
     }
 
     /** The author of an included file may expect a path to start at that file. Then {@code root: .} would publish other sites. */
-    private static Path resolve(String name, Spot spot, Reading reading) {
-        Path path = reading.beside(name);
+    private Path resolve(String name, Spot spot, Reading reading) {
+        Path path = unread ? reading.besideUnread(name) : reading.beside(name);
         if (spot.file().equals(reading.currentFile())) {
             return path;
         }
@@ -77,10 +92,12 @@ public final class FileType implements ValueType<FileRef> {
         }
         String message = Refused.quoted(name) + " is " + Refused.printable(used + ", not " + sibling)
                 + ", because relative paths start at the main file";
-        if (reading.beside("").toAbsolutePath().normalize().startsWith(used)) {
+        if (reading.besideUnread("").toAbsolutePath().normalize().startsWith(used)) {
             reading.refuse(spot, message + " (expected: a directory without the main file, or an absolute path)");
         } else if (Files.exists(sibling)) {
             reading.warn(spot, message);
+        } else {
+            reading.repeatably(new NoSibling(sibling));
         }
         return path;
     }

@@ -141,18 +141,36 @@ public final class NamedNetworks {
 
     /** The blocks of a declared network that is named at {@code spot}. */
     List<Cidr> use(String name, Spot spot, Reading reading) {
-        if (expandedBlocks > MAX_EXPANDED_BLOCKS) {
-            return List.of();
-        }
         List<Cidr> blocks = blocksByName.getOrDefault(name, List.of());
-        uses.put(spot, name);
-        expandedBlocks += blocks.size();
-        if (expandedBlocks > MAX_EXPANDED_BLOCKS) {
-            reading.refuse(
-                    spot,
-                    "too many blocks once network names are replaced (expected: at most " + MAX_EXPANDED_BLOCKS + ")");
+        boolean within = expandedBlocks <= MAX_EXPANDED_BLOCKS;
+        reading.repeatably(new Use(name, blocks, spot));
+        return within ? blocks : List.of();
+    }
+
+    private record Use(String name, List<Cidr> blocks, Spot spot) implements Reading.Step {
+        @Override
+        public boolean holds(Reading reading) {
+            NamedNetworks networks = of(reading);
+            return blocks.equals(networks.blocksByName.get(name))
+                    && networks.expandedBlocks + blocks.size() <= MAX_EXPANDED_BLOCKS;
         }
-        return blocks;
+
+        @Override
+        public void apply(Reading reading) {
+            NamedNetworks networks = of(reading);
+            if (networks.expandedBlocks > MAX_EXPANDED_BLOCKS) {
+                reading.noteEffect();
+                return;
+            }
+            networks.uses.put(spot, name);
+            networks.expandedBlocks += blocks.size();
+            if (networks.expandedBlocks > MAX_EXPANDED_BLOCKS) {
+                reading.refuse(
+                        spot,
+                        "too many blocks once network names are replaced (expected: at most " + MAX_EXPANDED_BLOCKS
+                                + ")");
+            }
+        }
     }
 
     /** The network that is named at {@code spot}; null if a block is written there. */

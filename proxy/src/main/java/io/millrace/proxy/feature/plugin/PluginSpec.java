@@ -85,9 +85,11 @@ public final class PluginSpec {
         Set<PluginUse> uses = new LinkedHashSet<>();
         for (Located<Values> listener : root.items(ConfigSpec.LISTENERS)) {
             uses.addAll(filters(listener.value().items(FILTERS)));
-            listener.value()
-                    .items(ListenerSpec.ROUTES)
-                    .forEach(route -> uses.addAll(filters(route.value().items(FILTERS))));
+            for (Located<Values> route : listener.value().items(ListenerSpec.ROUTES)) {
+                if (route.value().says(FILTERS)) {
+                    uses.addAll(filters(route.value().items(FILTERS)));
+                }
+            }
         }
         for (Located<Values> pool : root.items(ConfigSpec.POOLS)) {
             Located<?> source = pool.value().at("discovery." + SOURCE.name());

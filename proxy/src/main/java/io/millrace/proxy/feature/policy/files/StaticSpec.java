@@ -33,7 +33,7 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
 
     private static final Key<List<Located<FileRef>>> ROOT = Key.required(
             "root",
-            new ListType<>("directories", FileType.servable(), 1, 8, true),
+            new ListType<>("directories", FileType.servable().unread(), 1, 8, true),
             "Directory to which the whole request path is appended; of several, the first that has the file");
     private static final Key<List<Located<String>>> INDEX = Key.optional(
             "index",
@@ -47,7 +47,7 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
             "none",
             "File to serve instead of 404, for a single-page application");
     private static final Key<FileRef> FALLBACK_ROOT =
-            Key.optional("fallback-root", FileType.servable(), "root", "Directory that has the fallback");
+            Key.optional("fallback-root", FileType.servable().unread(), "root", "Directory that has the fallback");
     private static final Key<List<Located<String>>> SUFFIXES = Key.optional(
             "suffixes",
             ListType.of(

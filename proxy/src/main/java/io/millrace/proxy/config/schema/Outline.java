@@ -1,0 +1,269 @@
+package io.millrace.proxy.config.schema;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file without the items of its long lists, which is all that the YAML library has to parse. A marker and empty lines
+ * stand in for each run of items, so all lines keep their numbers.
+ *
+ * <p>The items are found by indentation alone. That is only a guess, which holds if the library finds each marker as
+ * an item of a list. Otherwise it parses the whole file.
+ */
+@NullMarked
+public final class Outline {
+    static final String MARKER = "millrace list items";
+
+    private static final byte[] MARKER_ITEM = ("- '" + MARKER + "'").getBytes(StandardCharsets.US_ASCII);
+    private static final List<byte[]> KEYS = Stream.of("routes:", "pools:", "certificates:")
+            .map(key -> key.getBytes(StandardCharsets.US_ASCII))
+            .toList();
+
+    /** Below {@link FileLimits#MAX_LOOKAHEAD}. */
+    private static final int MAX_ITEM_BYTES = 1 << 20;
+
+    /** Items that follow each other, and where their marker stands. */
+    record Run(int line, int column, List<ListItem> items) {}
+
+    private final FileText text;
+    private final byte[] rest;
+    private final List<Run> runs;
+
+    private Outline(FileText text, byte[] rest, List<Run> runs) {
+        this.text = text;
+        this.rest = rest;
+        this.runs = runs;
+    }
+
+    /** Splits the reading's current file. A reading without a cache leaves all of it to the library. */
+    public static Outline of(byte[] bytes, Reading reading) {
+        SectionCache.Pass cache = reading.cacheOrNull();
+        return cache == null || bytes.length > FileLimits.bytes()
+                ? whole(bytes)
+                : new Splitter(bytes, reading, cache).split();
+    }
+
+    private static Outline whole(byte[] bytes) {
+        return new Outline(new FileText(List.<Object>of(bytes), bytes.length), bytes, List.of());
+    }
+
+    public FileText text() {
+        return text;
+    }
+
+    byte[] rest() {
+        return rest;
+    }
+
+    List<Run> runs() {
+        return runs;
+    }
+
+    private static final class Splitter {
+        private final byte[] bytes;
+        private final Reading reading;
+        private final SectionCache.Pass cache;
+        private final String file;
+        private final KnownItems known;
+        private final CRC32C checksum = new CRC32C();
+        private final List<Object> pieces;
+        private final List<Run> runs = new ArrayList<>();
+        private final ByteArrayOutputStream rest = new ByteArrayOutputStream();
+        private int at;
+        private int line;
+
+        /** What comes before is in {@link #pieces}. */
+        private int done;
+
+        Splitter(byte[] bytes, Reading reading, SectionCache.Pass cache) {
+            this.bytes = bytes;
+            this.reading = reading;
+            this.cache = cache;
+            file = reading.currentFile();
+            Object[] before = cache.piecesOf(file);
+            known = new KnownItems(before, cache.number());
+            pieces = new ArrayList<>(before.length + 16);
+        }
+
+        Outline split() {
+            boolean afterKey = false;
+            while (at < bytes.length) {
+                int content = skipSpaces(at);
+                if (afterKey && isDash(content)) {
+                    takeList(content - at);
+                    afterKey = false;
+                } else {
+                    afterKey = isEmpty(content) ? afterKey : isListKey(content);
+                    at = nextLine(content);
+                    line++;
+                }
+            }
+            if (runs.isEmpty()) {
+                return whole(bytes);
+            }
+            takeGap();
+            return new Outline(cache.keep(file, new FileText(pieces, bytes.length)), rest.toByteArray(), runs);
+        }
+
+        private void takeList(int indent) {
+            Run run = null;
+            while (skipSpaces(at) == at + indent && isDash(at + indent)) {
+                int end = endOfItem(indent);
+                ListItem item = end - at > MAX_ITEM_BYTES ? null : itemOrNull(end);
+                if (item == null) {
+                    run = null;
+                    for (; at < end; at = nextLine(at)) {
+                        line++;
+                    }
+                    continue;
+                }
+                if (run == null) {
+                    takeGap();
+                    run = new Run(line, indent + 2, new ArrayList<>());
+                    runs.add(run);
+                    rest.write(bytes, at, indent);
+                    rest.writeBytes(MARKER_ITEM);
+                }
+                run.items().add(item);
+                pieces.add(item);
+                item.line = line;
+                line += item.lines;
+                for (int i = 0; i < item.lines; i++) {
+                    rest.write('\n');
+                }
+                at = end;
+                done = end;
+            }
+        }
+
+        private @Nullable ListItem itemOrNull(int end) {
+            if (!cache.hasRoom()) {
+                return null;
+            }
+            checksum.reset();
+            checksum.update(bytes, at, end - at);
+            int hash = (int) checksum.getValue();
+            ListItem item = known.takeOrNull(hash, bytes, at, end);
+            if (item == null) {
+                reading.pace();
+                item = ListItem.parseOrNull(file, Arrays.copyOfRange(bytes, at, end), hash);
+            }
+            if (item != null) {
+                cache.count(item);
+            }
+            return item;
+        }
+
+        /** A line that begins with a tab stays with the item, so that the library gets to judge both. */
+        private int endOfItem(int indent) {
+            int end = nextLine(at + indent);
+            while (end < bytes.length) {
+                int content = skipSpaces(end);
+                if (content - end <= indent && !isEmpty(content) && bytes[content] != '\t') {
+                    break;
+                }
+                end = nextLine(content);
+            }
+            return end;
+        }
+
+        private void takeGap() {
+            if (at > done) {
+                pieces.add(Arrays.copyOfRange(bytes, done, at));
+                rest.write(bytes, done, at - done);
+                done = at;
+            }
+        }
+
+        private boolean isListKey(int content) {
+            int start = isDash(content) ? skipSpaces(content + 1) : content;
+            for (byte[] key : KEYS) {
+                int end = Math.min(bytes.length, start + key.length);
+                if (Arrays.equals(bytes, start, end, key, 0, key.length)) {
+                    return isEmpty(skipSpaces(end));
+                }
+            }
+            return false;
+        }
+
+        private boolean isDash(int index) {
+            return index + 1 < bytes.length && bytes[index] == '-' && bytes[index + 1] == ' ';
+        }
+
+        /** Whether the line has at most a comment from here on. */
+        private boolean isEmpty(int index) {
+            return index == bytes.length || bytes[index] == '\n' || bytes[index] == '\r' || bytes[index] == '#';
+        }
+
+        private int skipSpaces(int from) {
+            int index = from;
+            while (index < bytes.length && bytes[index] == ' ') {
+                index++;
+            }
+            return index;
+        }
+
+        private int nextLine(int from) {
+            for (int index = from; index < bytes.length; index++) {
+                if (bytes[index] == '\n') {
+                    return index + 1;
+                }
+            }
+            return bytes.length;
+        }
+    }
+
+    /** The items of a file's last valid version, by their text. */
+    private static final class KnownItems {
+        /** An item beyond this is parsed again, so that thousands of equal ones cost no quadratic time. */
+        private static final int MAX_PROBES = 64;
+
+        private final @Nullable ListItem[] slots;
+        private final int reading;
+
+        KnownItems(Object[] pieces, int reading) {
+            this.reading = reading;
+            slots = new ListItem[Integer.highestOneBit(pieces.length + 1) * 4];
+            for (Object piece : pieces) {
+                if (piece instanceof ListItem item) {
+                    add(item);
+                }
+            }
+        }
+
+        private void add(ListItem item) {
+            for (int probe = 0; probe < MAX_PROBES; probe++) {
+                int slot = (item.hash + probe) & (slots.length - 1);
+                if (slots[slot] == null) {
+                    slots[slot] = item;
+                    return;
+                }
+            }
+        }
+
+        /** One with this text that the reading has not taken yet. */
+        @Nullable
+        ListItem takeOrNull(int hash, byte[] bytes, int start, int end) {
+            for (int probe = 0; probe < MAX_PROBES; probe++) {
+                ListItem item = slots[(hash + probe) & (slots.length - 1)];
+                if (item == null) {
+                    break;
+                }
+                if (item.hash == hash
+                        && item.foundIn != reading
+                        && Arrays.equals(item.text, 0, item.text.length, bytes, start, end)) {
+                    item.foundIn = reading;
+                    return item;
+                }
+            }
+            return null;
+        }
+    }
+}

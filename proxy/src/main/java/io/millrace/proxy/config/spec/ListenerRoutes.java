@@ -1,0 +1,215 @@
+package io.millrace.proxy.config.spec;
+
+import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.RouteOrder;
+import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.route.ComparisonBudget;
+import io.millrace.proxy.config.route.RouteWarnings;
+import io.millrace.proxy.config.schema.Located;
+import io.millrace.proxy.config.schema.Reading;
+import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.value.ListEdit;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routes of one listener in one reading, and the selection of them that is compared and built.
+ *
+ * <p>Routes affect each other only through a common host or name: as duplicates, in their labels and wildcards, or by
+ * taking each other's requests. So the selection has the new routes, those with a warning, and all that share a host
+ * with one of these or with a removed one. The others keep what the last valid reading made of them.
+ */
+@NullMarked
+final class ListenerRoutes {
+    private static final List<String> ANY_HOST = List.of("");
+
+    /** Routes with several hosts can form long chains. */
+    private static final int MAX_ROUNDS = 4;
+
+    /**
+     * What a valid reading leaves for the next.
+     *
+     * @param warned the routes that have a warning
+     */
+    record Note(
+            @Nullable RouteOrder order,
+            @Nullable PathForm form,
+            List<Located<Values>> written,
+            List<RouteConfig> built,
+            long entries,
+            List<RouteConfig> warned) {
+        static final Note NONE = new Note(null, null, List.of(), List.of(), 0, List.of());
+    }
+
+    private final Values listener;
+    private final RouteOrder order;
+    private final Note before;
+    private final List<Located<Values>> written;
+    private final ListEdit edit;
+
+    /** Null where a route is new, until it is built. */
+    private final RouteConfig[] routes;
+
+    private final BitSet selected = new BitSet();
+    private final BitSet warned = new BitSet();
+    private List<RouteConfig> built = List.of();
+    private Map<Integer, String> unreachable = Map.of();
+
+    ListenerRoutes(Values listener, @Nullable Note note) {
+        this.listener = listener;
+        order = listener.of(RouteSpec.ORDER);
+        PathForm form = listener.of(RouteSpec.PATH_FORM);
+        // In that combination, one route can turn off the warnings of all.
+        boolean byHost = form != PathForm.DECODED || order == RouteOrder.FILE;
+        before = note != null && byHost && note.order() == order && note.form() == form ? note : Note.NONE;
+        written = CrossChecks.present(listener.items(ListenerSpec.ROUTES));
+        edit = ListEdit.between(before.written(), written);
+        routes = new RouteConfig[written.size()];
+        edit.copyKept(before.built(), routes);
+        selected.or(edit.inserted());
+        if (selected.cardinality() < routes.length && !selectRelated()) {
+            selectAll();
+        }
+    }
+
+    /** Returns false if it gives up. */
+    private boolean selectRelated() {
+        Set<String> keys = new HashSet<>();
+        for (int position : edit.inserted().stream().toArray()) {
+            Values route = written.get(position).value();
+            List<String> hosts = MatchSpec.build(route.of(RouteSpec.MATCH), listener.of(RouteSpec.PATH_FORM))
+                    .hosts();
+            addKeys(hosts, route.of(RouteSpec.NAME), keys);
+        }
+        edit.removed().stream()
+                .mapToObj(before.built()::get)
+                .forEach(route -> addKeys(route.match().hosts(), route.name(), keys));
+        if (order == RouteOrder.FILE && keys.stream().anyMatch(ListenerRoutes::isGeneral)) {
+            return false;
+        }
+        before.warned().forEach(route -> addKeys(route.match().hosts(), null, keys));
+        for (int round = 0, known = 0; known < keys.size(); round++) {
+            if (round == MAX_ROUNDS) {
+                return false;
+            }
+            known = keys.size();
+            for (int i = selected.nextClearBit(0); i < routes.length; i = selected.nextClearBit(i + 1)) {
+                if (isRelated(routes[i], keys)) {
+                    selected.set(i);
+                    keys.addAll(routes[i].match().hosts());
+                }
+            }
+        }
+        return true;
+    }
+
+    /** A name can be the label that another route gets from its host. */
+    private static void addKeys(List<String> hosts, @Nullable String name, Set<String> keys) {
+        keys.addAll(hosts.isEmpty() ? ANY_HOST : hosts);
+        if (name != null) {
+            keys.add(name);
+        }
+    }
+
+    /** In file order, a route for many hosts can take the requests of a route for one. */
+    private boolean isRelated(RouteConfig route, Set<String> keys) {
+        List<String> hosts = route.match().hosts().isEmpty() ? ANY_HOST : route.match().hosts();
+        for (int i = 0; i < hosts.size(); i++) {
+            if (keys.contains(hosts.get(i)) || (order == RouteOrder.FILE && isGeneral(hosts.get(i)))) {
+                return true;
+            }
+        }
+        return route.name() != null && keys.contains(route.name());
+    }
+
+    private static boolean isGeneral(String host) {
+        return host.isEmpty() || host.charAt(0) == '*';
+    }
+
+    void selectAll() {
+        selected.set(0, routes.length);
+    }
+
+    List<Located<Values>> all() {
+        return written;
+    }
+
+    boolean isNew(int position) {
+        return edit.inserted().get(position);
+    }
+
+    List<Located<Values>> selection() {
+        return selected.stream().mapToObj(written::get).toList();
+    }
+
+    private List<RouteConfig> builtSelection() {
+        return selected.stream().mapToObj(built::get).toList();
+    }
+
+    /** The number of entries in the route table. */
+    long entries() {
+        return before.entries() + entries(written, edit.inserted()) - entries(before.written(), edit.removed());
+    }
+
+    private long entries(List<Located<Values>> list, BitSet positions) {
+        return positions.stream()
+                .mapToLong(position ->
+                        MatchSpec.entries(list.get(position).value().of(RouteSpec.MATCH), order))
+                .sum();
+    }
+
+    /** For a file without problems. */
+    List<RouteConfig> build() {
+        List<RouteConfig> fresh = RouteSpec.buildAll(listener, selection());
+        if (written.isEmpty()) {
+            return fresh;
+        }
+        boolean same = edit.isEmpty();
+        int next = 0;
+        for (int position : selected.stream().toArray()) {
+            RouteConfig route = fresh.get(next++);
+            if (!route.equals(routes[position])) {
+                routes[position] = route;
+                same = false;
+            }
+        }
+        built = same ? before.built() : List.copyOf(Arrays.asList(routes));
+        return built;
+    }
+
+    /** Finds the selected routes that can never match. */
+    void compare(ComparisonBudget budget, Reading reading) {
+        unreachable = RouteWarnings.find(builtSelection(), selection(), order, budget, reading);
+    }
+
+    void warnOfUnreachable(Reading reading) {
+        int[] positions = selected.stream().toArray();
+        unreachable.forEach((index, warning) -> {
+            reading.warn(written.get(positions[index]).spot(), warning);
+            warned.set(positions[index]);
+        });
+    }
+
+    void warnOfAsterisks(Reading reading) {
+        selected.stream()
+                .filter(position -> WildcardPaths.warn(
+                        built.get(position), written.get(position).value(), reading))
+                .forEach(warned::set);
+    }
+
+    Note note() {
+        return new Note(
+                order,
+                listener.of(RouteSpec.PATH_FORM),
+                edit.isEmpty() ? before.written() : written,
+                built,
+                entries(),
+                warned.stream().mapToObj(built::get).toList());
+    }
+}
