@@ -2,6 +2,7 @@ package io.millrace.bench;
 
 import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
+import io.millrace.healthcheck.pool.PoolHealth;
 import io.millrace.healthcheck.pool.Routing;
 import io.millrace.healthcheck.pool.Routing.Lane;
 import io.millrace.proxy.backend.pool.Pool;
@@ -125,7 +126,11 @@ public class PickBenchmark {
                 pools: [ { name: p, balance: %s, zones: [ { name: z, role: primary, endpoints: [ %s ] } ] } ]
                 """.formatted(balance, endpoints);
         if (ConfigReader.read("pool.yaml", text) instanceof ConfigReader.Valid valid) {
-            return Pools.none(1, 1).next(valid.config().pools(), null, Map.of()).named("p");
+            Pool pool = Pools.none(1, 1)
+                    .next(valid.config().pools(), null, Map.of())
+                    .named("p");
+            pool.route(PoolHealth.initial(pool.plan()));
+            return pool;
         }
         throw new IllegalStateException("not a configuration: " + text);
     }

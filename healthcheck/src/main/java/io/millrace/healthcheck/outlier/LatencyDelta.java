@@ -21,7 +21,7 @@ final class LatencyDelta {
     /** @param any whether there was anything since the last look; without it the look is saved */
     void take(Traffic traffic, boolean any, Scratch scratch) {
         Arrays.fill(scratch.delta, 0);
-        if (!any) {
+        if (!any || !traffic.countsLatencies) {
             return;
         }
         if (before == null) {

@@ -1,14 +1,17 @@
 package io.millrace.healthcheck.outlier;
 
 import io.millrace.healthcheck.Ejection;
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.outlier.Decision.Cause;
 import io.millrace.healthcheck.outlier.Decision.Kind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /**
  * The judge of one pool's live traffic: which endpoints are ejected, which zones are marked, and when they return.
@@ -80,20 +83,25 @@ public final class OutlierDetector {
      * Takes over a configuration; what is known of endpoints that stay is kept.
      *
      * @param next null for no ejections: who is out returns
-     * @param members in the order that indexes refer to from now on
+     * @param diff from the last endpoints to those that indexes refer to from now on; it keeps none if the policy changes
+     * @param members gives each endpoint that it adds, by index
      */
-    public List<Decision> apply(OutlierPolicy next, List<Member> members, long nowNanos) {
+    public List<Decision> apply(OutlierPolicy next, ListDiff diff, IntFunction<Member> members, long nowNanos) {
         List<Decision> decisions = next == null ? returnAll("ejection is off", nowNanos) : List.of();
         boolean first = policy == null;
         policy = next;
-        roster.arrange(members);
+        boolean wasAlone = roster.standings().size() < 2;
+        roster.arrange(diff, members);
+        boolean alone = roster.standings().size() < 2;
         servers.forget();
-        outAlone.clear();
-        roster.standings().stream().filter(each -> each.term.out()).forEach(outAlone::add);
-        members.forEach(member -> member.traffic()
-                .urgentAfter(
-                        next == null ? 0 : next.consecutiveGatewayFailures(),
-                        next == null ? 0 : next.consecutiveAppFailures()));
+        outAlone.removeIf(each -> !roster.has(each));
+        outAlone.sort(Comparator.comparingInt(each -> each.index));
+        for (Standing each : alone == wasAlone ? diff.added(roster.standings()) : roster.standings()) {
+            each.traffic.countsLatencies = next != null && !alone;
+            each.traffic.urgentAfter(
+                    next == null ? 0 : next.consecutiveGatewayFailures(),
+                    next == null ? 0 : next.consecutiveAppFailures());
+        }
         if (next != null && first) {
             beginWindow(nowNanos);
             zonesLookedAtNanos = nowNanos;
@@ -245,10 +253,14 @@ public final class OutlierDetector {
 
     /* Whoever was good enough to be left when others went out may be gone since. */
     private boolean onlyThoseWhoAreOutCouldServe() {
-        boolean anyOut = !outAlone.isEmpty() || roster.zones().stream().anyMatch(zone -> zone.term.out());
-        return anyOut
+        return anyOut()
                 && roster.standings().stream().noneMatch(this::serves)
                 && roster.standings().stream().anyMatch(this::couldServe);
+    }
+
+    /** Whether an endpoint or a zone is ejected. */
+    public boolean anyOut() {
+        return !outAlone.isEmpty() || roster.zones().stream().anyMatch(zone -> zone.term.out());
     }
 
     private void returnThemAll(List<Decision> decisions, long nowNanos) {
@@ -269,6 +281,9 @@ public final class OutlierDetector {
      * shared out between tiers.
      */
     public List<Decision> returnLastOfTiers(long nowNanos) {
+        if (!anyOut()) {
+            return List.of();
+        }
         List<Decision> decisions = new ArrayList<>();
         for (Standing standing : roster.standings()) {
             if (standing.outForOnePath() && couldServe(standing) && !alternatives.anyServes(standing.zone.tier)) {

@@ -117,7 +117,9 @@ public final class Passage {
         stripe.set(Stripe.ANSWERED_AT, nowNanos);
         stripe.countOutcome();
         if (kind != Answer.GATEWAY_FAILURE) {
-            stripe.countLatency(nowNanos - sentNanos);
+            if (traffic.countsLatencies) {
+                stripe.countLatency(nowNanos - sentNanos);
+            }
             if (traffic.estimating()) {
                 stripe.estimateAnswer(nowNanos - sentNanos, nowNanos);
             }

@@ -1,14 +1,15 @@
 package io.millrace.healthcheck.outlier;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.outlier.Decision.Cause;
 import io.millrace.healthcheck.outlier.OutlierDetector.Member;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /** The endpoints and zones of one pool with what is known of them. Threading: the thread that decides. */
@@ -18,34 +19,43 @@ final class Roster {
     private static final int FEWEST_COMPARABLE = 2;
 
     private List<Standing> standings = List.of();
-    private Map<String, ZoneStanding> zones = Map.of();
+    private List<ZoneStanding> zones = List.of();
 
     /** Takes over the endpoints of a configuration; those with a name and traffic as before are the same. */
-    void arrange(List<Member> members) {
+    void arrange(ListDiff diff, IntFunction<Member> members) {
         Map<String, Standing> before = new HashMap<>();
-        standings.forEach(each -> before.put(each.name, each));
-        Map<String, ZoneStanding> zonesBefore = zones;
-        zones = new LinkedHashMap<>();
-        standings = new ArrayList<>();
-        for (Member member : members) {
+        diff.removed(standings).forEach(each -> before.put(each.name, each));
+        Map<String, ZoneStanding> byName = new HashMap<>();
+        for (ZoneStanding zone : zones) {
+            byName.put(zone.name, zone);
+            zone.members.clear();
+        }
+        LatencyDelta.Scratch scratch = new LatencyDelta.Scratch();
+        standings = diff.carry(standings, index -> {
+            Member member = members.apply(index);
             Standing standing = before.get(member.name());
             if (standing == null || standing.traffic != member.traffic()) {
                 standing = new Standing(member.name(), member.traffic());
-                standing.turnWindow(new LatencyDelta.Scratch());
+                standing.turnWindow(scratch);
             }
-            ZoneStanding zone = zones.computeIfAbsent(
-                    member.zone(), name -> emptied(zonesBefore.getOrDefault(name, new ZoneStanding(name))));
-            zone.tier = member.tier();
-            zone.members.add(standing);
-            standing.zone = zone;
-            standing.index = standings.size();
-            standings.add(standing);
+            standing.zone = byName.computeIfAbsent(member.zone(), ZoneStanding::new);
+            standing.zone.tier = member.tier();
+            return standing;
+        });
+        List<ZoneStanding> used = new ArrayList<>();
+        for (int index = 0; index < standings.size(); index++) {
+            Standing standing = standings.get(index);
+            standing.index = index;
+            if (standing.zone.members.isEmpty()) {
+                used.add(standing.zone);
+            }
+            standing.zone.members.add(standing);
         }
+        zones = List.copyOf(used);
     }
 
-    private static ZoneStanding emptied(ZoneStanding zone) {
-        zone.members.clear();
-        return zone;
+    boolean has(Standing standing) {
+        return standing.index < standings.size() && standings.get(standing.index) == standing;
     }
 
     List<Standing> standings() {
@@ -53,18 +63,18 @@ final class Roster {
     }
 
     Collection<ZoneStanding> zones() {
-        return zones.values();
+        return zones;
     }
 
     /** Ends the window of everybody; what it held can be read until the next one ends, or somebody peeks. */
     void turnWindow() {
         LatencyDelta.Scratch scratch = new LatencyDelta.Scratch();
-        zones.values().forEach(ZoneStanding::beginWindow);
+        zones.forEach(ZoneStanding::beginWindow);
         for (Standing standing : standings) {
             standing.turnWindow(scratch);
             standing.zone.add(scratch.delta());
         }
-        zones.values().forEach(ZoneStanding::endWindow);
+        zones.forEach(ZoneStanding::endWindow);
     }
 
     /** Compares endpoints, and zones, with the others of their tier. */
@@ -75,7 +85,7 @@ final class Roster {
                 .values()
                 .forEach(siblings ->
                         Slowness.compare(siblings, policy, Math.max(policy.minSiblings(), FEWEST_COMPARABLE)));
-        zones.values().stream()
+        zones.stream()
                 .collect(Collectors.groupingBy(
                         zone -> zone.tier, Collectors.mapping(zone -> zone.slowness, Collectors.toList())))
                 .values()

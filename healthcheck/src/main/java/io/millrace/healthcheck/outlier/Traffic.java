@@ -35,6 +35,9 @@ public final class Traffic {
 
     volatile Failure lastFailure = Failure.NO_RESPONSE;
 
+    /** False while its latencies are compared with none, which saves their buckets. */
+    volatile boolean countsLatencies = true;
+
     private final AtomicReferenceArray<Stripe> stripes;
     private final Streak gatewayStreak = new Streak(News.GATEWAY_FAILURES_IN_A_ROW);
     private final Streak appStreak = new Streak(News.APP_FAILURES_IN_A_ROW);

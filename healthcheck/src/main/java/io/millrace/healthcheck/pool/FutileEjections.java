@@ -33,9 +33,11 @@ final class FutileEjections {
     private boolean outage;
 
     /** Call it before each selection. */
-    void onDecision(List<Member> members, TierSelection shares, long nowNanos) {
+    void onDecision(List<Member> members, boolean anyEjected, TierSelection shares, long nowNanos) {
         long before = ejected;
-        ejected = members.stream().filter(FutileEjections::isEjected).count();
+        ejected = anyEjected
+                ? members.stream().filter(FutileEjections::isEjected).count()
+                : 0;
         if (ejected > before) {
             if (!watching()) {
                 watched = members;

@@ -3,7 +3,6 @@ package io.millrace.healthcheck.pool;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.schedule.Check;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,8 +34,8 @@ final class Gone {
         losses.add(new Loss(member, nowNanos));
     }
 
-    void retain(Collection<Member> members) {
-        losses.removeIf(loss -> !members.contains(loss.member()));
+    void retain(Predicate<Member> stays) {
+        losses.removeIf(loss -> !stays.test(loss.member()));
     }
 
     boolean isEmpty() {

@@ -85,42 +85,36 @@ final class Lanes {
         return routing;
     }
 
-    private Routing routing(List<List<Member>> tiers, Selection selection, Predicate<Member> fallback) {
-        return new Routing(
-                selection.mode(),
-                serving,
-                keepers(tiers, selection),
-                indexes(tiers, Member::pending),
-                indexes(tiers, member -> member.health() == Health.DOWN),
-                indexes(tiers, fallback),
-                new BitSet());
+    /*
+     * Who drains, or is not known well enough to get anybody new, goes on with those it has. In panic, what is known may be wrong, and
+     * only the operator's word counts.
+     */
+    private Routing routing(List<List<Member>> tiers, Selection selection, Predicate<Member> isFallback) {
+        BitSet keepers = new BitSet(plan.members().size());
+        BitSet pending = new BitSet(0);
+        BitSet down = new BitSet(0);
+        BitSet fallback = new BitSet(0);
+        for (List<Member> tier : tiers) {
+            for (Member member : tier) {
+                add(keepers, member, member.plan().admin() != AdminState.MAINTENANCE && keeps(member, selection));
+                add(pending, member, member.pending());
+                add(down, member, member.health() == Health.DOWN);
+                add(fallback, member, isFallback.test(member));
+            }
+        }
+        return new Routing(selection.mode(), serving, keepers, pending, down, fallback, new BitSet(0));
     }
 
-    private static BitSet indexes(List<List<Member>> tiers, Predicate<Member> wanted) {
-        BitSet indexes = new BitSet();
-        tiers.forEach(tier -> chosen(tier, wanted).forEach(member -> indexes.set(member.index())));
-        return indexes;
+    private static void add(BitSet indexes, Member member, boolean wanted) {
+        if (wanted) {
+            indexes.set(member.index());
+        }
     }
 
     /* An explicit panic threshold alone decides whether ejected members are used. */
     private boolean isFallback(Member member) {
         boolean left = member.ejection() == Ejection.MOMENT || member.ejection() != Ejection.NONE && hasLastResort();
         return left && LastResortSelection.passes(member);
-    }
-
-    /*
-     * Who drains, or is not known well enough to get anybody new, goes on with those it has. In panic, what is known may be wrong, and
-     * only the operator's word counts.
-     */
-    private BitSet keepers(List<List<Member>> tiers, Selection selection) {
-        BitSet keepers = new BitSet();
-        for (List<Member> tier : tiers) {
-            for (Member member : tier) {
-                keepers.set(
-                        member.index(), member.plan().admin() != AdminState.MAINTENANCE && keeps(member, selection));
-            }
-        }
-        return keepers;
     }
 
     private boolean keeps(Member member, Selection selection) {
@@ -257,13 +251,17 @@ final class Lanes {
         if (members.isEmpty()) {
             return;
         }
-        boolean cold = members.stream().anyMatch(member -> percent(member) != SlowStart.FULL_PERCENT);
+        boolean cold = false;
         int[] indexes = new int[members.size()];
         int[] weights = new int[members.size()];
         for (int i = 0; i < indexes.length; i++) {
             Member member = members.get(i);
             indexes[i] = member.index();
-            weights[i] = cold ? weight(member) : member.plan().weight();
+            weights[i] = weight(member);
+            cold |= percent(member) != SlowStart.FULL_PERCENT;
+        }
+        for (int i = 0; !cold && i < weights.length; i++) {
+            weights[i] /= SlowStart.FULL_PERCENT;
         }
         (share > 0 ? serving : spare).add(new Lane(tier, share, indexes, weights));
     }

@@ -82,10 +82,13 @@ final class Member {
         return index;
     }
 
-    void plan(MemberPlan next, int nextIndex) {
+    void index(int next) {
+        index = next;
+    }
+
+    void plan(MemberPlan next) {
         boolean recounts = plan.traffic() != next.traffic();
         plan = next;
-        index = nextIndex;
         wrongIdentity(wrongIdentity);
         if (recounts) {
             onPassed();
@@ -209,6 +212,16 @@ final class Member {
 
     void awaitResult(boolean awaits) {
         awaitsResult = awaits;
+    }
+
+    /** A member that counted as UP only because nothing checked it must pass its new check first. */
+    void awaitFirstResult(boolean wasChecked, FirstCheck policy, long nowNanos) {
+        if (policy == FirstCheck.SPREAD || PoolHealth.checkOrNull(this) == null) {
+            awaitsResult = false;
+        } else if (!wasChecked) {
+            health(Health.UNKNOWN, nowNanos);
+            awaitsResult = true;
+        }
     }
 
     PassOverWatch watch() {

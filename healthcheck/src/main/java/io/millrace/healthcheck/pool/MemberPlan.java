@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.pool;
 
 import io.millrace.healthcheck.AdminState;
+import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.PassOver;
 import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.healthcheck.schedule.Check;
@@ -43,6 +44,14 @@ public record MemberPlan(
     /** Whether the operator wants it to get new traffic. */
     public boolean open() {
         return admin == AdminState.READY && weight > 0;
+    }
+
+    /** Its health before any check result. */
+    Health initialHealth() {
+        if (check != null) {
+            return Health.UNKNOWN;
+        }
+        return reportedDown ? Health.DOWN : Health.UP;
     }
 
     /** The same member with another check. */

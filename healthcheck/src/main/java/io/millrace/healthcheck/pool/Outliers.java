@@ -2,12 +2,12 @@ package io.millrace.healthcheck.pool;
 
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.outlier.Decision;
 import io.millrace.healthcheck.outlier.OngoingEjection;
 import io.millrace.healthcheck.outlier.OutlierDetector;
 import io.millrace.healthcheck.outlier.OutlierPolicy;
 import io.millrace.healthcheck.outlier.Siblings;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -58,15 +58,18 @@ final class Outliers {
         return member.health() == Health.UP && member.plan().open();
     }
 
-    /** @param policy null for no ejections */
-    void apply(OutlierPolicy policy, List<Member> next, long nowNanos) {
-        List<Decision> decisions =
-                detector.apply(policy, next.stream().map(Outliers::toMember).toList(), nowNanos);
+    /**
+     * Takes over a plan, in which only the members that {@code diff} adds are new or have changed.
+     *
+     * @param policy null for no ejections
+     */
+    void apply(OutlierPolicy policy, Members next, ListDiff diff, long nowNanos) {
+        List<Decision> decisions = detector.apply(policy, diff, index -> toMember(next.all().get(index)), nowNanos);
         // These are about those who were members until now, some of whom may be gone.
         decisions.forEach(decision -> tell(decision, nowNanos));
-        members = next;
-        spared.retainAll(new HashSet<>(next));
-        members.forEach(member -> judge(member, member.ejectedBecause()));
+        members = next.all();
+        spared.removeIf(member -> !next.has(member));
+        diff.added(members).forEach(member -> judge(member, member.ejectedBecause()));
     }
 
     private static OutlierDetector.Member toMember(Member member) {
@@ -99,6 +102,10 @@ final class Outliers {
 
     void returnLastOfTiers(long nowNanos) {
         carryOver(detector.returnLastOfTiers(nowNanos), nowNanos);
+    }
+
+    boolean anyOut() {
+        return detector.anyOut();
     }
 
     /** How long until {@link #advance} has something to do. */

@@ -126,6 +126,14 @@ final class Overrides {
                         .toList());
     }
 
+    /** The same for the next plan of a pool, if no override has changed since {@code before} became {@code planned}. */
+    PoolPlan planned(PoolPlan next, PoolPlan before, PoolPlan planned) {
+        return words.isEmpty()
+                ? next
+                : next.with(before.changeTo(next)
+                        .carry(planned.members(), index -> planned(next.name(), next.members().get(index))));
+    }
+
     private MemberPlan planned(String pool, MemberPlan member) {
         AdminOverride weight =
                 words.get(new Key(Scope.ofMember(pool, member.name()).target(), false));

@@ -4,6 +4,7 @@ import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.outlier.OngoingEjection;
@@ -21,9 +22,7 @@ import io.millrace.healthcheck.tier.TierSelection;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,9 +78,6 @@ public final class PoolHealth {
     private final Shifts shifts;
     private final MemberEvents events;
     private final Outliers outliers;
-    /** False for {@link #initial}, which has no use for a costly reading of all traffic. */
-    private final boolean detectsOutliers;
-
     private final ResultCheck result;
 
     /** Whether the result check has undone ejections since the last decision. */
@@ -96,8 +92,7 @@ public final class PoolHealth {
 
     private PoolPlan plan;
     private TierSelection tierSelection;
-    private List<Member> members = List.of();
-    private List<List<Member>> tiers = List.of();
+    private Members members = Members.NONE;
     private final Set<Member> watched = new LinkedHashSet<>();
     private final Gone gone = new Gone();
     private final PoolConfirmation confirmation = new PoolConfirmation();
@@ -107,17 +102,16 @@ public final class PoolHealth {
     private CheckGate gate = new CheckGate(List.of(), 0);
     private Selection selection;
     private Routing routing;
+
+    /** Its {@link #memory} since the last decision, if time cannot change that; else null. Each reload asks all pools. */
+    private PoolMemory timeless;
+
     private boolean news;
     private boolean due;
     private long dueNanos;
     private long decidedNanos;
 
     PoolHealth(PoolPlan plan, Surroundings surroundings, long nowNanos) {
-        this(plan, surroundings, true, nowNanos);
-    }
-
-    private PoolHealth(PoolPlan plan, Surroundings surroundings, boolean detectsOutliers, long nowNanos) {
-        this.detectsOutliers = detectsOutliers;
         this.name = plan.name();
         this.surroundings = surroundings;
         this.measuring = new Measuring(surroundings.journal(), surroundings.picksByTier());
@@ -137,7 +131,7 @@ public final class PoolHealth {
     /** Where a pool's traffic goes before anything is known: those who are probed are UNKNOWN, the others UP. */
     public static Routing initial(PoolPlan plan) {
         Surroundings none = new Surroundings(new Journal(() -> Instant.EPOCH), null, check -> {}, new HoldTable(), 0);
-        return new PoolHealth(plan, none, false, 0).decide(0);
+        return new PoolHealth(plan, none, 0).decide(0);
     }
 
     /**
@@ -146,50 +140,64 @@ public final class PoolHealth {
      * @param why the operator's words for states and weights that differ; empty for a change of the configuration
      */
     void apply(PoolPlan next, List<Cause> why, long nowNanos) {
-        if (plan != null && !outage.continuesWith(plan, next)) {
+        boolean first = plan == null;
+        if (!first && !outage.continuesWith(plan, next)) {
             releaseVerdicts(nowNanos);
         }
-        Map<String, Member> before = new HashMap<>();
-        members.forEach(member -> before.put(member.plan().name(), member));
-        boolean addedLater = plan != null;
-        members = new ArrayList<>(next.members().size());
+        ListDiff diff = first ? ListDiff.whole(0, next.members().size()) : plan.changeTo(next);
+        Members before = members;
         List<Member> reopened = new ArrayList<>();
-        for (MemberPlan memberPlan : next.members()) {
-            Member known = before.get(memberPlan.name());
-            if (known == null) {
-                Member added = new Member(memberPlan, members.size(), initialHealth(memberPlan), addedLater, nowNanos);
-                awaitFirstResult(added, false, next.firstCheck(), nowNanos);
-                members.add(added);
-            } else {
+        members = before.next(diff, next.members(), (known, memberPlan, index) -> {
+            Member member =
+                    known == null ? new Member(memberPlan, index, memberPlan.initialHealth(), !first, nowNanos) : known;
+            boolean wasChecked = known != null && checkOrNull(known) != null;
+            if (known != null) {
                 if (!known.plan().open() && memberPlan.open()) {
                     reopened.add(known);
                 }
-                boolean wasChecked = checkOrNull(known) != null;
-                change(known, memberPlan, members.size(), why, nowNanos);
-                awaitFirstResult(known, wasChecked, next.firstCheck(), nowNanos);
-                members.add(known);
+                change(known, memberPlan, why, nowNanos);
             }
-        }
+            member.awaitFirstResult(wasChecked, next.firstCheck(), nowNanos);
+            return member;
+        });
         plan = next;
-        List<List<Member>> tiersBefore = tiers;
-        arrangeTiers();
-        futile.onMembers(members);
+        futile.onMembers(members.all());
         result.onMembers(members);
-        watched.retainAll(new HashSet<>(members));
-        gone.retain(new HashSet<>(members));
-        if (tierSelection == null) {
+        watched.removeIf(member -> !members.has(member));
+        gone.retain(members::has);
+        if (first) {
             tierSelection = new TierSelection(next.tiers());
         } else {
             tierSelection.apply(next.tiers());
-            forgetReassignedTiers(tiersBefore, nowNanos);
+            // When an operator promotes the standby zone, it must not inherit the hold-down of the failed primary.
+            members.reassignedTiers(before, diff).forEach(tier -> {
+                tierSelection.on(tier, Signal.REPLACED, nowNanos);
+                gate.forgetShares();
+            });
         }
-        holds.onPlan(tiers, next.tiers().manualFailback());
-        if (detectsOutliers) {
-            outliers.apply(next.ejection(), members, nowNanos);
-        }
+        holds.onPlan(members.tiers(), next.tiers().manualFailback());
+        outliers.apply(next.ejection(), members, diff, nowNanos);
         reopened.forEach(outliers::reopened);
         reopened.forEach(member -> member.reopen(nowNanos));
         news = true;
+    }
+
+    private void change(Member member, MemberPlan next, List<Cause> why, long nowNanos) {
+        MemberPlan before = member.plan();
+        member.plan(next);
+        if (before.admin() != next.admin() || before.weight() != next.weight()) {
+            events.admin(member, before, why, nowNanos);
+        }
+        if (next.check() == null) {
+            boolean byRegistry = before.reportedDown() || next.reportedDown();
+            inherit(
+                    member,
+                    next.initialHealth(),
+                    byRegistry ? "reported by the registry" : "no longer probed",
+                    nowNanos);
+        } else if (next.admin() == AdminState.MAINTENANCE) {
+            member.health(Health.UNKNOWN, nowNanos);
+        }
     }
 
     /** Follows each {@link #apply}. {@code sampler} is null if requests are not sampled. */
@@ -198,7 +206,7 @@ public final class PoolHealth {
             slow = new SlowMembers(events, result, () -> news = true, nowNanos);
         }
         if (slow != null) {
-            slow.apply(sampler, members, plan.ejection() != null, nowNanos);
+            slow.apply(sampler, members.all(), plan.ejection() != null, nowNanos);
         }
         slow = sampler == null ? null : slow;
     }
@@ -208,74 +216,12 @@ public final class PoolHealth {
         return slow != null && slow.excuses(member, result, startedNanos, nowNanos);
     }
 
-    private static Health initialHealth(MemberPlan member) {
-        if (member.check() != null) {
-            return Health.UNKNOWN;
-        }
-        return member.reportedDown() ? Health.DOWN : Health.UP;
-    }
-
-    /* A member that counted as UP only because nothing checked it must pass its new check first. */
-    private static void awaitFirstResult(Member member, boolean wasChecked, FirstCheck policy, long nowNanos) {
-        if (policy == FirstCheck.SPREAD || checkOrNull(member) == null) {
-            member.awaitResult(false);
-        } else if (!wasChecked) {
-            member.health(Health.UNKNOWN, nowNanos);
-            member.awaitResult(true);
-        }
-    }
-
-    private void change(Member member, MemberPlan next, int index, List<Cause> why, long nowNanos) {
-        MemberPlan before = member.plan();
-        member.plan(next, index);
-        if (before.admin() != next.admin() || before.weight() != next.weight()) {
-            events.admin(member, before, why, nowNanos);
-        }
-        if (next.check() == null) {
-            boolean byRegistry = before.reportedDown() || next.reportedDown();
-            inherit(
-                    member,
-                    initialHealth(next),
-                    byRegistry ? "reported by the registry" : "no longer probed",
-                    nowNanos);
-        } else if (next.admin() == AdminState.MAINTENANCE) {
-            member.health(Health.UNKNOWN, nowNanos);
-        }
-    }
-
-    /* When an operator promotes the standby zone, it must not inherit the hold-down of the failed primary. */
-    private void forgetReassignedTiers(List<List<Member>> before, long nowNanos) {
-        if (before.size() < 2) {
-            return;
-        }
-        Set<String> known =
-                TierHolds.servers(before.stream().flatMap(List::stream).toList());
-        for (int tier = 0; tier < Math.min(tiers.size(), before.size()); tier++) {
-            Set<String> now = TierHolds.servers(tiers.get(tier));
-            if (!Collections.disjoint(now, known) && Collections.disjoint(now, TierHolds.servers(before.get(tier)))) {
-                tierSelection.on(tier, Signal.REPLACED, nowNanos);
-                gate.forgetShares();
-            }
-        }
-    }
-
-    private void arrangeTiers() {
-        List<List<Member>> byTier = new ArrayList<>();
-        for (Member member : members) {
-            while (byTier.size() <= member.plan().tier()) {
-                byTier.add(new ArrayList<>());
-            }
-            byTier.get(member.plan().tier()).add(member);
-        }
-        tiers = byTier;
-    }
-
     PoolPlan plan() {
         return plan;
     }
 
     List<Member> members() {
-        return members;
+        return members.all();
     }
 
     Routing routing() {
@@ -316,7 +262,7 @@ public final class PoolHealth {
 
     /** Notes a conclusive result for the start and the end of an outage. {@code hurry} brings a check forward. */
     void followOutage(Member member, boolean passed, long startedNanos, Consumer<Check> hurry) {
-        outage.onResult(member, passed, startedNanos, members, hurry);
+        outage.onResult(member, passed, startedNanos, members.all(), hurry);
         if (passed) {
             lastResort.onPassed(member, startedNanos);
         }
@@ -326,12 +272,12 @@ public final class PoolHealth {
         if (outage.releaseDue(nowNanos)) {
             releaseVerdicts(nowNanos);
         }
-        boolean ended = outage.update(members) || futile.tryUndo(tierSelection, nowNanos);
+        boolean ended = outage.update(members.all()) || futile.tryUndo(tierSelection, nowNanos);
         if (ended) {
             releaseVerdicts(nowNanos);
             forgetOutage(nowNanos);
         }
-        futile.onDecision(members, tierSelection, nowNanos);
+        futile.onDecision(members.all(), outliers.anyOut(), tierSelection, nowNanos);
         if (outage.ongoing()) {
             futile.stop();
         }
@@ -342,7 +288,7 @@ public final class PoolHealth {
     private void forgetOutage(long nowNanos) {
         outliers.restart("the pool has recovered from an outage", nowNanos);
         tierSelection.on(Signal.OUTAGE_ENDED, nowNanos);
-        for (Member member : members) {
+        for (Member member : members.all()) {
             if (LastResortSelection.passes(member)) {
                 if (member.watch().pending()) {
                     events.passedOverNoMore(member, nowNanos);
@@ -405,9 +351,9 @@ public final class PoolHealth {
         if (slow != null) {
             slow.detector.returnAll("the pool is checked anew", nowNanos);
         }
-        for (Member member : members) {
+        for (Member member : members.all()) {
             member.restart();
-            awaitFirstResult(member, false, FirstCheck.AWAIT, nowNanos);
+            member.awaitFirstResult(false, FirstCheck.AWAIT, nowNanos);
         }
         watched.clear();
         futile.stop();
@@ -420,20 +366,25 @@ public final class PoolHealth {
     }
 
     PoolMemory memory(long nowNanos) {
+        if (timeless != null && !news) {
+            return timeless;
+        }
         Map<String, PoolMemory.KnownMember> known = new HashMap<>();
-        members.forEach(member -> known.put(
+        members.all().forEach(member -> known.put(
                 member.plan().name(),
                 new PoolMemory.KnownMember(member.health(), member.plan().tier(), member.wrongIdentity())));
         List<OngoingEjection> ejections = new ArrayList<>(outliers.ongoing());
         if (slow != null) {
             ejections.addAll(slow.detector.ongoing());
         }
-        return new PoolMemory(nowNanos, known, ejections, failbacks(nowNanos));
+        PoolMemory memory = new PoolMemory(nowNanos, known, ejections, failbacks(nowNanos));
+        timeless = ejections.isEmpty() && memory.failbacks().isEmpty() ? memory : null;
+        return memory;
     }
 
     /** See {@link Monitor#inherit}. Call it before the members' checks begin. */
     void inherit(PoolMemory memory, boolean returning, long nowNanos) {
-        for (Member member : members) {
+        for (Member member : members.all()) {
             PoolMemory.KnownMember known = memory.members().get(member.plan().name());
             if (known != null && checkOrNull(member) != null && member.health() == Health.UNKNOWN) {
                 inherit(member, known.health(), "known already", nowNanos);
@@ -458,7 +409,7 @@ public final class PoolHealth {
 
     /** See {@link Monitor#confirm}. */
     boolean confirm(boolean wanted, long nowNanos) {
-        return confirmation.ask(wanted, members, this::suspect, nowNanos);
+        return confirmation.ask(wanted, members.all(), this::suspect, nowNanos);
     }
 
     PoolConfirmation confirmation() {
@@ -471,7 +422,7 @@ public final class PoolHealth {
 
     /** Applies a drill to the present members; null for none. */
     void drill(InjectedFailure failure, long nowNanos) {
-        drill.apply(failure, members, nowNanos);
+        drill.apply(failure, members.all(), nowNanos);
         news = true;
     }
 
@@ -545,7 +496,7 @@ public final class PoolHealth {
     /** Call it before a new plan, and before another object takes over the pool. */
     void countClients(long nowNanos) {
         if (plan.tiers().manualFailback() && selection != null) {
-            news |= clients.report(tiers, tier -> selection.share(tier) == 0, tierSelection, nowNanos);
+            news |= clients.report(members.tiers(), tier -> selection.share(tier) == 0, tierSelection, nowNanos);
             holds.copyOut(tierSelection);
         }
     }
@@ -640,7 +591,7 @@ public final class PoolHealth {
     }
 
     private long gapNanos() {
-        return GAP_NANOS + members.size() * GAP_PER_MEMBER_NANOS;
+        return GAP_NANOS + members.all().size() * GAP_PER_MEMBER_NANOS;
     }
 
     /** Decides anew. Returns the same object as before when nothing changes. */
@@ -656,25 +607,20 @@ public final class PoolHealth {
             slow.detector.returnIfLast(nowNanos);
         }
         news = false;
+        timeless = null;
         decidedNanos = nowNanos;
         outliers.returnLastOfTiers(nowNanos);
-        List<Supply> supplies = new ArrayList<>(tiers.size());
-        Warmth warmth = Warmth.WARM;
-        for (List<Member> tier : tiers) {
-            Supply.Tally tally = newTally(tier);
-            for (Member member : tier) {
-                if (undone) {
-                    member.skipSlowStart(nowNanos);
-                }
-                warmth = warmth.and(combine(member, tally, recovered, nowNanos));
-            }
-            supplies.add(tally.supply());
+        List<List<Member>> tiers = members.tiers();
+        if (undone) {
+            members.all().forEach(member -> member.skipSlowStart(nowNanos));
         }
+        TierSupplies combined = TierSupplies.combine(plan, tiers, recovered ? null : selection, nowNanos);
+        List<Supply> supplies = combined.supplies();
         undone = false;
-        boolean open = gate.tryOpen(members, tierSelection);
+        boolean open = gate.tryOpen(members.all(), tierSelection);
         skipHoldDownsIfNoMemberPasses(wasOutage, nowNanos);
-        Selection selected =
-                tierSelection.select(supplies, drill.active() ? suppliesWithoutDrill() : supplies, nowNanos);
+        Selection selected = tierSelection.select(
+                supplies, drill.active() ? TierSupplies.withoutDrill(plan, tiers) : supplies, nowNanos);
         if (recovered && selected.share(0) == 1) {
             // The backups have no traffic to win back.
             IntStream.range(1, tiers.size()).forEach(tier -> tierSelection.on(tier, Signal.SKIP_HOLD_DOWN, nowNanos));
@@ -688,8 +634,8 @@ public final class PoolHealth {
                 ? LastResortSelection.allTo(awaitedTier, Mode.RESERVE, tiers.size())
                 : lastResort.apply(plan.tiers().lastResort(), selected, usable, nowNanos);
         long nextShareInNanos = tierSelection.nextChangeInNanos(nowNanos);
-        wakeIn(Math.min(nextShareInNanos, Math.max(warmth.changeInNanos(), SLOW_START_PACE_NANOS)), nowNanos);
-        boolean settled = nextShareInNanos == TierSelection.NEVER && warmth.tiersWarm();
+        wakeIn(Math.min(nextShareInNanos, Math.max(combined.changeInNanos(), SLOW_START_PACE_NANOS)), nowNanos);
+        boolean settled = nextShareInNanos == TierSelection.NEVER && combined.warm();
         // Waiting moves no traffic, so it is no shift. The first decision is only the baseline for later ones.
         if (!waits || routing == null) {
             shifts.decided(new Shifts.Decided(selection, supplies, tiers, settled), nowNanos);
@@ -699,18 +645,18 @@ public final class PoolHealth {
                 : Lanes.of(plan, usable, selection, nowNanos);
         Lanes.addHeld(next, tiers, usable);
         if (!waits && plan.tiers().overprovisioning() > 0) {
-            lastResort.addKeepers(next.keepers(), members);
+            lastResort.addKeepers(next.keepers(), members.all());
             futile.addKeepers(next.keepers());
         }
         routing = next.equals(routing) ? routing : next;
-        drill.onDecided(members, routing);
+        drill.onDecided(members.all(), routing);
         return routing;
     }
 
     /** A hold-down keeps traffic on a tier that serves it. Without one, first results decide as they do at a start. */
     private void skipHoldDownsIfNoMemberPasses(boolean wasOutage, long nowNanos) {
-        if (members.stream().noneMatch(LastResortSelection::passes)) {
-            members.stream()
+        if (members.all().stream().noneMatch(LastResortSelection::passes)) {
+            members.all().stream()
                     .filter(CheckGate::isAwaited)
                     .mapToInt(member -> member.plan().tier())
                     .forEach(tier -> {
@@ -722,66 +668,6 @@ public final class PoolHealth {
         }
     }
 
-    /** A tier without members forgets its failover, so one that discovery has emptied counts a closed member. */
-    private Supply.Tally newTally(List<Member> tier) {
-        Supply.Tally tally = new Supply.Tally();
-        if (tier.isEmpty() && plan.discovered()) {
-            tally.add(Availability.CLOSED, Health.DOWN, 0, SlowStart.FULL_PERCENT);
-        }
-        return tally;
-    }
-
-    private List<Supply> suppliesWithoutDrill() {
-        List<Supply> supplies = new ArrayList<>(tiers.size());
-        for (List<Member> tier : tiers) {
-            Supply.Tally tally = newTally(tier);
-            tier.forEach(member -> tally.add(
-                    member.tierAvailabilityWithoutDrill(),
-                    countedHealth(member),
-                    member.plan().weight(),
-                    SlowStart.FULL_PERCENT));
-            supplies.add(tally.supply());
-        }
-        return supplies;
-    }
-
-    /**
-     * How far slow starts are.
-     *
-     * @param changeInNanos how long until a weight is another by itself
-     * @param tiersWarm whether none makes its tier weaker
-     */
-    private record Warmth(long changeInNanos, boolean tiersWarm) {
-        static final Warmth WARM = new Warmth(SlowStart.NEVER, true);
-
-        Warmth and(Warmth other) {
-            return new Warmth(Math.min(changeInNanos, other.changeInNanos), tiersWarm && other.tiersWarm);
-        }
-    }
-
-    private Warmth combine(Member member, Supply.Tally tally, boolean recovered, long nowNanos) {
-        long slowStartNanos = plan.slowStart().toNanos();
-        member.combine(!recovered && otherTierServes(member.plan().tier()), nowNanos);
-        int tierPercent = member.tierPercent(nowNanos, slowStartNanos);
-        tally.add(
-                member.tierAvailability(), countedHealth(member), member.plan().weight(), tierPercent);
-        long changeInNanos = member.nextChangeInNanos(nowNanos, slowStartNanos);
-        return changeInNanos == SlowStart.NEVER
-                ? Warmth.WARM
-                : new Warmth(changeInNanos, tierPercent == SlowStart.FULL_PERCENT);
-    }
-
-    /** A primary that is passed over without a verdict has failed over too. */
-    private Health countedHealth(Member member) {
-        boolean passedOver =
-                plan.tiers().hasStandby() && plan.firstCheck() != FirstCheck.SPREAD && !member.awaitsResult();
-        return passedOver && member.health() == Health.UNKNOWN ? Health.DEGRADED : member.health();
-    }
-
-    private boolean otherTierServes(int tier) {
-        return selection != null && selection.mode() != Mode.NONE && selection.share(tier) < 1;
-    }
-
     private void wakeIn(long nanos, long nowNanos) {
         due = nanos != SlowStart.NEVER;
         dueNanos = nowNanos + (due ? nanos : 0);
@@ -789,7 +675,7 @@ public final class PoolHealth {
 
     /** Tells of the members that are gone, as far as the others of their zones are not in question too. */
     void tellGone(Predicate<Check> inQuestion, IntConsumer onGone, long nowNanos) {
-        gone.tell(members, inQuestion, onGone, nowNanos);
+        gone.tell(members.all(), inQuestion, onGone, nowNanos);
     }
 
     /** Ends what is being measured: the pool is gone. */
@@ -804,9 +690,9 @@ public final class PoolHealth {
     PoolStatus status(Function<Check, CheckStatus> checks, long nowNanos) {
         boolean heldBack =
                 tierSelection.mayFailBack() || tierSelection.nextChangeInNanos(nowNanos) != TierSelection.NEVER;
-        List<MemberStatus> statuses = new ArrayList<>(members.size());
-        double[] shares = routing.shares(members.size());
-        for (Member member : members) {
+        List<MemberStatus> statuses = new ArrayList<>(members.all().size());
+        double[] shares = routing.shares(members.all().size());
+        for (Member member : members.all()) {
             Check check = checkOrNull(member);
             statuses.add(new MemberStatus(
                     member.plan(),

@@ -1,5 +1,6 @@
 package io.millrace.healthcheck.pool;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.outlier.OutlierPolicy;
 import io.millrace.healthcheck.tier.TierPolicy;
 import java.time.Duration;
@@ -55,5 +56,12 @@ public record PoolPlan(
     /** This pool with the same members in other states. */
     public PoolPlan with(List<MemberPlan> others) {
         return new PoolPlan(name, localZone, tiers, slowStart, ejection, others, firstCheck, discovered);
+    }
+
+    /** The members that {@code next} has to plan again: those that differ, or all if the pool's settings do. */
+    ListDiff changeTo(PoolPlan next) {
+        return with(next.members).equals(next)
+                ? ListDiff.of(members, next.members)
+                : ListDiff.whole(members.size(), next.members.size());
     }
 }

@@ -3,7 +3,6 @@ package io.millrace.healthcheck.pool;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +25,8 @@ final class ResultCheck {
     private static final long FIRST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(16);
     private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private static final Counts[] NOT_COUNTED = {};
 
     private record Counts(long served, long ended) {
         static Counts of(Member member) {
@@ -54,7 +55,10 @@ final class ResultCheck {
     private final Map<Member, Counts> atUndo = new HashMap<>();
     private List<Member> members = List.of();
     private final BitSet blamed = new BitSet();
-    private Counts[] counted = {};
+
+    /** Empty from a new plan until the next check, which begins the history. */
+    private Counts[] counted = NOT_COUNTED;
+
     private long served;
     private long ended;
     private long countedNanos;
@@ -70,11 +74,11 @@ final class ResultCheck {
         undoneNanos = nowNanos - MEMORY_NANOS;
     }
 
-    void onMembers(List<Member> next) {
-        members = next;
-        counted = next.stream().map(Counts::of).toArray(Counts[]::new);
+    void onMembers(Members next) {
+        members = next.all();
+        counted = NOT_COUNTED;
         history.clear();
-        atUndo.keySet().retainAll(new HashSet<>(next));
+        atUndo.keySet().removeIf(member -> !next.has(member));
     }
 
     boolean due(long nowNanos) {
@@ -90,6 +94,9 @@ final class ResultCheck {
     @Nullable
     String check(long shed, ToDoubleFunction<Member> ownShare, boolean failingBack, long nowNanos) {
         countedNanos = nowNanos;
+        if (counted.length == 0) {
+            counted = members.stream().map(Counts::of).toArray(Counts[]::new);
+        }
         double ownShares = 0;
         int ejected = 0;
         for (int i = 0; i < members.size(); i++) {

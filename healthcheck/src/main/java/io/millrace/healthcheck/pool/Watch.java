@@ -2,6 +2,7 @@ package io.millrace.healthcheck.pool;
 
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.link.LinkAwareChecker;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,7 @@ final class Watch {
     private final SplittableRandom seeds;
     private final Overrides overrides = new Overrides();
     private final HoldTable holds = new HoldTable();
+    private List<AdminOverride> givenOverrides = List.of();
     private InjectedFailure drill;
     private Map<String, PoolMemory> inherited = Map.of();
     private boolean returning;
@@ -73,6 +76,19 @@ final class Watch {
 
     /** A member and its pool. */
     record Ref(PoolHealth pool, Member member) {}
+
+    /** What one change of the pools concerns. */
+    private static final class Replanning {
+
+        /** The members that are new or have another plan. */
+        final List<Ref> planned = new ArrayList<>();
+
+        /** The checks that have gained or lost a member. */
+        final Set<Check> touched = new LinkedHashSet<>();
+
+        /** The checks that had found another service at the address of a member that they have lost. */
+        final Set<Check> foreign = new HashSet<>();
+    }
 
     /** How many objects two lists share at their start and at their end. */
     private record Common(int head, int tail) {
@@ -157,7 +173,7 @@ final class Watch {
     }
 
     void apply(List<WatchedPool> pools, boolean links, long nowNanos) {
-        apply(pools, List.of(), links || hadLinks || !inherited.isEmpty(), nowNanos);
+        apply(pools, List.of(), links || hadLinks || !inherited.isEmpty(), Set.of(), nowNanos);
         hadLinks = links;
         inherit(Map.of());
     }
@@ -191,9 +207,10 @@ final class Watch {
     }
 
     Map<String, PoolMemory> memories(long nowNanos) {
-        Map<String, PoolMemory> memories = new HashMap<>();
+        Map<String, PoolMemory> memories = HashMap.newHashMap(entries.size());
         entries.forEach((name, entry) -> memories.put(name, entry.pool.memory(nowNanos)));
-        return memories;
+        // A rollback keeps it, and this form takes less than half the room.
+        return Map.copyOf(memories);
     }
 
     private List<PoolPlan> plans() {
@@ -235,8 +252,15 @@ final class Watch {
     }
 
     void setOverrides(List<AdminOverride> all, String why, long nowNanos) {
+        ListDiff diff = ListDiff.of(givenOverrides, all);
+        Set<String> pools = new HashSet<>();
+        Stream.concat(diff.removed(givenOverrides).stream(), diff.added(all).stream())
+                .forEach(each -> pools.add(each.scope().pool()));
+        givenOverrides = List.copyOf(all);
         overrides.replace(all);
-        planAnew(why, nowNanos);
+        List<WatchedPool> same = inOrder.stream().map(entry -> entry.watched).toList();
+        // An override without a pool is for a zone in all of them.
+        apply(same, List.of(Cause.seen(why)), hadLinks || pools.contains(null), pools, nowNanos);
     }
 
     void setDrill(InjectedFailure next, long nowNanos) {
@@ -322,38 +346,37 @@ final class Watch {
         return overrides.all();
     }
 
-    private void planAnew(String why, long nowNanos) {
-        List<WatchedPool> same = inOrder.stream().map(entry -> entry.watched).toList();
-        apply(same, List.of(Cause.seen(why)), true, nowNanos);
-    }
-
-    /** @param whole whether pools that are the same objects as before are planned again too */
-    private void apply(List<WatchedPool> pools, List<Cause> why, boolean whole, long nowNanos) {
-        Common common = whole ? new Common(0, 0) : Common.of(applied, pools.toArray());
+    /**
+     * Plans the pools that are other objects than before.
+     *
+     * @param whole whether all others are planned again too
+     * @param overridden the others that are planned again
+     */
+    private void apply(List<WatchedPool> pools, List<Cause> why, boolean whole, Set<String> overridden, long nowNanos) {
+        Common common = whole || !overridden.isEmpty() ? new Common(0, 0) : Common.of(applied, pools.toArray());
         applied = pools.toArray();
         List<Entry> before = List.copyOf(common.between(inOrder));
         List<Entry> changed = new ArrayList<>();
-        Set<Check> touched = new LinkedHashSet<>();
-        Set<Check> foreign = new HashSet<>();
-        before.forEach(entry -> entry.refs.stream()
-                .filter(ref -> ref.member().wrongIdentity())
-                .forEach(ref -> foreign.add(ref.member().plan().check())));
+        Replanning work = new Replanning();
         int kept = 0;
         List<Entry> next = new ArrayList<>();
         for (WatchedPool watched : common.between(pools)) {
             String name = watched.plan().name();
             Entry known = entries.get(name);
             Entry entry = known;
-            if (whole || known == null || known.watched != watched) {
+            boolean again = whole || overridden.contains(name);
+            if (again || known == null || known.watched != watched) {
                 boolean anew = known == null
                         || returning
                                 && inherited.containsKey(name)
                                 && !basis(known.watched).equals(basis(watched));
                 if (known != null) {
                     known.pool.countClients(nowNanos);
-                    unindex(known, touched);
                 }
-                entry = takenOver(anew ? null : known, watched, why, nowNanos);
+                PoolPlan plan = again || anew
+                        ? overrides.planned(watched.plan())
+                        : overrides.planned(watched.plan(), known.watched.plan(), known.pool.plan());
+                entry = takenOver(anew ? null : known, watched, plan, why, work, nowNanos);
                 entries.put(name, entry);
                 changed.add(entry);
             }
@@ -365,23 +388,26 @@ final class Watch {
         inOrder.addAll(common.head(), next);
         if (kept < before.size()) {
             Set<Entry> staying = new HashSet<>(next);
-            before.stream().filter(entry -> !staying.contains(entry)).forEach(gone -> remove(gone, touched, nowNanos));
+            before.stream().filter(entry -> !staying.contains(entry)).forEach(gone -> remove(gone, work, nowNanos));
         }
-        changed.forEach(entry -> index(entry, touched));
-        all = hasManyPools()
-                ? List.of()
-                : inOrder.stream().flatMap(entry -> entry.refs.stream()).toList();
+        work.planned.forEach(ref -> index(ref, work));
+        all = new ArrayList<>();
+        if (!hasManyPools()) {
+            inOrder.forEach(entry -> all.addAll(entry.refs));
+        }
         awake.addAll(changed);
-        probe(touched, whole, nowNanos);
-        changed.forEach(entry -> entry.pool.members().forEach(this::recheck));
-        touched.forEach(check -> shareIdentity(check, foreign.contains(check)));
+        probe(work.touched, whole, nowNanos);
+        work.planned.forEach(ref -> recheck(ref.member()));
+        work.touched.forEach(check -> shareIdentity(check, work.foreign.contains(check)));
         changed.forEach(entry -> entry.pool.drill(drill, nowNanos));
-        changed.forEach(entry -> entry.refs.forEach(ref -> ref.pool().lookAtPassOver(ref.member(), nowNanos)));
+        List<Ref> lookedAt =
+                whole ? inOrder.stream().flatMap(entry -> entry.refs.stream()).toList() : work.planned;
+        lookedAt.forEach(ref -> ref.pool().lookAtPassOver(ref.member(), nowNanos));
         withHolds(changed, null, nowNanos).forEach(entry -> entry.tell(entry.pool.decide(nowNanos)));
     }
 
-    private void remove(Entry gone, Set<Check> touched, long nowNanos) {
-        unindex(gone, touched);
+    private void remove(Entry gone, Replanning work, long nowNanos) {
+        gone.refs.forEach(ref -> unindex(ref, work));
         boolean replaced = !entries.remove(gone.pool.plan().name(), gone);
         busy.remove(gone);
         awake.remove(gone);
@@ -400,8 +426,11 @@ final class Watch {
         }
     }
 
-    private Entry takenOver(Entry known, WatchedPool watched, List<Cause> why, long nowNanos) {
-        PoolPlan plan = overrides.planned(watched.plan());
+    private Entry takenOver(
+            Entry known, WatchedPool watched, PoolPlan plan, List<Cause> why, Replanning work, long nowNanos) {
+        ListDiff diff = known == null
+                ? ListDiff.whole(0, plan.members().size())
+                : known.pool.plan().changeTo(plan);
         Entry entry = known == null ? new Entry() : known;
         entry.watched = watched;
         entry.told = null;
@@ -411,8 +440,11 @@ final class Watch {
                     new PoolHealth.Surroundings(journal, picks, checker::suspect, holds, seeds.nextLong());
             entry.pool = new PoolHealth(plan, surroundings, nowNanos);
         } else {
+            diff.removed(entry.refs).forEach(ref -> unindex(ref, work));
             entry.pool.apply(plan, why, nowNanos);
         }
+        entry.refs = diff.carry(entry.refs, index -> new Ref(entry.pool, entry.pool.members().get(index)));
+        work.planned.addAll(diff.added(entry.refs));
         entry.pool.sample(watched.sampler(), nowNanos);
         if (inherited.containsKey(plan.name())) {
             entry.pool.inherit(inherited.get(plan.name()), returning, nowNanos);
@@ -420,34 +452,29 @@ final class Watch {
         return entry;
     }
 
-    private void index(Entry entry, Set<Check> touched) {
-        entry.refs = entry.pool.members().stream()
-                .map(member -> new Ref(entry.pool, member))
-                .toList();
-        for (Ref ref : entry.refs) {
-            byTraffic.put(ref.member().plan().traffic(), ref);
-            ref.member().plan().traffic().tell(news);
-            Check check = PoolHealth.checkOrNull(ref.member());
-            if (check != null) {
-                byCheck.computeIfAbsent(check, unseen -> new ArrayList<>(1)).add(ref);
-                touched.add(check);
-            }
+    private void index(Ref ref, Replanning work) {
+        byTraffic.put(ref.member().plan().traffic(), ref);
+        ref.member().plan().traffic().tell(news);
+        Check check = PoolHealth.checkOrNull(ref.member());
+        if (check != null) {
+            byCheck.computeIfAbsent(check, unseen -> new ArrayList<>(1)).add(ref);
+            work.touched.add(check);
         }
     }
 
-    /** Call it before the members get another plan. */
-    private void unindex(Entry entry, Set<Check> touched) {
-        for (Ref ref : entry.refs) {
-            if (byTraffic.get(ref.member().plan().traffic()) == ref) {
-                byTraffic.remove(ref.member().plan().traffic());
-            }
-            Check check = PoolHealth.checkOrNull(ref.member());
-            if (check != null) {
-                byCheck.get(check).remove(ref);
-                touched.add(check);
-            }
+    /** Call it before the member gets another plan. */
+    private void unindex(Ref ref, Replanning work) {
+        if (byTraffic.get(ref.member().plan().traffic()) == ref) {
+            byTraffic.remove(ref.member().plan().traffic());
         }
-        entry.refs = List.of();
+        if (ref.member().wrongIdentity()) {
+            work.foreign.add(ref.member().plan().check());
+        }
+        Check check = PoolHealth.checkOrNull(ref.member());
+        if (check != null) {
+            byCheck.get(check).remove(ref);
+            work.touched.add(check);
+        }
     }
 
     /** Hands the checks over, each with the worst that its members know, and takes over what others know of them. */

@@ -134,6 +134,8 @@ public final class Checker {
                 runs.keySet().stream()
                         .filter(check -> !wanted.containsKey(check))
                         .toList());
+        startsPerTick =
+                runs.values().stream().mapToDouble(CheckRun::startsPerTick).sum();
     }
 
     /** As {@link #apply}, but all checks that it does not name stay. */
@@ -145,8 +147,6 @@ public final class Checker {
         }
         wanted.forEach((check, inherited) -> runs.computeIfAbsent(check, added -> begin(added, inherited)));
         removed.stream().map(runs::remove).filter(Objects::nonNull).forEach(this::end);
-        startsPerTick =
-                runs.values().stream().mapToDouble(CheckRun::startsPerTick).sum();
         tally.checks(runs.size());
         tickWhileNeeded();
     }
@@ -172,9 +172,7 @@ public final class Checker {
         if (run != null) {
             wake();
             end(run);
-            CheckRun next = begin(check, Health.UNKNOWN);
-            runs.put(check, next);
-            startsPerTick += next.startsPerTick() - run.startsPerTick();
+            runs.put(check, begin(check, Health.UNKNOWN));
             startAtOnce(check, rank);
         }
     }
@@ -250,10 +248,12 @@ public final class Checker {
     private CheckRun begin(Check check, Health inherited) {
         CheckRun run = new CheckRun(check, inherited, nanoClock.getAsLong());
         starts.set(run, run.firstStartNanos(time.nanos(), random));
+        startsPerTick += run.startsPerTick();
         return run;
     }
 
     private void end(CheckRun run) {
+        startsPerTick -= run.startsPerTick();
         starts.remove(run);
         cancelFlights(run);
     }

@@ -1,6 +1,7 @@
 package io.millrace.healthcheck.outlier;
 
 import io.millrace.healthcheck.Ejection;
+import io.millrace.healthcheck.ListDiff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -26,6 +27,7 @@ final class TrafficField implements Siblings {
     private final Passage passage = new Passage();
     OutlierPolicy policy;
     long now;
+    private int applied;
     /** How often the detector asked how somebody stands. */
     long looks;
 
@@ -58,7 +60,8 @@ final class TrafficField implements Siblings {
     }
 
     TrafficField begin() {
-        decisions.addAll(detector.apply(policy, members, now));
+        decisions.addAll(detector.apply(policy, ListDiff.whole(applied, members.size()), members::get, now));
+        applied = members.size();
         return this;
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.healthcheck.pool.PoolHealth;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.backend.upstream.Endpoint;
@@ -90,7 +91,11 @@ public class BondBenchmark {
                 pools: [ { name: p, affinity: { cookie: LB }, zones: [ { name: z, endpoints: [ %s ] } ] } ]
                 """.formatted(endpoints);
         if (ConfigReader.read("pool.yaml", text) instanceof ConfigReader.Valid valid) {
-            return Pools.none(1, 1).next(valid.config().pools(), null, Map.of()).named("p");
+            Pool pool = Pools.none(1, 1)
+                    .next(valid.config().pools(), null, Map.of())
+                    .named("p");
+            pool.route(PoolHealth.initial(pool.plan()));
+            return pool;
         }
         throw new IllegalStateException("not a configuration: " + text);
     }

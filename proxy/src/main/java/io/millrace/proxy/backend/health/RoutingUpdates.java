@@ -43,15 +43,20 @@ final class RoutingUpdates implements Consumer<Routing> {
     @Override
     public void accept(Routing routing) {
         List<Endpoint> endpoints = pool.endpoints();
-        for (int member = 0; member < endpoints.size(); member++) {
-            if (!routing.down().get(member)) {
-                endpoints.get(member).outage().markNotDown();
+        List<Endpoint> down = routing.down().stream().mapToObj(endpoints::get).toList();
+        List<Endpoint> held = routing.held().stream().mapToObj(endpoints::get).toList();
+        for (Endpoint marked : pool.live().downEndpoints().replaceMarked(down, held)) {
+            if (pool.has(marked)) {
+                int member = pool.placeOf(marked);
+                if (!routing.down().get(member)) {
+                    marked.outage().markNotDown();
+                }
+                marked.outage().markHeld(routing.held().get(member));
             }
-            endpoints.get(member).outage().markHeld(routing.held().get(member));
         }
+        held.forEach(endpoint -> endpoint.outage().markHeld(true));
         pool.route(routing);
         long nowNanos = NanoClock.now();
-        List<Endpoint> down = routing.down().stream().mapToObj(endpoints::get).toList();
         List<Endpoint> newlyDown = new ArrayList<>();
         for (Endpoint endpoint : down) {
             if (endpoint.outage().markDown(nowNanos)) {

@@ -65,7 +65,8 @@ record Expansion(List<PoolConfig> pools, List<String> complaints, Map<Use, Fallb
     }
 
     private static boolean named(EndpointConfig endpoint) {
-        return endpoint.address().isUnresolved();
+        // The first test spares reading thousands of addresses.
+        return endpoint.hostName() != null && endpoint.address().isUnresolved();
     }
 
     static boolean hasName(PoolConfig pool) {

@@ -3,8 +3,6 @@ package io.millrace.proxy.backend.pool;
 import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.proxy.backend.balance.Latencies;
 import io.millrace.proxy.backend.balance.Loads;
-import io.millrace.proxy.backend.upstream.Endpoint;
-import java.util.Arrays;
 
 /**
  * What the endpoints of a pool have under way, as one worker sees it.
@@ -34,20 +32,21 @@ final class Activity implements Loads, Latencies {
     /** As of the last look; null where nobody asks. */
     private final double[] latencies;
 
-    private final ErrorThrottle throttle;
+    /** Null until an endpoint has errors. */
+    private ErrorThrottle throttle;
+
     private boolean throttling;
     private int looks;
     private long lookedNanos;
     private int picksSince;
 
     /** @param estimatesLatency whether {@link #nanos} is asked for */
-    Activity(Endpoint[] endpoints, int worker, int workers, boolean estimatesLatency) {
-        this.traffic = Arrays.stream(endpoints).map(Endpoint::traffic).toArray(Traffic[]::new);
+    Activity(Traffic[] traffic, int worker, int workers, boolean estimatesLatency) {
+        this.traffic = traffic;
         this.worker = worker;
-        this.betweenLooksNanos = NANOS_BY_COUNT * endpoints.length * workers;
-        this.active = new int[endpoints.length];
-        this.latencies = estimatesLatency ? new double[endpoints.length] : null;
-        this.throttle = new ErrorThrottle(traffic, worker);
+        this.betweenLooksNanos = NANOS_BY_COUNT * traffic.length * workers;
+        this.active = new int[traffic.length];
+        this.latencies = estimatesLatency ? new double[traffic.length] : null;
     }
 
     /** A pick among {@code lanes} begins, at {@code now}. */
@@ -79,6 +78,9 @@ final class Activity implements Loads, Latencies {
                 // Failures that all endpoints have would drive every estimate to the same maximum.
                 traffic[index].penalizeFailures(worker, throttling && throttle.limits(index));
             }
+        }
+        if (errors && throttle == null) {
+            throttle = new ErrorThrottle(traffic, worker);
         }
         throttling = errors && throttle.update(lanes, busy || latencies != null);
     }

@@ -34,23 +34,31 @@ final class Algorithm {
         Balancer newBalancer(Activity activity, SplittableRandom random, Balancer earlier);
     }
 
+    private static final long[] NONE = {};
+
     private final Balance balance;
     private final HashConfig hash;
+    private final List<MemberPlan> plans;
+
+    /** Empty unless it hashes. */
     private final long[] identities;
-    private final int[] fullWeights;
 
     /**
      * @param hash of those that hash, null for the others
      * @param members those that lanes refer to by index
+     * @param before that of the version that they follow; null for none
      */
-    Algorithm(Balance balance, HashConfig hash, List<MemberPlan> members, Endpoint[] endpoints) {
+    Algorithm(Balance balance, HashConfig hash, PoolMembers members, Algorithm before) {
+        List<Endpoint> endpoints = members.table().inOrder;
         this.balance = balance;
         this.hash = hash;
-        this.identities =
-                Arrays.stream(endpoints).mapToLong(Algorithm::identity).toArray();
-        this.fullWeights = members.stream().mapToInt(MemberPlan::weight).toArray();
+        this.plans = members.plan().members();
+        this.identities = hashes()
+                ? members.diff()
+                        .carryLongs(before == null ? NONE : before.identities, place -> identity(endpoints.get(place)))
+                : NONE;
         if (estimatesLatency()) {
-            Arrays.stream(endpoints).forEach(endpoint -> endpoint.traffic().estimateLatency());
+            members.diff().added(endpoints).forEach(each -> each.traffic().estimateLatency());
         }
     }
 
@@ -129,7 +137,7 @@ final class Algorithm {
     private double[] parts(Lane lane) {
         double[] parts = new double[lane.members().length];
         for (int at = 0; at < parts.length; at++) {
-            int fullWeight = fullWeights[lane.members()[at]];
+            int fullWeight = plans.get(lane.members()[at]).weight();
             parts[at] = fullWeight == 0 ? 0 : (double) lane.weights()[at] / fullWeight;
         }
         double most = Arrays.stream(parts).max().orElse(1);

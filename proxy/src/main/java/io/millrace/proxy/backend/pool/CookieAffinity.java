@@ -1,5 +1,6 @@
 package io.millrace.proxy.backend.pool;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.backend.session.Tokens;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.AffinityConfig;
@@ -38,7 +39,9 @@ public final class CookieAffinity implements Affinity {
     /** The fixed values by place, with null for an endpoint that has a token; empty if all have one. */
     private final byte[][] values;
 
-    CookieAffinity(PoolConfig pool, PoolCookies cookies, List<Endpoint> endpoints) {
+    /** Takes the tokens of the endpoints that {@code diff} keeps from {@code earlier}, which is null if it keeps none. */
+    CookieAffinity(
+            PoolConfig pool, PoolCookies cookies, List<Endpoint> endpoints, CookieAffinity earlier, ListDiff diff) {
         AffinityConfig config = pool.affinity();
         this.cookie = config.cookie();
         this.endpoints = endpoints;
@@ -48,9 +51,9 @@ public final class CookieAffinity implements Affinity {
         this.tokens = new Tokens(
                 cookies.secretsOf(pool.name()),
                 config.signedAs().isEmpty() ? List.of(pool.name()) : config.signedAs(),
-                endpoints.stream()
-                        .map(endpoint -> endpoint.identity().hostAndPort())
-                        .toList());
+                earlier == null ? null : earlier.tokens,
+                diff,
+                place -> endpoints.get(place).identity().hostAndPort());
         this.secure = cookie.secure();
         this.attributes = ascii(attributes(cookie));
         this.failsWhenDown = config.onDown() == OnDown.FAIL;

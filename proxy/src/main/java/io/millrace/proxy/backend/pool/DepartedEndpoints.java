@@ -1,5 +1,6 @@
 package io.millrace.proxy.backend.pool;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -38,7 +39,11 @@ record DepartedEndpoints(List<Endpoint> latest, List<Endpoint> busy) {
         return pools.stream()
                 .flatMap(pool -> {
                     Pool other = others.get(pool.live());
-                    return pool.endpoints().stream().filter(each -> other == null || !other.has(each));
+                    if (other == null) {
+                        return pool.endpoints().stream();
+                    }
+                    return ListDiff.of(other.endpoints(), pool.endpoints()).added(pool.endpoints()).stream()
+                            .filter(each -> !other.has(each));
                 })
                 .distinct()
                 .toList();

@@ -4,6 +4,7 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,17 @@ public final class DownEndpoints {
     private final AtomicLong lastRequestNanos = new AtomicLong();
     private volatile @Nullable Latest latest;
 
+    /** Threading: the health loop. */
+    private List<Endpoint> marked = List.of();
+
     private record Latest(Endpoint endpoint, Runnable probeSoon) {}
+
+    /** Notes the endpoints that are about to be marked as DOWN or held. Returns those until now, of any version. */
+    public List<Endpoint> replaceMarked(List<Endpoint> down, List<Endpoint> held) {
+        List<Endpoint> before = marked;
+        marked = List.copyOf(Stream.concat(down.stream(), held.stream()).toList());
+        return before;
+    }
 
     /**
      * Replaces the set of DOWN endpoints.

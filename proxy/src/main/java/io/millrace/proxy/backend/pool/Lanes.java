@@ -16,6 +16,9 @@ import java.util.function.IntPredicate;
  */
 final class Lanes {
 
+    /** Those of a pool that has yet to get a routing. */
+    static final Lanes NONE = new Lanes(new Routing(Mode.NONE, List.of()), null, null);
+
     private final List<Lane> lanes;
     private final double[] ends;
     private final BitSet keepers;

@@ -1,7 +1,6 @@
 package io.millrace.proxy.backend.pool;
 
 import io.millrace.proxy.net.loop.Worker;
-import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class LivePool {
 
     private final PoolCounters counters;
-    private final Load[] loads;
+    private final @Nullable Load[] loads;
     private final DownEndpoints downEndpoints = new DownEndpoints();
     private volatile PoolRef active = new PoolRef();
     private volatile int retryEpoch;
@@ -25,7 +24,6 @@ public final class LivePool {
     LivePool(int workers) {
         counters = new PoolCounters(workers);
         loads = new Load[workers];
-        Arrays.setAll(loads, _ -> new Load(() -> active.get().config().retryBudget()));
     }
 
     /** The pool in the active configuration, or in the last one that had it. */
@@ -51,7 +49,12 @@ public final class LivePool {
 
     /** Threading: that worker. */
     public Load load(Worker worker) {
-        return loads[worker.index()];
+        Load load = loads[worker.index()];
+        if (load == null) {
+            load = new Load(() -> active.get().config().retryBudget());
+            loads[worker.index()] = load;
+        }
+        return load;
     }
 
     public DownEndpoints downEndpoints() {

@@ -6,7 +6,6 @@ import io.millrace.proxy.backend.balance.Candidates;
 import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.balance.SmoothShares;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -26,8 +25,10 @@ final class Picker implements Candidates {
     private final PassOver[] passOvers;
 
     private final boolean hashes;
-    private final boolean looksAtActivity;
+
+    /** Null for an algorithm that does not look at it. */
     private final Activity activity;
+
     private final SplittableRandom random;
     private final SmoothShares shares;
 
@@ -39,12 +40,11 @@ final class Picker implements Candidates {
     private long nowNanos;
     private long trialNanos;
 
-    /** @param endpoints those that the lanes refer to by index */
-    Picker(Endpoint[] endpoints, Algorithm algorithm, Activity activity, SplittableRandom random) {
-        this.endpoints = endpoints;
-        this.passOvers = Arrays.stream(endpoints).map(Endpoint::passOver).toArray(PassOver[]::new);
+    /** @param table the endpoints that the lanes refer to by index */
+    Picker(EndpointTable table, Algorithm algorithm, Activity activity, SplittableRandom random) {
+        this.endpoints = table.endpoints;
+        this.passOvers = table.passOvers;
         this.hashes = algorithm.hashes();
-        this.looksAtActivity = algorithm.looksAtActivity();
         this.activity = activity;
         this.random = random;
         this.shares = new SmoothShares(random.nextLong());
@@ -59,7 +59,7 @@ final class Picker implements Candidates {
      * @param trial how long the trial of an endpoint whose moment is over may take
      */
     int pick(Lanes current, List<Endpoint> triedBefore, long key, long now, long trial) {
-        if (looksAtActivity) {
+        if (activity != null) {
             activity.begin(current, now);
         }
         if (current != lanes) {
@@ -73,7 +73,7 @@ final class Picker implements Candidates {
         trialNanos = trial;
         int picked = pick(key);
         tried = null;
-        if (picked >= 0) {
+        if (picked >= 0 && activity != null) {
             activity.picked(picked);
         }
         return picked;
@@ -104,13 +104,15 @@ final class Picker implements Candidates {
 
     /** Takes the endpoint at {@code index} for a client that is bound to it; whether that may go on. */
     boolean keep(Lanes current, int index, long now, long trial) {
-        if (looksAtActivity) {
+        if (activity != null) {
             activity.begin(current, now);
         }
         if (!current.keeps(index) || !passOvers[index].tryPass(now, trial)) {
             return false;
         }
-        activity.picked(index);
+        if (activity != null) {
+            activity.picked(index);
+        }
         return true;
     }
 
@@ -128,7 +130,7 @@ final class Picker implements Candidates {
     }
 
     private int pickIn(Balancer lane, long key) {
-        ErrorThrottle throttle = activity.throttleOrNull();
+        ErrorThrottle throttle = activity == null ? null : activity.throttleOrNull();
         return throttle == null ? lane.pick(this, key) : throttle.pick(lane, this, key);
     }
 

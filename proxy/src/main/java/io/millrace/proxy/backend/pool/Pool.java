@@ -1,8 +1,6 @@
 package io.millrace.proxy.backend.pool;
 
 import io.millrace.healthcheck.PassOver;
-import io.millrace.healthcheck.pool.MemberPlan;
-import io.millrace.healthcheck.pool.PoolHealth;
 import io.millrace.healthcheck.pool.PoolPlan;
 import io.millrace.healthcheck.pool.Routing;
 import io.millrace.healthcheck.slow.PoolSampler;
@@ -18,9 +16,7 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.ClientTls;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
@@ -38,14 +34,16 @@ public final class Pool {
     private final PoolRef ref;
     private final PoolCounters counters;
     private final PoolPlan plan;
-    private final List<Endpoint> inOrder;
-    private final Map<Endpoint, Integer> places = new HashMap<>();
+    private final EndpointTable table;
     private final Endpoint[] endpoints;
     private final Algorithm algorithm;
     private final KeyRule keyRule;
     private final Affinity affinity;
     private final int[] tiers;
     private final long connectNanos;
+    private final long seed;
+
+    /** Each worker makes its own at its first pick, since most versions and most pools see few workers. */
     private final Picker[] pickerOfWorker;
 
     /** By worker, the slot for which a pick is under way; null in a pool without limits. */
@@ -54,7 +52,7 @@ public final class Pool {
     private final IdleQuota idleQuota;
     private final boolean mayShare;
     private final PoolSampler sampler;
-    private volatile Lanes lanes;
+    private volatile Lanes lanes = Lanes.NONE;
     private volatile Routing decision;
     private volatile Runnable onDecision = () -> {};
 
@@ -65,9 +63,11 @@ public final class Pool {
     private volatile Long allFailedNanos;
 
     /**
+     * It offers no endpoint until it is given a {@link #route}.
+     *
      * @param tls null for clear text
      * @param affinity null where clients do not stay
-     * @param plan its members are {@code endpoints}, in the same order
+     * @param before the version that {@code members} follow; null for none
      */
     Pool(
             PoolConfig config,
@@ -75,8 +75,8 @@ public final class Pool {
             Affinity affinity,
             LivePool live,
             PoolRef ref,
-            PoolPlan plan,
-            List<Endpoint> endpoints,
+            PoolMembers members,
+            Pool before,
             int workers,
             long seed) {
         this.config = config;
@@ -84,24 +84,17 @@ public final class Pool {
         this.live = live;
         this.ref = ref;
         this.counters = live.counters();
-        this.plan = plan;
-        this.inOrder = List.copyOf(endpoints);
-        this.endpoints = endpoints.toArray(Endpoint[]::new);
-        this.tiers = plan.members().stream().mapToInt(MemberPlan::tier).toArray();
+        this.plan = members.plan();
+        this.table = members.table();
+        this.endpoints = table.endpoints;
+        this.tiers = table.tiers;
         this.connectNanos = config.timeouts().connect().toNanos();
-        this.algorithm = new Algorithm(config.balance(), config.hash(), plan.members(), this.endpoints);
+        this.algorithm = new Algorithm(config.balance(), config.hash(), members, before == null ? null : before.algorithm);
         this.keyRule = config.hash() == null ? null : KeyRule.of(config.hash());
         this.affinity = affinity;
-        for (int place = 0; place < this.endpoints.length; place++) {
-            places.putIfAbsent(this.endpoints[place], place);
-        }
+        this.seed = seed;
         this.pickerOfWorker = new Picker[workers];
         this.picking = limited() || controlsOverload() ? new EndpointSlot[workers] : null;
-        SplittableRandom seeds = new SplittableRandom(seed);
-        for (int worker = 0; worker < workers; worker++) {
-            Activity activity = new Activity(this.endpoints, worker, workers, algorithm.estimatesLatency());
-            pickerOfWorker[worker] = new Picker(this.endpoints, algorithm, activity, seeds.split());
-        }
         this.idleQuota = IdleQuota.of(config.idleConnections().max(), workers);
         UpstreamConfig upstream = config.upstream();
         boolean chosenByEndpoint = upstream.protocol() == UpstreamProtocol.AUTO && upstream.tls() != null;
@@ -109,9 +102,29 @@ public final class Pool {
                 (upstream.protocol() == UpstreamProtocol.H2 || chosenByEndpoint) && !upstream.identifiesClient();
         this.sampler = config.connections().overload() == null
                 ? null
-                : new PoolSampler(inOrder.stream().map(Endpoint::sampler).toList(), this::pressure);
-        this.lanes = Lanes.of(PoolHealth.initial(plan), algorithm, null);
+                : new PoolSampler(table.inOrder.stream().map(Endpoint::sampler).toList(), this::pressure);
         counters.outcomes().touch();
+    }
+
+    private Picker picker(Worker worker) {
+        Picker picker = pickerOfWorker[worker.index()];
+        return picker != null ? picker : newPicker(worker.index());
+    }
+
+    private Picker newPicker(int worker) {
+        SplittableRandom seeds = new SplittableRandom(seed);
+        for (int earlier = 0; earlier < worker; earlier++) {
+            var unused = seeds.split();
+        }
+        Activity activity = algorithm.looksAtActivity()
+                ? new Activity(table.traffic, worker, pickerOfWorker.length, algorithm.estimatesLatency())
+                : null;
+        pickerOfWorker[worker] = new Picker(table, algorithm, activity, seeds.split());
+        return pickerOfWorker[worker];
+    }
+
+    EndpointTable table() {
+        return table;
     }
 
     private PoolSampler.Pressure pressure(int place, long nowNanos) {
@@ -134,7 +147,7 @@ public final class Pool {
 
     /** Whether both versions send a client to the same endpoints, given the same health. */
     boolean hasSameTiers(Pool other) {
-        return inOrder.equals(other.inOrder)
+        return Arrays.equals(endpoints, other.endpoints)
                 && Arrays.equals(tiers, other.tiers)
                 && config.tiers().equals(other.config.tiers());
     }
@@ -203,7 +216,7 @@ public final class Pool {
      */
     public Endpoint pickOrNull(Worker worker, List<Endpoint> tried, long key, long nowNanos) {
         counters.outcomes().touch();
-        Picker picker = pickerOfWorker[worker.index()];
+        Picker picker = picker(worker);
         int picked = picker.pick(lanes, tried, key, nowNanos, connectNanos);
         if (picked < 0) {
             picked = picker.pickFallback(lanes, tried, tiers);
@@ -254,7 +267,7 @@ public final class Pool {
     private Endpoint keptOrNull(Worker worker, int place, long nowNanos) {
         counters.outcomes().touch();
         Lanes current = lanes;
-        if (current.pending(place) || !pickerOfWorker[worker.index()].keep(current, place, nowNanos, connectNanos)) {
+        if (current.pending(place) || !picker(worker).keep(current, place, nowNanos, connectNanos)) {
             return null;
         }
         counters.picks().count(worker.index(), tiers[place]);
@@ -360,12 +373,16 @@ public final class Pool {
     }
 
     public boolean has(Endpoint endpoint) {
-        return places.containsKey(endpoint);
+        return table.find(endpoint) >= 0;
     }
 
     /** The place of an endpoint that it has. */
     public int placeOf(Endpoint endpoint) {
-        return places.get(endpoint);
+        int place = table.find(endpoint);
+        if (place < 0) {
+            throw new IllegalArgumentException("pool " + name() + " has no endpoint " + endpoint);
+        }
+        return place;
     }
 
     /** The tier in which it has {@code endpoint}. */
@@ -385,8 +402,8 @@ public final class Pool {
 
     /** Whether what goes to {@code endpoint} already may go on: the same rule as for sticky clients. */
     public boolean keeps(Endpoint endpoint) {
-        Integer place = places.get(endpoint);
-        return place != null && lanes.keeps(place);
+        int place = table.find(endpoint);
+        return place >= 0 && lanes.keeps(place);
     }
 
     /** How many picks went to each tier, by its number, in all versions. Threading: any thread. */
@@ -457,6 +474,6 @@ public final class Pool {
 
     /** In the order of the plan's members. */
     public List<Endpoint> endpoints() {
-        return inOrder;
+        return table.inOrder;
     }
 }

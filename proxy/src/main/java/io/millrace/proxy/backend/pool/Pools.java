@@ -1,18 +1,11 @@
 package io.millrace.proxy.backend.pool;
 
-import io.millrace.healthcheck.pool.FirstCheck;
-import io.millrace.healthcheck.pool.MemberPlan;
-import io.millrace.healthcheck.pool.PoolPlan;
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.AffinityConfig;
-import io.millrace.proxy.config.Balance;
-import io.millrace.proxy.config.EndpointConfig;
-import io.millrace.proxy.config.HealthCheckConfig;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.config.value.ListChange;
-import io.millrace.proxy.net.tls.CheckMaterial;
 import io.millrace.proxy.net.tls.ClientTls;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -163,19 +156,20 @@ public final class Pools {
         List<Pool> pools = change.splice(members.inOrder(), config -> {
             Pool before = predecessors.getOrDefault(config.name(), namedOrNull(config.name()));
             ClientTls tlsOfPool = tls.get(config.name());
-            if (before != null
-                    && hasSameClients(config, nextCookies, nextSessions)
-                    && before.isMadeOf(config, localZone, tlsOfPool)) {
+            boolean sameClients = before != null && hasSameClients(config, nextCookies, nextSessions);
+            if (sameClients && before.isMadeOf(config, localZone, tlsOfPool)) {
                 gone.remove(before);
                 return before;
             }
-            Pool pool = next(
-                    before,
-                    config,
-                    localZone,
-                    tlsOfPool,
-                    refAfter,
-                    endpoints -> affinityOrNull(config, endpoints, nextCookies, nextSessions));
+            PoolMembers next = PoolMembers.of(before, config, localZone, tlsOfPool, workers);
+            Affinity affinity = affinityOrNull(
+                    config, next, sameClients ? before.affinityOrNull() : null, nextCookies, nextSessions);
+            LivePool live = before == null ? new LivePool(workers) : before.live();
+            PoolRef ref = before == null ? live.active() : refAfter.apply(before);
+            Pool pool = new Pool(config, tlsOfPool, affinity, live, ref, next, before, workers, seeds.nextLong());
+            if (before == null || ref != before.ref()) {
+                ref.set(pool);
+            }
             made.add(pool);
             return pool;
         });
@@ -212,95 +206,21 @@ public final class Pools {
         return retired;
     }
 
+    /** {@code earlier} is that of the previous version; null if its secrets or table have changed. */
     private Affinity affinityOrNull(
-            PoolConfig config, List<Endpoint> endpoints, PoolCookies nextCookies, Sessions nextSessions) {
+            PoolConfig config, PoolMembers next, Affinity earlier, PoolCookies nextCookies, Sessions nextSessions) {
         AffinityConfig affinity = config.affinity();
         if (affinity == null) {
             return null;
         }
+        List<Endpoint> endpoints = next.table().inOrder;
+        ListDiff diff = earlier == null ? ListDiff.whole(0, endpoints.size()) : next.diff();
         if (affinity.table() != null) {
-            return TableAffinity.ofOrNull(affinity, nextSessions, config.name(), endpoints, workers);
+            TableAffinity table = earlier instanceof TableAffinity same ? same : null;
+            return TableAffinity.ofOrNull(config, nextSessions, endpoints, table, diff, workers);
         }
-        return new CookieAffinity(config, nextCookies, endpoints);
-    }
-
-    private Pool next(
-            Pool before,
-            PoolConfig config,
-            String localZone,
-            ClientTls tls,
-            Function<Pool, PoolRef> refAfter,
-            Function<List<Endpoint>, Affinity> affinity) {
-        Map<Endpoint.Identity, Endpoint> known = new HashMap<>();
-        if (before != null) {
-            before.endpoints().forEach(endpoint -> known.put(endpoint.moveTo(config.name()), endpoint));
-        }
-        List<Endpoint> members = new ArrayList<>();
-        List<MemberPlan> plans = new ArrayList<>();
-        Map<String, Endpoint> byPlace = new HashMap<>();
-        for (ZoneConfig zone : config.zones()) {
-            for (EndpointConfig each : zone.endpoints()) {
-                Endpoint found =
-                        known.computeIfAbsent(identity(config, zone, each), added -> new Endpoint(added, workers));
-                Endpoint endpoint = byPlace.computeIfAbsent(found.nameInPool(), name -> found);
-                endpoint.fallback(each.fallback());
-                members.add(endpoint);
-                plans.add(reused(plan(config, zone, each, endpoint, tls), before, endpoint));
-            }
-        }
-        PoolPlan plan = new PoolPlan(
-                config.name(),
-                localZone,
-                config.tiers(),
-                config.slowStart(),
-                config.ejection(),
-                plans,
-                firstCheck(config.balance()),
-                // A zone is empty while its host names have no address.
-                config.discovered()
-                        || config.zones().stream()
-                                .anyMatch(zone -> zone.endpoints().isEmpty()));
-        LivePool live = before == null ? new LivePool(workers) : before.live();
-        PoolRef ref = before == null ? live.active() : refAfter.apply(before);
-        Pool pool = new Pool(config, tls, affinity.apply(members), live, ref, plan, members, workers, seeds.nextLong());
-        if (before == null || ref != before.ref()) {
-            ref.set(pool);
-        }
-        return pool;
-    }
-
-    /** An equal plan of the previous version is in the old generation already, so the collector need not copy it. */
-    private static MemberPlan reused(MemberPlan plan, Pool before, Endpoint endpoint) {
-        MemberPlan earlier =
-                before != null && before.has(endpoint) ? before.plan().members().get(before.placeOf(endpoint)) : null;
-        return plan.equals(earlier) ? earlier : plan;
-    }
-
-    private static FirstCheck firstCheck(Balance balance) {
-        return balance.hashes() || balance == Balance.FIRST_AVAILABLE ? FirstCheck.AWAIT_TIER : FirstCheck.AWAIT;
-    }
-
-    private static Endpoint.Identity identity(PoolConfig pool, ZoneConfig zone, EndpointConfig endpoint) {
-        Endpoint.Way way = new Endpoint.Way(pool.upstream(), endpoint.serverName());
-        return new Endpoint.Identity(pool.name(), zone.name(), endpoint.address(), way);
-    }
-
-    private static MemberPlan plan(
-            PoolConfig pool, ZoneConfig zone, EndpointConfig config, Endpoint endpoint, ClientTls tls) {
-        HealthCheckConfig check = config.healthCheck() != null ? config.healthCheck() : pool.healthCheck();
-        return new MemberPlan(
-                endpoint.nameInPool(),
-                zone.name(),
-                zone.tier(),
-                config.weight(),
-                config.state(),
-                check == null || config.reportedDown()
-                        ? null
-                        : check.of(config, tls == null ? null : new CheckMaterial(tls)),
-                endpoint.passOver(),
-                endpoint.traffic(),
-                config.reportedDown(),
-                config.ownState());
+        return new CookieAffinity(
+                config, nextCookies, endpoints, earlier instanceof CookieAffinity same ? same : null, diff);
     }
 
     /** The endpoints of the previous configuration that this one no longer has. */

@@ -1,10 +1,12 @@
 package io.millrace.proxy.backend.pool;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.backend.session.SessionSeat;
 import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.AffinityConfig;
 import io.millrace.proxy.config.AffinityConfig.OnDown;
+import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.TableConfig;
 import io.millrace.proxy.config.TableConfig.On;
 import io.millrace.proxy.net.loop.RateLimit;
@@ -48,7 +50,7 @@ public final class TableAffinity implements Affinity {
     private final int tentativePerSecond;
     private final RateLimit tentative = new RateLimit();
 
-    private TableAffinity(AffinityConfig config, SessionSeat[] seats, String pool, List<Endpoint> endpoints) {
+    private TableAffinity(AffinityConfig config, SessionSeat[] seats, List<Endpoint> endpoints, long[] names) {
         TableConfig table = config.table();
         this.on = table.on();
         this.name = name(table);
@@ -58,9 +60,7 @@ public final class TableAffinity implements Affinity {
         this.seats = seats;
         this.endpoints = endpoints;
         this.tentativePerSecond = tentativePerSecond(table);
-        this.names = endpoints.stream()
-                .mapToLong(each -> Mix.endpoint(pool, each.identity().hostAndPort()))
-                .toArray();
+        this.names = names;
         this.slots = new int[Integer.highestOneBit(Math.max(1, names.length)) * 4];
         for (int place = 0; place < names.length; place++) {
             int slot = slot(names[place]);
@@ -68,17 +68,24 @@ public final class TableAffinity implements Affinity {
         }
     }
 
-    /** Null where the node has no table for the pool. */
+    /**
+     * Null where the node has no table for the pool.
+     *
+     * @param earlier knows the endpoints that {@code diff} keeps; null if it keeps none
+     */
     static TableAffinity ofOrNull(
-            AffinityConfig config, Sessions sessions, String pool, List<Endpoint> endpoints, int workers) {
+            PoolConfig pool, Sessions sessions, List<Endpoint> endpoints, TableAffinity earlier, ListDiff diff, int workers) {
         SessionSeat[] seats = new SessionSeat[workers];
         for (int worker = 0; worker < workers; worker++) {
-            seats[worker] = sessions.seatOrNull(pool, worker);
+            seats[worker] = sessions.seatOrNull(pool.name(), worker);
             if (seats[worker] == null) {
                 return null;
             }
         }
-        return new TableAffinity(config, seats, pool, endpoints);
+        long[] names = diff.carryLongs(
+                earlier == null ? new long[0] : earlier.names,
+                place -> Mix.endpoint(pool.name(), endpoints.get(place).identity().hostAndPort()));
+        return new TableAffinity(pool.affinity(), seats, endpoints, names);
     }
 
     private static int tentativePerSecond(TableConfig table) {

@@ -23,7 +23,9 @@ final class WaitQueue {
 
     private static final List<Priority> HIGHEST_FIRST = List.of(Priority.values());
 
-    private final List<WaitingLine> unpinned = newLines();
+    /** Empty until a client asks for its line, since most pools never queue. */
+    private List<WaitingLine> unpinned = List.of();
+
     private final Map<InetSocketAddress, List<WaitingLine>> pinned = new HashMap<>();
     private final AtomicInteger size = new AtomicInteger();
 
@@ -41,6 +43,9 @@ final class WaitQueue {
     }
 
     WaitingLine lineOf(EndpointSlot slot) {
+        if (unpinned.isEmpty()) {
+            unpinned = newLines();
+        }
         List<WaitingLine> lines = slot.pinnedTo == null
                 ? unpinned
                 : pinned.computeIfAbsent(slot.pinnedTo.address(), address -> newLines());

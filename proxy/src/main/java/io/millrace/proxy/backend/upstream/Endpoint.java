@@ -103,7 +103,7 @@ public final class Endpoint {
     private final Outage outage = new Outage();
     private final Traffic traffic;
     private final LearnedLimit learnedLimit = new LearnedLimit();
-    private final EndpointSampler sampler = new EndpointSampler();
+    private volatile EndpointSampler sampler;
     private final Tally tally = new Tally();
     private volatile boolean retired;
     private volatile List<WeakReference<Endpoint>> predecessors = List.of();
@@ -116,7 +116,7 @@ public final class Endpoint {
     private final SharedUpstreams[] shared;
     private final SharedUpstreams[] forLongHeads;
     private final ReservedUpstreams[] reserved;
-    private final SharedCounters sharedCounters = new SharedCounters();
+    private volatile SharedCounters sharedCounters;
     private final LongAdder connections = new LongAdder();
     private final LongAdder connects = new LongAdder();
     private final LongAdder connectFailures = new LongAdder();
@@ -317,8 +317,13 @@ public final class Endpoint {
         return learnedLimit;
     }
 
-    /** It is used only in a pool with {@code overload}. */
+    /** Created on first use, which only a pool with {@code overload} makes. */
     public EndpointSampler sampler() {
+        if (sampler == null) {
+            synchronized (this) {
+                sampler = sampler == null ? new EndpointSampler() : sampler;
+            }
+        }
         return sampler;
     }
 
@@ -449,8 +454,13 @@ public final class Endpoint {
         }
     }
 
-    /** What happens on its connections of HTTP/2. */
+    /** What happens on its connections of HTTP/2. Created on first use. */
     public SharedCounters sharedCounters() {
+        if (sharedCounters == null) {
+            synchronized (this) {
+                sharedCounters = sharedCounters == null ? new SharedCounters() : sharedCounters;
+            }
+        }
         return sharedCounters;
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.proxy.feature.discovery;
 
+import io.millrace.healthcheck.ListDiff;
+import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.PoolSpec;
 import io.millrace.proxy.control.client.Harmless;
@@ -42,11 +44,12 @@ final class DiscoveredSet {
     private final DiscoveryConfig.PoolDiscovery settings;
     private final CountDownLatch heard = new CountDownLatch(1);
     private List<Instance> endpoints;
+    private @Nullable FilledPool filled;
     private long confirmedNanos;
-    private @Nullable List<Instance> reported;
+    private @Nullable Report reported;
     private long reportedNanos;
 
-    /** The addresses of {@link #endpoints} that were last reported as shutting down, even if that report was held, or that have failed since they left. */
+    /** Since {@link #endpoints} last followed a report: the addresses that have begun to shut down, or have left and failed. */
     private final Set<InetSocketAddress> shuttingDown = new HashSet<>();
 
     /** Whether {@link #endpoints} follow from {@link #reported}. */
@@ -92,6 +95,14 @@ final class DiscoveredSet {
         return endpoints;
     }
 
+    /** The configured pool with its endpoints. */
+    synchronized PoolConfig addTo(PoolConfig written, DiscoveryConfig.PoolDiscovery latest) {
+        if (filled == null || !filled.isOf(written, latest)) {
+            filled = new FilledPool(written, latest.zones(), latest.via());
+        }
+        return filled.with(endpoints);
+    }
+
     /** Whether its endpoints are from its own source, and not stored or left from another one. */
     synchronized boolean fromSource() {
         return fromSource;
@@ -103,15 +114,17 @@ final class DiscoveredSet {
         if (recovered) {
             LOG.info("discovery of pool {}: {} works again", pool, source());
         }
-        boolean same = instances.equals(reported);
+        boolean same = reported != null && instances.equals(reported.instances());
+        if (reported == null) {
+            reported = new Report();
+        }
         if (!same) {
-            noteShutdowns(instances);
+            noteShutdowns(reported.replace(instances));
         }
         returnedNanos = missed && settings.source().mayReplay() ? nowNanos : returnedNanos;
         changedNanos = missed || !same ? nowNanos : changedNanos;
         missed = false;
         current &= same;
-        reported = instances;
         reportedNanos = nowNanos;
         confirmedNanos = current ? nowNanos : confirmedNanos;
         failure = null;
@@ -127,19 +140,15 @@ final class DiscoveredSet {
             instances.stream()
                     .filter(each -> !each.state().shuttingDown())
                     .forEach(each -> shuttingDown.remove(each.address()));
-            shuttingDown.retainAll(endpoints.stream()
-                    .map(Instance::address)
-                    .filter(shuttingDown::contains)
-                    .collect(Collectors.toSet()));
         }
     }
 
     /** While the source reports no ready endpoint, notes those that have failed, so that {@link #settle} does not keep them. */
     synchronized void noteFailed(Supplier<Set<InetSocketAddress>> failed) {
-        if (!current && failure == null && reported != null && EndpointSets.isEmpty(reported)) {
+        if (!current && failure == null && reported != null && EndpointSets.isEmpty(reported.instances())) {
             Set<InetSocketAddress> left = new HashSet<>(failed.get());
             left.retainAll(EndpointSets.addresses(endpoints));
-            left.removeAll(EndpointSets.addresses(reported));
+            left.removeAll(EndpointSets.addresses(reported.instances()));
             shuttingDown.addAll(left);
         }
     }
@@ -181,12 +190,13 @@ final class DiscoveredSet {
         if (current || reported == null) {
             return 0;
         }
-        List<Instance> next =
-                EndpointSets.next(endpoints, reported, !(settings.source() instanceof SourceConfig.OfFile));
+        List<Instance> next = settings.source() instanceof SourceConfig.OfFile
+                ? EndpointSets.next(endpoints, reported.instances(), false)
+                : reported.sortedSetAfter(endpoints);
         if (settings.source() instanceof SourceConfig.OfSrv) {
             next = EndpointSets.keepTiers(endpoints, next);
         }
-        String tooLarge = tooLarge(next, room);
+        String tooLarge = tooLarge(next, reported.zoneCount(), room);
         String doubt = doubt(next, nowNanos);
         List<Instance> kept = tooLarge == null && doubt == null ? endpoints : withoutTerminated(next);
         held = tooLarge == null && doubt != null && !EndpointSets.isEmpty(kept) && stillServe.test(kept);
@@ -196,8 +206,10 @@ final class DiscoveredSet {
         }
         refusal = why;
         if (why != null) {
+            shuttingDown.retainAll(EndpointSets.addresses(kept));
             return replaceWith(kept);
         }
+        shuttingDown.clear();
         current = true;
         fromSource = true;
         confirmedNanos = reportedNanos;
@@ -234,24 +246,27 @@ final class DiscoveredSet {
                 : null;
     }
 
-    private @Nullable String tooLarge(List<Instance> next, int room) {
+    private @Nullable String tooLarge(List<Instance> next, int reportedZones, int room) {
         if (next.size() > EndpointSource.MAX_ENDPOINTS) {
             return EndpointSource.TOO_MANY;
         }
         if (next.size() > Math.max(room, endpoints.size())) {
             return next.size() + " endpoints (expected: at most " + ConfigSpec.MAX_ENDPOINTS + " in all pools)";
         }
-        long zones = next.stream().map(Instance::zone).distinct().count();
+        long zones = reportedZones <= PoolSpec.MAX_ZONES
+                ? reportedZones
+                : next.stream().map(Instance::zone).distinct().count();
         return zones > PoolSpec.MAX_ZONES ? zones + " zones (expected: at most " + PoolSpec.MAX_ZONES + ")" : null;
     }
 
     /** Returns their number, which is at least 1: a new order is a change too. */
     private int logChanges(List<Instance> next) {
         Map<InetSocketAddress, Instance> removed = new HashMap<>();
-        endpoints.forEach(each -> removed.put(each.address(), each));
+        ListDiff diff = ListDiff.of(endpoints, next);
+        diff.removed(endpoints).forEach(each -> removed.put(each.address(), each));
         List<Instance> added = new ArrayList<>();
         List<Instance> changed = new ArrayList<>();
-        for (Instance each : next) {
+        for (Instance each : diff.added(next)) {
             Instance before = removed.remove(each.address());
             if (!each.equals(before)) {
                 (before == null ? added : changed).add(each);

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the sources of a node and applies their changes, on {@code millrace-discovery}. Applying costs time in
- * proportion to all discovered endpoints, so changes that come close together are applied as one.
+ * Runs the sources of a node and applies their changes, on {@code millrace-discovery}. Applying copies the arrays
+ * of each changed pool, so changes that come close together are applied as one.
  *
  * <p>Threading: any thread but a worker.
  */
@@ -52,7 +52,7 @@ final class DiscoveryRuntime {
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** After applying, it rests this many times as long, but not so long that a change would wait a second. */
-    private static final int REST_FACTOR = 9;
+    private static final int REST_FACTOR = 39;
 
     private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -226,7 +226,7 @@ final class DiscoveryRuntime {
                             now.config().pools().get(pool.name());
                     return running == null || settings == null || !pool.discovered()
                             ? pool
-                            : EndpointSets.addTo(pool, settings, running.set().endpoints());
+                            : running.set().addTo(pool, settings);
                 })
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.discovery;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.name.NamePolicy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -62,6 +63,12 @@ record EndpointSlice(
         return new EndpointSlice(type, instances, null);
     }
 
+    /** This slice with the objects of its earlier version for the unchanged endpoints, so that later steps skip them. */
+    EndpointSlice after(EndpointSlice earlier) {
+        List<Instance> kept = ListDiff.of(earlier.instances, instances).carry(earlier.instances, instances::get);
+        return new EndpointSlice(addressType, kept, missingPort);
+    }
+
     /** 0 if there is none. A name may stand for another number in each slice. */
     private static int port(JsonNode ports, @Nullable String wanted) {
         if (wanted == null) {
@@ -106,9 +113,11 @@ record EndpointSlice(
             case IPV6_FIRST -> types.contains("IPv6") ? "IPv4" : null;
             case BOTH -> null;
         };
-        return slices.stream()
+        List<Instance> all = new ArrayList<>(
+                slices.stream().mapToInt(slice -> slice.instances.size()).sum());
+        slices.stream()
                 .filter(slice -> !slice.addressType.equals(leftOut))
-                .flatMap(slice -> slice.instances.stream())
-                .toList();
+                .forEach(slice -> all.addAll(slice.instances));
+        return all;
     }
 }

@@ -81,7 +81,8 @@ record Instance(
                 address,
                 address.isUnresolved() ? address.getHostString() : null,
                 weight,
-                name.isEmpty() ? PoolSpec.DEFAULT_ZONE : name,
+                // Thousands of instances have a few zones, by which each change groups them.
+                name.isEmpty() ? PoolSpec.DEFAULT_ZONE : name.intern(),
                 0,
                 state);
     }

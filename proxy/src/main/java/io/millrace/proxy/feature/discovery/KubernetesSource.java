@@ -69,7 +69,9 @@ final class KubernetesSource implements EndpointSource, KubernetesWatch.Sink {
     public void put(JsonNode object) throws IOException {
         instances = null;
         EndpointSlice slice = EndpointSlice.of(object, config.port());
-        held += weightOf(slice) - weightOf(slices.put(name(object), slice));
+        EndpointSlice earlier = slices.get(name(object));
+        slices.put(name(object), earlier == null ? slice : slice.after(earlier));
+        held += weightOf(slice) - weightOf(earlier);
         // Two families of the largest set, and their slices.
         EndpointSource.requireWithinLimit(held / 3);
     }

@@ -56,7 +56,7 @@ public final class ServiceEndpoints {
                 .toList();
         var listed = Map.of(PoolSpec.DEFAULT_ZONE, new DiscoveryConfig.ListedZone(false, AdminState.READY));
         boolean allUnready = !set.isEmpty() && set.stream().allMatch(each -> each.state() == Instance.State.FAILING);
-        return EndpointSets.addTo(allUnready ? failingClosed(pool) : pool, listed, ViaConfig.NONE, set);
+        return new FilledPool(allUnready ? failingClosed(pool) : pool, listed, ViaConfig.NONE).with(set);
     }
 
     private static PoolConfig failingClosed(PoolConfig pool) {

@@ -38,6 +38,7 @@ public final class NodeLinks implements FeaturePart, UpgradePart {
     private final Links links;
     private final LinkHealth health;
     private final LinkDrains drains;
+    private boolean hasLinks;
 
     NodeLinks(NodeContext node) {
         workers = node.workers().all();
@@ -73,7 +74,12 @@ public final class NodeLinks implements FeaturePart, UpgradePart {
     @Override
     public void onPools(Config config, Pools pools) {
         links.configure(LinksFeature.linksOf(config));
-        for (Pool pool : LinksFeature.linksOf(config).isEmpty() ? pools.created() : pools.all()) {
+        boolean hadLinks = hasLinks;
+        hasLinks = !LinksFeature.linksOf(config).isEmpty();
+        if (!hasLinks && !hadLinks) {
+            return;
+        }
+        for (Pool pool : pools.all()) {
             Map<String, ViaConfig> viaByZone =
                     pool.config().zones().stream().collect(Collectors.toMap(ZoneConfig::name, ZoneConfig::via));
             for (Endpoint endpoint : pool.endpoints()) {

@@ -52,6 +52,13 @@ public final class PortBudget {
     }
 
     static List<String> warnings(Config config, int portRange) {
+        boolean limited = config.limits().connections() != 0
+                || config.listeners().stream()
+                        .anyMatch(each -> each.protocol() == Protocol.UDP || each.maxConnections() != 0)
+                || config.pools().stream().anyMatch(pool -> pool.connections().limits() != null);
+        if (!limited) {
+            return List.of();
+        }
         PortBudget budget = new PortBudget(config, portRange);
         config.pools().forEach(pool -> pool.zones().forEach(zone -> budget.check(pool, zone)));
         return budget.warnings;

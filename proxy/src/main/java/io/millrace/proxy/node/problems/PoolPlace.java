@@ -1,6 +1,8 @@
 package io.millrace.proxy.node.problems;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.node.problems.ProblemAlarms.Subject;
 import io.millrace.proxy.stats.outcome.Cause;
@@ -36,9 +38,17 @@ final class PoolPlace extends Place {
         this.outage = new ServiceOutage(pool.counters().census());
     }
 
-    void configure(Pool next, List<EndpointPlace> members) {
+    /** Follows a version of the pool. Returns the places of the endpoints that {@code placeOf} replaces or that are gone. */
+    List<EndpointPlace> configure(Pool next, Function<Endpoint, EndpointPlace> placeOf) {
+        ListDiff diff = ListDiff.of(endpoints.isEmpty() ? List.of() : pool.endpoints(), next.endpoints());
+        List<EndpointPlace> removed = diff.removed(endpoints);
         pool = next;
-        endpoints = members;
+        endpoints = diff.carry(endpoints, index -> placeOf.apply(next.endpoints().get(index)));
+        return removed;
+    }
+
+    List<EndpointPlace> endpoints() {
+        return endpoints;
     }
 
     @Nullable

@@ -57,11 +57,9 @@ final class UnservedClients {
         }
         before.stream().filter(place -> release(place.counts)).forEach(place -> configure(place, null, tallies));
         for (Pool pool : change.removed()) {
-            pool.endpoints().stream()
-                    .distinct()
-                    .forEach(each -> release(each.tally().outcomes()));
-            Place place = place(pool.counters().outcomes());
-            if (release(pool.counters().outcomes())) {
+            PoolPlace place = (PoolPlace) Objects.requireNonNull(place(pool.counters().outcomes()));
+            if (release(place.counts)) {
+                place.endpoints().forEach(each -> release(each.counts));
                 pools.remove(pool.name(), place);
             }
         }
@@ -73,12 +71,8 @@ final class UnservedClients {
 
     private void add(Pool pool) {
         PoolPlace place = (PoolPlace) keep(pool.counters().outcomes(), counts -> new PoolPlace(pool));
-        place.configure(
-                pool,
-                pool.endpoints().stream()
-                        .distinct()
-                        .map(each -> (EndpointPlace) keep(each.tally().outcomes(), counts -> new EndpointPlace(each)))
-                        .toList());
+        place.configure(pool, each -> (EndpointPlace) keep(each.tally().outcomes(), counts -> new EndpointPlace(each)))
+                .forEach(each -> release(each.counts));
         pools.put(pool.name(), place);
     }
 

@@ -144,8 +144,8 @@ class ErrorThrottleTest {
                 """.formatted(balance, endpoints);
         ConfigReader.Result result = ConfigReader.read("test.yaml", text);
         assertThat(result).as(text).isInstanceOf(ConfigReader.Valid.class);
-        return Pools.none(WORKERS.count(), 3)
-                .next(((ConfigReader.Valid) result).config().pools(), null, Map.of())
+        return RoutedPools.of(Pools.none(WORKERS.count(), 3)
+                .next(((ConfigReader.Valid) result).config().pools(), null, Map.of()))
                 .named("web");
     }
 

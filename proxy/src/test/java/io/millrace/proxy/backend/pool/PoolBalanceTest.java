@@ -61,7 +61,7 @@ class PoolBalanceTest {
     }
 
     private Pools poolsOf(String balance, int size) {
-        return Pools.none(workers.count(), 3).next(pools(balance, zone("a", "primary", 1, size + 1)), null, Map.of());
+        return RoutedPools.of(Pools.none(workers.count(), 3).next(pools(balance, zone("a", "primary", 1, size + 1)), null, Map.of()));
     }
 
     private Pool pool(String balance, int size) {
@@ -133,7 +133,7 @@ class PoolBalanceTest {
         for (Endpoint endpoint : pool.endpoints()) {
             answer(endpoint, endpoint == slow ? 900_000_000 : 1_000_000);
         }
-        Pool after = before.next(pools("peak-ewma", zone("a", "primary", 1, 4)), null, Map.of())
+        Pool after = RoutedPools.of(before.next(pools("peak-ewma", zone("a", "primary", 1, 4)), null, Map.of()))
                 .named("web");
         for (int i = 0; i < 100; i++) {
             assertThat(pick(pool, i)).isNotSameAs(slow);
@@ -161,7 +161,7 @@ class PoolBalanceTest {
         Pool pool = before.named("web");
         String others = "{ name: b, role: primary, endpoints: [ \"10.0.0.9:80\", \"10.0.0.8:80\" ] }, "
                 + zone("c", "primary", 1, 8);
-        Pool after = before.next(pools(balance, others), null, Map.of()).named("web");
+        Pool after = RoutedPools.of(before.next(pools(balance, others), null, Map.of())).named("web");
         int moved = 0;
         int lost = 0;
         for (int client = 0; client < 2000; client++) {
@@ -177,8 +177,8 @@ class PoolBalanceTest {
     @ParameterizedTest
     @ValueSource(strings = {"maglev", "rendezvous"})
     void aClientStaysInItsLaneAndMovesOnlyWithTheShares(String balance) {
-        Pools pools = Pools.none(workers.count(), 3)
-                .next(pools(balance, zone("a", "primary", 1, 4) + ", " + zone("b", "backup", 4, 7)), null, Map.of());
+        Pools pools = RoutedPools.of(Pools.none(workers.count(), 3)
+                .next(pools(balance, zone("a", "primary", 1, 4) + ", " + zone("b", "backup", 4, 7)), null, Map.of()));
         Pool pool = pools.named("web");
         route(pool, 0.7);
         List<Endpoint> had = new ArrayList<>();
@@ -280,8 +280,8 @@ class PoolBalanceTest {
                 "first-available"
             })
     void everyAlgorithmTriesEachEndpointOnceThenGivesUp(String balance) {
-        Pool pool = Pools.none(workers.count(), 3)
-                .next(pools(balance, zone("a", "primary", 1, 5) + ", " + zone("b", "backup", 5, 7)), null, Map.of())
+        Pool pool = RoutedPools.of(Pools.none(workers.count(), 3)
+                .next(pools(balance, zone("a", "primary", 1, 5) + ", " + zone("b", "backup", 5, 7)), null, Map.of()))
                 .named("web");
         pool.endpoints().get(2).passOver().failed(nowNanos + LATER_NANOS);
         List<Endpoint> tried = new ArrayList<>();

@@ -56,7 +56,7 @@ class PoolTest {
     }
 
     private Pools first(String yaml) {
-        return Pools.none(workers.count(), 3).next(pools(yaml), null, Map.of());
+        return RoutedPools.of(Pools.none(workers.count(), 3).next(pools(yaml), null, Map.of()));
     }
 
     private List<String> pick(Pool pool, int times) {
@@ -141,11 +141,11 @@ class PoolTest {
     @Test
     void theNextConfigurationKeepsEndpointsAndCountersThatStayAndNamesThoseThatGo() {
         Pools before = first(TWO_ZONES);
-        Pools after = before.next(pools("""
+        Pools after = RoutedPools.of(before.next(pools("""
                         - name: web
                           zones:
                             - { name: a, role: primary, endpoints: [ "10.0.0.1:80", "10.0.0.3:80" ] }
-                        """), null, Map.of());
+                        """), null, Map.of()));
         assertThat(endpoint(after.named("web"), "10.0.0.1:80")).isSameAs(endpoint(before.named("web"), "10.0.0.1:80"));
         assertThat(after.named("web").counters()).isSameAs(before.named("web").counters());
         assertThat(after.removedEndpoints())
@@ -177,7 +177,7 @@ class PoolTest {
         while (load.tryReplay()) {
             replays++;
         }
-        Pools after = before.next(pools(TWO_ZONES + other.replace("2.1", "2.2")), null, Map.of());
+        Pools after = RoutedPools.of(before.next(pools(TWO_ZONES + other.replace("2.1", "2.2")), null, Map.of()));
         assertThat(after.named("web").live().load(worker).tryReplay())
                 .as("room for more than %d replays", replays)
                 .isFalse();
@@ -189,10 +189,10 @@ class PoolTest {
     @Test
     void anEndpointThatChangesItsZoneIsAnotherOne() {
         Pools before = first(TWO_ZONES);
-        Pools after = before.next(
+        Pools after = RoutedPools.of(before.next(
                 pools("- { name: web, zones: [ { name: c, role: primary, endpoints: [ \"10.0.0.1:80\" ] } ] }"),
                 null,
-                Map.of());
+                Map.of()));
         assertThat(endpoint(after.named("web"), "10.0.0.1:80"))
                 .isNotSameAs(endpoint(before.named("web"), "10.0.0.1:80"));
     }
@@ -273,7 +273,7 @@ class PoolTest {
         route(pool, lane(-1, 1, 2));
         pick(pool, 2);
         assertThat(pool.picksByTier()).startsWith(5, 2, 0);
-        Pool next = before.next(pools(TWO_ZONES.replace("weight: 2", "weight: 3")), null, Map.of())
+        Pool next = RoutedPools.of(before.next(pools(TWO_ZONES.replace("weight: 2", "weight: 3")), null, Map.of()))
                 .named("web");
         pick(next, 1);
         assertThat(next.picksByTier()).startsWith(6, 2, 0);
@@ -311,8 +311,8 @@ class PoolTest {
         ZoneConfig zone = config.zones().get(0);
         EndpointConfig known = zone.endpoints().get(0).at(InetAddress.getLoopbackAddress());
         PoolConfig resolved = config.with(List.of(zone.with(List.of(known))));
-        return Pools.none(1, 3)
-                .next(List.of(resolved), null, Map.of())
+        return RoutedPools.of(Pools.none(1, 3)
+                .next(List.of(resolved), null, Map.of()))
                 .endpoints()
                 .get(0)
                 .identity()

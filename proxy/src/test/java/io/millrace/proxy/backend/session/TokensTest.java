@@ -3,6 +3,7 @@ package io.millrace.proxy.backend.session;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.ListDiff;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,8 +30,8 @@ class TokensTest {
 
     @Test
     void eachEndpointIsFoundByItsTokenOnEveryNodeWithTheSameSecret() {
-        Tokens one = new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
-        Tokens other = new Tokens(Secrets.of(OLD + "\n"), List.of("web"), ADDRESSES);
+        Tokens one = tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
+        Tokens other = tokens(Secrets.of(OLD + "\n"), List.of("web"), ADDRESSES);
         Set<String> tokens = new HashSet<>();
         for (int endpoint = 0; endpoint < ADDRESSES.size(); endpoint++) {
             tokens.add(text(one, endpoint));
@@ -45,27 +46,27 @@ class TokensTest {
     void aTokenIsTheCodeOfPoolAndAddress() {
         // printf 'millrace affinity 1\nweb\n10.0.0.1:1000' | openssl dgst -sha256 -hmac
         // 0123456789abcdef0123456789abcdef
-        assertThat(text(new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES), 0))
+        assertThat(text(tokens(Secrets.of(OLD), List.of("web"), ADDRESSES), 0))
                 .isEqualTo("gOjzl2TpgQTr47uATW7fXA");
     }
 
     @Test
     void theTokensOfAnotherPoolOrSecretStandForNothing() {
-        Tokens tokens = new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
-        assertThat(find(tokens, text(new Tokens(Secrets.of(OLD), List.of("app"), ADDRESSES), 0)))
+        Tokens tokens = tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
+        assertThat(find(tokens, text(tokens(Secrets.of(OLD), List.of("app"), ADDRESSES), 0)))
                 .isNegative();
-        assertThat(find(tokens, text(new Tokens(Secrets.of(NEW), List.of("web"), ADDRESSES), 0)))
+        assertThat(find(tokens, text(tokens(Secrets.of(NEW), List.of("web"), ADDRESSES), 0)))
                 .isNegative();
-        assertThat(find(tokens, text(new Tokens(Secrets.random(), List.of("web"), ADDRESSES), 0)))
+        assertThat(find(tokens, text(tokens(Secrets.random(), List.of("web"), ADDRESSES), 0)))
                 .isNegative();
-        assertThat(find(new Tokens(Secrets.of(OLD), List.of("web"), List.of()), text(tokens, 0)))
+        assertThat(find(tokens(Secrets.of(OLD), List.of("web"), List.of()), text(tokens, 0)))
                 .isNegative();
     }
 
     @Test
     void whatASecondSecretMadeIsFoundAndOutdated() {
-        Tokens before = new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
-        Tokens after = new Tokens(Secrets.of(NEW + "\n# the one before\n\n" + OLD), List.of("web"), ADDRESSES);
+        Tokens before = tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
+        Tokens after = tokens(Secrets.of(NEW + "\n# the one before\n\n" + OLD), List.of("web"), ADDRESSES);
         for (int endpoint = 0; endpoint < ADDRESSES.size(); endpoint++) {
             int found = find(after, text(before, endpoint));
             assertThat(Tokens.endpoint(found)).isEqualTo(endpoint);
@@ -77,14 +78,14 @@ class TokensTest {
     @Test
     void ofEndpointsWithOneAddressTheFirstOneIsMeant() {
         Tokens tokens =
-                new Tokens(Secrets.of(OLD), List.of("web"), List.of("10.0.0.1:80", "10.0.0.2:80", "10.0.0.1:80"));
+                tokens(Secrets.of(OLD), List.of("web"), List.of("10.0.0.1:80", "10.0.0.2:80", "10.0.0.1:80"));
         assertThat(tokens.of(2)).isEqualTo(tokens.of(0));
         assertThat(Tokens.endpoint(find(tokens, text(tokens, 2)))).isZero();
     }
 
     @Test
     void oneChangedCharacterStandsForNothing() {
-        Tokens tokens = new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
+        Tokens tokens = tokens(Secrets.of(OLD), List.of("web"), ADDRESSES);
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 20_000; i++) {
             byte[] token = tokens.of(random.nextInt(ADDRESSES.size())).clone();
@@ -109,7 +110,11 @@ class TokensTest {
                 "======================"
             })
     void whatIsNoTokenStandsForNothing(String text) {
-        assertThat(find(new Tokens(Secrets.of(OLD), List.of("web"), ADDRESSES), text))
+        assertThat(find(tokens(Secrets.of(OLD), List.of("web"), ADDRESSES), text))
                 .isNegative();
+    }
+
+    private static Tokens tokens(Secrets secrets, List<String> pools, List<String> addresses) {
+        return new Tokens(secrets, pools, null, ListDiff.whole(0, addresses.size()), addresses::get);
     }
 }

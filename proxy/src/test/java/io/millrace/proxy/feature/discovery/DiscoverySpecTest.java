@@ -87,10 +87,9 @@ discovery: { consul: a }, zones: [ { name: b, role: backup, state: draining }, {
                 .map(words -> Instance.of(Instance.address("10.0.0." + words[1], 80), 1, words[0], Instance.State.READY)
                         .withTier(words[0].equals("c") ? 2 : 0))
                 .toList();
-        PoolConfig pool = EndpointSets.addTo(
-                config.pools().get(0),
-                config.find(DiscoveryConfig.class).pools().get("p"),
-                found);
+        DiscoveryConfig.PoolDiscovery settings =
+                config.find(DiscoveryConfig.class).pools().get("p");
+        PoolConfig pool = new FilledPool(config.pools().get(0), settings.zones(), settings.via()).with(found);
         assertThat(pool.zones())
                 .map(zone -> zone.name() + " " + zone.tier() + " "
                         + zone.endpoints().stream().map(EndpointConfig::state).toList())

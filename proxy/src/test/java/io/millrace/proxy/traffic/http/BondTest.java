@@ -8,6 +8,7 @@ import io.millrace.healthcheck.pool.Routing.Lane;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.backend.pool.RoutedPools;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.net.loop.Transport;
@@ -55,7 +56,7 @@ class BondTest {
                     zones: [ { name: z, endpoints: [ "10.0.0.1:80", "10.0.0.2:80", "10.0.0.3:80" ] } ]
                 """.formatted(keys);
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
-        return Pools.none(1, 3).next(valid.config().pools(), null, Map.of());
+        return RoutedPools.of(Pools.none(1, 3).next(valid.config().pools(), null, Map.of()));
     }
 
     private static RequestHead head(String... lines) {
@@ -262,7 +263,7 @@ class BondTest {
                 """;
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
         Pool pool =
-                Pools.none(1, 3).next(valid.config().pools(), null, Map.of()).named("app");
+                RoutedPools.of(Pools.none(1, 3).next(valid.config().pools(), null, Map.of())).named("app");
         RequestHead head = head("Cookie: LB=x");
         read(pool, head);
         assertThat(forwarded(head)).isEqualTo("Host: a|Cookie: LB=x|X-Last: z|");
@@ -282,7 +283,7 @@ class BondTest {
                     zones: [ { name: y, endpoints: [ "10.0.0.9:80", "10.0.0.2:80" ] } ]
                 """;
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
-        Pool pool = pools.next(valid.config().pools(), null, Map.of()).named("app");
+        Pool pool = RoutedPools.of(pools.next(valid.config().pools(), null, Map.of())).named("app");
         read(pool, head("Cookie: " + cookie));
         assertThat(pick(pool, null).identity().hostAndPort()).isEqualTo("10.0.0.2:80");
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolCookies;
 import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.backend.pool.RoutedPools;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.net.loop.Transport;
@@ -50,8 +51,8 @@ class SessionBondTest {
                     zones: [ { name: z, endpoints: [ "10.0.0.1:80", "10.0.0.2:80", "10.0.0.3:80" ] } ]
                 """.formatted(on);
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
-        return Pools.none(1, 3)
-                .next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions, Map.of())
+        return RoutedPools.of(Pools.none(1, 3)
+                .next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions, Map.of()))
                 .named("app");
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.Pools;
+import io.millrace.proxy.backend.pool.RoutedPools;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
@@ -117,7 +118,7 @@ class UdpRelayIT {
                 """.formatted(backend.endpoint());
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
         Pool pool =
-                Pools.none(1, 3).next(valid.config().pools(), null, Map.of()).named("app");
+                RoutedPools.of(Pools.none(1, 3).next(valid.config().pools(), null, Map.of())).named("app");
         UdpSettings settings = new UdpSettings(pool.ref(), null, idleNanos, 0, 0, new FlowLimits(10_000, 10_000), null);
         UdpRelay relay = worker.loop()
                 .submit(() ->

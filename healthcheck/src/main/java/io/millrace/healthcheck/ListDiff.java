@@ -1,0 +1,177 @@
+package io.millrace.healthcheck;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
+import java.util.function.IntUnaryOperator;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which elements of a list are also in its next version, in the same order. It turns data that is parallel to the old
+ * list into data for the new one, and computes only the entries of added elements.
+ *
+ * <p>An element that has changed or moved counts as removed and added. Elements are compared by {@code equals}, so the
+ * same objects cost an array scan, and only those at a difference are read and hashed.
+ *
+ * <p>Threading: immutable.
+ */
+@NullMarked
+public final class ListDiff {
+
+    /** Elements that are next to each other in both lists. */
+    private record Run(int before, int after, int length) {}
+
+    private final List<Run> kept;
+    private final int sizeBefore;
+    private final int sizeAfter;
+
+    private ListDiff(List<Run> kept, int sizeBefore, int sizeAfter) {
+        this.kept = kept;
+        this.sizeBefore = sizeBefore;
+        this.sizeAfter = sizeAfter;
+    }
+
+    /** Compares two lists. */
+    public static <T> ListDiff of(List<T> before, List<T> after) {
+        Object[] one = before.toArray();
+        Object[] other = after.toArray();
+        List<Run> kept = new ArrayList<>();
+        for (Run run = nextRun(one, 0, other, 0);
+                run != null;
+                run = nextRun(one, run.before + run.length, other, run.after + run.length)) {
+            kept.add(run);
+        }
+        return new ListDiff(kept, one.length, other.length);
+    }
+
+    /** Keeps nothing. */
+    public static ListDiff whole(int sizeBefore, int sizeAfter) {
+        return new ListDiff(List.of(), sizeBefore, sizeAfter);
+    }
+
+    /** The difference between the concatenations of lists that were compared one by one. */
+    public static ListDiff concat(List<ListDiff> parts) {
+        List<Run> kept = new ArrayList<>();
+        int before = 0;
+        int after = 0;
+        for (ListDiff part : parts) {
+            for (Run run : part.kept) {
+                kept.add(new Run(before + run.before, after + run.after, run.length));
+            }
+            before += part.sizeBefore;
+            after += part.sizeAfter;
+        }
+        return new ListDiff(kept, before, after);
+    }
+
+    /** Reads ahead in both lists at the same pace, so the cost is that of what it skips. */
+    private static @Nullable Run nextRun(Object[] one, int from, Object[] other, int otherFrom) {
+        if (from == one.length || otherFrom == other.length) {
+            return null;
+        }
+        if (Objects.equals(one[from], other[otherFrom])) {
+            return runAt(one, from, other, otherFrom);
+        }
+        Map<Object, Integer> seen = new HashMap<>();
+        Map<Object, Integer> otherSeen = new HashMap<>();
+        for (int i = from, j = otherFrom; i < one.length || j < other.length; i++, j++) {
+            if (i < one.length) {
+                Integer match = otherSeen.get(one[i]);
+                if (match != null) {
+                    return runAt(one, i, other, match);
+                }
+                seen.putIfAbsent(one[i], i);
+            }
+            if (j < other.length) {
+                Integer match = seen.get(other[j]);
+                if (match != null) {
+                    return runAt(one, match, other, j);
+                }
+                otherSeen.putIfAbsent(other[j], j);
+            }
+        }
+        return null;
+    }
+
+    private static Run runAt(Object[] one, int from, Object[] other, int otherFrom) {
+        int most = Math.min(one.length - from, other.length - otherFrom);
+        int length = 1;
+        while (length < most && Objects.equals(one[from + length], other[otherFrom + length])) {
+            length++;
+        }
+        return new Run(from, otherFrom, length);
+    }
+
+    /** The entries of the removed elements, out of a list that is parallel to the old one. */
+    public <V> List<V> removed(List<V> parallel) {
+        List<V> removed = new ArrayList<>();
+        forEachGap(Run::before, sizeBefore, index -> removed.add(parallel.get(index)));
+        return removed;
+    }
+
+    /** The entries of the added elements, out of a list that is parallel to the new one. */
+    public <V> List<V> added(List<V> parallel) {
+        List<V> added = new ArrayList<>();
+        forEachAdded(index -> added.add(parallel.get(index)));
+        return added;
+    }
+
+    /**
+     * Turns a list that is parallel to the old one into an unmodifiable one that is parallel to the new one.
+     *
+     * @param compute gets the index of each added element, in ascending order, and must not return null
+     */
+    @SuppressWarnings("unchecked") // The array holds only values of V, and does not escape.
+    public <V> List<V> carry(List<V> parallel, IntFunction<? extends V> compute) {
+        return (List<V>) List.of(carry(parallel.toArray(), compute));
+    }
+
+    /** The same for an array. */
+    public <V> V[] carry(V[] parallel, IntFunction<? extends V> compute) {
+        V[] next = copyKept(parallel, Arrays.copyOf(parallel, sizeAfter));
+        forEachAdded(index -> next[index] = compute.apply(index));
+        return next;
+    }
+
+    /** The same for numbers. */
+    public int[] carryInts(int[] parallel, IntUnaryOperator compute) {
+        int[] next = copyKept(parallel, new int[sizeAfter]);
+        forEachAdded(index -> next[index] = compute.applyAsInt(index));
+        return next;
+    }
+
+    /** The same for long numbers. */
+    public long[] carryLongs(long[] parallel, IntToLongFunction compute) {
+        long[] next = copyKept(parallel, new long[sizeAfter]);
+        forEachAdded(index -> next[index] = compute.applyAsLong(index));
+        return next;
+    }
+
+    private <A> A copyKept(A from, A to) {
+        kept.forEach(run -> System.arraycopy(from, run.before, to, run.after, run.length));
+        return to;
+    }
+
+    private void forEachAdded(IntConsumer action) {
+        forEachGap(Run::after, sizeAfter, action);
+    }
+
+    private void forEachGap(ToIntFunction<Run> start, int size, IntConsumer action) {
+        int index = 0;
+        for (int at = 0; at <= kept.size(); at++) {
+            int end = at < kept.size() ? start.applyAsInt(kept.get(at)) : size;
+            while (index < end) {
+                action.accept(index++);
+            }
+            index += at < kept.size() ? kept.get(at).length : 0;
+        }
+    }
+}
