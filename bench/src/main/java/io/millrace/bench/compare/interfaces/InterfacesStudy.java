@@ -33,7 +33,7 @@ public final class InterfacesStudy implements Callable<Integer> {
     @Option(names = "--rows", paramLabel = "REGEX", description = "Only the rows whose name contains a match.")
     private Pattern rows = Pattern.compile(".");
 
-    @Option(names = "--calls", description = "Calls for each figure, which is their median.")
+    @Option(names = "--calls", description = "Calls for each figure, which is their median. Fewer if they take over 2 s.")
     private int calls = 3;
 
     @Option(names = "--millrace", paramLabel = "TREE", description = "Another built tree, in place of this one.")
@@ -82,7 +82,7 @@ public final class InterfacesStudy implements Callable<Integer> {
         new CommandRows(node, timings).measure();
         ConsoleRows.measure(node, timings);
         timings.put("Resident MiB after all rows", node.residentMebibytes());
-        timings.time("Resident MiB 7 s later", 1, node::idleMebibytes);
+        timings.time("Resident MiB 7 s later", node::idleMebibytes);
     }
 
     private void cleanUp(Path work) {

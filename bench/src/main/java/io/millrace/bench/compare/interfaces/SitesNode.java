@@ -156,7 +156,7 @@ final class SitesNode implements AutoCloseable {
 
     double idleMebibytes() throws InterruptedException {
         // A node with a client is not idle.
-        http.close();
+        http.shutdownNow();
         Thread.sleep(IDLE);
         return residentMebibytes();
     }

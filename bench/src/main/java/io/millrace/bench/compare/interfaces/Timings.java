@@ -4,12 +4,12 @@ import io.millrace.bench.compare.Table;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -21,6 +21,9 @@ final class Timings {
     interface Call {
         double run() throws IOException, InterruptedException;
     }
+
+    /** No further call of a row begins after this time. */
+    private static final long ROW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Pattern wanted;
     private final int calls;
@@ -43,17 +46,14 @@ final class Timings {
     }
 
     void time(String row, Call call) throws IOException, InterruptedException {
-        time(row, calls, call);
-    }
-
-    void time(String row, int times, Call call) throws IOException, InterruptedException {
         if (wants(row)) {
-            double[] figures = new double[times];
-            for (int i = 0; i < times; i++) {
-                figures[i] = call.run();
-            }
-            Arrays.sort(figures);
-            put(row, figures[times / 2]);
+            List<Double> figures = new ArrayList<>();
+            long beganNanos = System.nanoTime();
+            do {
+                figures.add(call.run());
+            } while (figures.size() < calls && System.nanoTime() - beganNanos < ROW_NANOS);
+            figures.sort(null);
+            put(row, figures.get(figures.size() / 2));
         }
     }
 
