@@ -222,6 +222,11 @@ public final class Monitor {
         return stopped ? List.of() : onLoop(() -> watch.status(nanoClock.getAsLong()));
     }
 
+    /** How one pool stands now; null for one that is not watched. */
+    public PoolStatus statusOrNull(String pool) {
+        return stopped ? null : onLoop(() -> watch.statusOrNull(pool, nanoClock.getAsLong()));
+    }
+
     /**
      * The operator's word that traffic may return to the tiers of a pool that are well and wait for it.
      *

@@ -573,6 +573,11 @@ final class Watch {
                 .toList();
     }
 
+    PoolStatus statusOrNull(String pool, long nowNanos) {
+        Entry entry = entries.get(pool);
+        return entry == null ? null : entry.pool.status(checker::statusOrNull, nowNanos);
+    }
+
     /** Decides pools that have news or are due, save those that were decided a moment ago. */
     void decide(long nowNanos) {
         for (Entry entry : attended()) {

@@ -3,16 +3,20 @@ package io.millrace.proxy.control;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A part that warns an operator of what an override has done. Threading: an admin work thread. */
 @NullMarked
 public interface OverrideReview {
 
     /** What an override changes. */
-    enum Subject {
-        POOLS,
-        DNS
-    }
+    sealed interface Subject {}
+
+    /** One pool, or any for null. */
+    record Pools(@Nullable String name) implements Subject {}
+
+    /** The traffic manager's answers. */
+    record Dns() implements Subject {}
 
     /** Notes the state before an override. The result adds the warnings to the response, once the override is made. */
     UnaryOperator<Object> before(Subject subject);

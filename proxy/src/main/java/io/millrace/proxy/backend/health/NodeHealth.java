@@ -37,6 +37,7 @@ import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.FromFiles.Owner;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +76,8 @@ public final class NodeHealth implements AutoCloseable {
     private final Consumer<Path> forgetting = this::forgetTrust;
     private List<Pool> followed = List.of();
     private List<WatchedPool> watched = List.of();
-    private volatile Standing shown;
+    /** Weak, because that of thousands of pools would reach the old generation, and be garbage there after each scrape. */
+    private volatile WeakReference<Standing> shown = new WeakReference<>(null);
     private BiConsumer<Collection<Pool>, List<WatchedPool>> applying;
     private boolean alarmsStopped;
     private volatile boolean alarmsHeld;
@@ -109,7 +111,6 @@ public final class NodeHealth implements AutoCloseable {
         openProblems.add(event ->
                 event.kind() == Transition.Kind.CHECK_BLOCKED && blockedChecks().containsKey(event.pool()));
         trackProblems(event -> false);
-        shown = Standing.of(List.of(), NanoClock.now());
     }
 
     /**
@@ -209,6 +210,11 @@ public final class NodeHealth implements AutoCloseable {
     /** How all pools and their members stand now, in the order of the configuration; none once it is closed. */
     public synchronized List<PoolStatus> pools() {
         return closed ? List.of() : monitor.status();
+    }
+
+    /** As {@link #pools}, without reading the others; null for one that is not watched. */
+    public synchronized PoolStatus poolOrNull(String name) {
+        return closed ? null : monitor.statusOrNull(name);
     }
 
     /** What changed lately, oldest first, at most {@link Journal#KEPT} transitions. */
@@ -322,13 +328,13 @@ public final class NodeHealth implements AutoCloseable {
     /** As {@link Monitor#setOverrides}; what is shown from here on knows of it. */
     public synchronized void setOverrides(List<AdminOverride> all, String why) {
         monitor.setOverrides(all, why);
-        shown = read();
+        forgetShown();
     }
 
     /** As {@link Monitor#setDrill}; null ends the drill. */
     public synchronized void setDrill(InjectedFailure failure) {
         monitor.setDrill(failure);
-        shown = read();
+        forgetShown();
     }
 
     /** As {@link Monitor#preview}. */
@@ -384,23 +390,26 @@ public final class NodeHealth implements AutoCloseable {
     }
 
     private void forgetShown() {
-        shown = Standing.of(List.of(), NanoClock.now() - SHOWN_NANOS);
+        shown.clear();
     }
 
     private Standing recent() {
-        Standing standing = shown;
-        return NanoClock.now() - standing.readNanos() < SHOWN_NANOS ? standing : readAgain();
+        Standing standing = freshOrNull();
+        return standing != null ? standing : readAgain();
+    }
+
+    private Standing freshOrNull() {
+        Standing standing = shown.get();
+        return standing != null && NanoClock.now() - standing.readNanos() < SHOWN_NANOS ? standing : null;
     }
 
     private synchronized Standing readAgain() {
-        if (NanoClock.now() - shown.readNanos() >= SHOWN_NANOS) {
-            shown = read();
+        Standing standing = freshOrNull();
+        if (standing == null) {
+            standing = Standing.of(pools(), NanoClock.now());
+            shown = new WeakReference<>(standing);
         }
-        return shown;
-    }
-
-    private Standing read() {
-        return Standing.of(pools(), NanoClock.now());
+        return standing;
     }
 
     /** Ends all probes and the thread. Routings stay as they are. */

@@ -79,8 +79,9 @@ public final class Json {
         }
     }
 
+    /** A tree is returned as it is, not as a copy. */
     public static ObjectNode tree(Object record) {
-        return MAPPER.valueToTree(record);
+        return record instanceof ObjectNode tree ? tree : MAPPER.valueToTree(record);
     }
 
     public static byte[] bytes(Object value) {

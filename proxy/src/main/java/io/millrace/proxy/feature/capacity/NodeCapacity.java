@@ -130,14 +130,14 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
 
     /** Predicts from the health, overrides and peak demand of this moment. */
     public WhatIf whatIf() {
-        return whatIf(pools(), answers());
+        return whatIf(pools(null), answers());
     }
 
     @Override
     public UnaryOperator<Object> before(Subject subject) {
         Supplier<WhatIf> whatIf = switch (subject) {
-            case POOLS -> () -> whatIf(pools(), null);
-            case DNS -> () -> whatIf(List.of(), answers());
+            case Pools(String name) -> () -> whatIf(pools(name), null);
+            case Dns() -> () -> whatIf(List.of(), answers());
         };
         return new OverloadWarnings(whatIf)::addTo;
     }
@@ -249,19 +249,26 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
         return gtm == null ? null : gtm.manager().status().table();
     }
 
-    private List<PoolState> pools() {
-        List<PoolState> pools = readPools();
+    /** All, or only the one of this name. */
+    private List<PoolState> pools(@Nullable String name) {
+        List<PoolState> pools = readPools(name);
         if (pools != null || node.stopping()) {
             return Objects.requireNonNullElse(pools, List.of());
         }
-        return node.betweenReloads(() -> Objects.requireNonNullElse(readPools(), List.<PoolState>of()));
+        return node.betweenReloads(() -> Objects.requireNonNullElse(readPools(name), List.<PoolState>of()));
     }
 
     /** Returns null if a reload has changed the pools between the two reads. */
-    private @Nullable List<PoolState> readPools() {
-        List<Pool> running = node.active().pools();
+    private @Nullable List<PoolState> readPools(@Nullable String name) {
+        List<Pool> running = node.active().pools().stream()
+                .filter(pool -> name == null || pool.name().equals(name))
+                .toList();
         Map<String, PoolStatus> statuses = new HashMap<>();
-        node.health().pools().forEach(status -> statuses.put(status.name(), status));
+        if (name == null) {
+            node.health().pools().forEach(status -> statuses.put(status.name(), status));
+        } else {
+            statuses.put(name, node.health().poolOrNull(name));
+        }
         List<PoolState> pools = new ArrayList<>();
         for (Pool pool : running) {
             PoolStatus status = statuses.get(pool.name());

@@ -119,7 +119,7 @@ final class GtmOverrideRoutes {
         AddressChange change = body(call, AddressChange.class);
         Setting setting = setting(change.state(), change.expires(), Setting.ONLINE, Setting.OFFLINE);
         Origin origin = Steering.origin(call, change.reason());
-        Function<Object, Object> warnings = OverrideReview.before(node, OverrideReview.Subject.DNS);
+        Function<Object, Object> warnings = OverrideReview.before(node, new OverrideReview.Dns());
         String address = call.named("address");
         var target =
                 new OverrideTarget.Addresses(call.named("pool"), address == null ? null : GtmLookup.address(address));
@@ -156,7 +156,7 @@ final class GtmOverrideRoutes {
         PolicyChange change = body(call, PolicyChange.class);
         Setting setting = setting(change.state(), change.expires(), Setting.DEFAULT, Setting.BACKUP);
         Origin origin = Steering.origin(call, change.reason());
-        Function<Object, Object> warnings = OverrideReview.before(node, OverrideReview.Subject.DNS);
+        Function<Object, Object> warnings = OverrideReview.before(node, new OverrideReview.Dns());
         String name = GtmLookup.dnsName(call.named("service"));
         CompletableFuture<Delivery> delivery;
         if (setting == null) {

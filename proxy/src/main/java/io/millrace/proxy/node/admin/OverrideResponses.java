@@ -51,7 +51,7 @@ final class OverrideResponses {
     /** Makes a change of {@code target}, and responds with its {@code report}. */
     Answer respond(Query target, Step<CompletableFuture<Delivery>> change, Step<Object> report) throws Problem {
         long deadlineNanos = NanoClock.now() + MAX_WAIT_NANOS;
-        Function<Object, Object> review = OverrideReview.before(node, OverrideReview.Subject.POOLS);
+        Function<Object, Object> review = OverrideReview.before(node, new OverrideReview.Pools(target.pool()));
         CompletableFuture<Delivery> delivery = change.run();
         Object first = report.run();
         return new Answer.Deferred(delivery.thenApplyAsync(

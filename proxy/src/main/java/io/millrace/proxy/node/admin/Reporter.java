@@ -75,6 +75,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -130,7 +131,7 @@ public final class Reporter {
                 inForce.listeners().stream()
                         .map(listener -> listener(listener, figures))
                         .toList(),
-                pools(figures),
+                pools(figures, pool -> true),
                 blockedChecks(),
                 BandwidthGroupReport.of(inForce.listeners()),
                 overrides(),
@@ -255,16 +256,18 @@ public final class Reporter {
     }
 
     /** In the order of the configuration. */
-    public List<PoolReport> pools() {
-        return pools(node.figures());
+    public List<PoolReport> pools(Predicate<Pool> wanted) {
+        return pools(node.figures(), wanted);
     }
 
-    private List<PoolReport> pools(NodeFigures figures) {
+    private List<PoolReport> pools(NodeFigures figures, Predicate<Pool> wanted) {
         Pacer pacer = new Pacer(node.context().workers());
         List<PoolReport> pools = new ArrayList<>();
         for (Pool pool : node.inForce().pools()) {
-            pools.add(pool(pool, figures));
-            pacer.run();
+            if (wanted.test(pool)) {
+                pools.add(pool(pool, node.health().shownOrNull(pool.name()), figures));
+                pacer.run();
+            }
         }
         return pools;
     }
@@ -274,12 +277,11 @@ public final class Reporter {
         return node.inForce().pools().stream()
                 .filter(pool -> pool.name().equals(name))
                 .findFirst()
-                .map(pool -> pool(pool, node.figures()))
+                .map(pool -> pool(pool, node.health().poolOrNull(name), node.figures()))
                 .orElse(null);
     }
 
-    private PoolReport pool(Pool pool, NodeFigures figures) {
-        PoolStatus status = node.health().shownOrNull(pool.name());
+    private PoolReport pool(Pool pool, PoolStatus status, NodeFigures figures) {
         Map<String, MemberStatus> members = new HashMap<>();
         if (status != null) {
             status.members().forEach(member -> members.put(member.plan().name(), member));

@@ -169,7 +169,7 @@ public final class Service {
                 Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> metrics()),
                 Route.get("/status", "Show the whole node status", StatusReport.class, this::status)
                         .asking(Map.of("omit", "routes leaves out the routes of the listeners")),
-                Route.get("/pools", "List all pools", Pools.class, call -> large(new Pools(reporter.pools()))),
+                Route.get("/pools", "List all pools", Pools.class, call -> large(new Pools(reporter.pools(pool -> true)))),
                 Route.get("/pools/{pool}", "Show one pool", PoolReport.class, call -> large(pool(call))),
                 Route.post(
                         "/pools/{pool}/failback",
@@ -327,7 +327,7 @@ public final class Service {
     }
 
     private ZoneInPools zones(Call call) throws Problem {
-        List<ZoneInPool> found = reporter.pools().stream()
+        List<ZoneInPool> found = reporter.pools(pool -> hasZone(pool, call)).stream()
                 .flatMap(pool -> pool.zones().stream()
                         .filter(zone -> zone.name().equals(call.named("zone")))
                         .map(zone -> new ZoneInPool(pool.name(), zone)))
@@ -336,6 +336,10 @@ public final class Service {
             throw missing("zone");
         }
         return new ZoneInPools(found);
+    }
+
+    private static boolean hasZone(Pool pool, Call call) {
+        return pool.config().zones().stream().anyMatch(zone -> zone.name().equals(call.named("zone")));
     }
 
     private Scope scopeOfEndpoint(Call call) throws Problem {
@@ -373,9 +377,7 @@ public final class Service {
 
     /** Refuses a zone that no pool has. */
     private Scope scopeOfZones(Call call) throws Problem {
-        if (node.inForce().pools().stream()
-                .flatMap(pool -> pool.config().zones().stream())
-                .noneMatch(zone -> zone.name().equals(call.named("zone")))) {
+        if (node.inForce().pools().stream().noneMatch(pool -> hasZone(pool, call))) {
             throw missing("zone");
         }
         return Scope.ofZoneInAllPools(call.named("zone"));
