@@ -6,32 +6,27 @@ import java.util.concurrent.TimeUnit;
  * How long something took, over and over: since the beginning by the bounds that are shown, and of the last minute to within 1 %.
  *
  * <p>Threading: guarded as the {@link Tally} that has it. Time: instants of the monotonic clock.
- * <br>Limits: once something was timed, 0.2 KiB and its {@link BucketCounts}.
+ * <br>Limits: 0.2 KiB and its {@link BucketCounts}.
  */
 final class Latency {
 
     private static final long HALF_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long[] NO_RANGES = {};
 
     /*
      * The last minute is the half minute that runs and the one before it: 30 to 60 s. Whoever comes first in a new half turns them; who
      * took his instant before that, and comes later, counts to the new one.
      *
      * Where 1,000 endpoints take turns, a latency costs little but the looks into memory that it takes. So there is one count to add to, in
-     * `recent`, which is null until something is timed; what leaves the last minute goes over to `earlier`.
+     * `recent`; what leaves the last minute goes over to `earlier`.
      */
-    private BucketCounts recent;
+    private final BucketCounts recent = new BucketCounts();
     private long half = Long.MIN_VALUE;
     private long sumNanos;
-    private long[] earlier = NO_RANGES;
+    private final long[] earlier = new long[Bounds.count()];
 
     void add(long nanos, long nowNanos) {
         turnTo(nowNanos);
         sumNanos += nanos;
-        if (recent == null) {
-            recent = new BucketCounts();
-            earlier = new long[Bounds.count()];
-        }
         recent.add(Scale.bucketOf(nanos));
     }
 
@@ -40,17 +35,11 @@ final class Latency {
         if (now <= half) {
             return;
         }
-        if (recent != null) {
+        recent.rotate(earlier);
+        if (now != half + 1) {
             recent.rotate(earlier);
-            if (now != half + 1) {
-                recent.rotate(earlier);
-            }
         }
         half = now;
-    }
-
-    private int size() {
-        return recent == null ? 0 : recent.size();
     }
 
     /** How much of the last minute has passed since {@code sinceNanos}, which is what {@link #addLastMinuteTo} covers. */
@@ -60,7 +49,7 @@ final class Latency {
 
     void addLastMinuteTo(Percentiles sums, long nowNanos) {
         turnTo(nowNanos);
-        for (int index = 0; index < size(); index++) {
+        for (int index = 0; index < recent.size(); index++) {
             sums.add(recent.bucketAt(index), recent.countAt(index));
         }
     }
@@ -69,19 +58,15 @@ final class Latency {
     long lastMinuteNanosAt(int permille, long nowNanos) {
         turnTo(nowNanos);
         long total = 0;
-        for (int index = 0; index < size(); index++) {
+        for (int index = 0; index < recent.size(); index++) {
             total += recent.countAt(index);
         }
         return total == 0 ? 0 : Scale.nanosOf(recent.bucketAt(Percentiles.indexAt(permille, total, recent::countAt)));
     }
 
-    /** Null where nothing was timed yet. */
-    Histogram histogramOrNull() {
-        if (recent == null) {
-            return null;
-        }
+    Histogram histogram() {
         long[] counts = earlier.clone();
-        for (int index = 0; index < size(); index++) {
+        for (int index = 0; index < recent.size(); index++) {
             counts[Bounds.rangeOf(recent.bucketAt(index))] += recent.countAt(index);
         }
         return new Histogram(counts, sumNanos);

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
  * What has come of all that went one way: by one route of a listener, or through one endpoint.
  *
  * <p>Threading: any thread but a worker, which may have to wait. What ended lately is in it once {@link Ledger#addUp} has returned.
- * <br>Limits: 0.5 KiB, and up to 15 KiB for each phase that was ever timed.
+ * <br>Limits: 0.2 KiB, and up to 15 KiB for each phase that was ever timed.
  */
 public final class Tally {
 
@@ -25,10 +25,16 @@ public final class Tally {
      */
     static final Object GUARD = new Object();
 
-    private final long[] answers = new long[GROUPS];
-    private final Latency connect = new Latency();
-    private final Latency answer = new Latency();
-    private final Latency total = new Latency();
+    /** Shared by all tallies in which nothing has ended. Never written. */
+    private static final long[] NO_ANSWERS = new long[GROUPS];
+
+    private long[] answers = NO_ANSWERS;
+
+    // Null until something is timed, because most routes of a large node are quiet.
+    private Latency connect;
+    private Latency answer;
+    private Latency total;
+
     private final OutcomeCounts outcomes = new OutcomeCounts();
     private final UsualTime usualTime = new UsualTime();
     private final ReplyPattern replyPattern = new ReplyPattern();
@@ -53,12 +59,15 @@ public final class Tally {
 
     /** Threading: who has {@link #GUARD}. */
     void ended(int status, int againCount, long answerNanos, long totalNanos, long nowNanos) {
+        if (answers == NO_ANSWERS) {
+            answers = new long[GROUPS];
+        }
         answers[Math.min(status / 100, GROUPS - 1)]++;
         retries += againCount;
         if (answerNanos >= 0) {
-            answer.add(answerNanos, nowNanos);
+            add(Phase.ANSWER, answerNanos, nowNanos);
         }
-        total.add(totalNanos, nowNanos);
+        add(Phase.TOTAL, totalNanos, nowNanos);
     }
 
     /** Threading: who has {@link #GUARD}. */
@@ -77,11 +86,24 @@ public final class Tally {
     /** Something took so long. */
     public void timed(Phase phase, long nanos, long nowNanos) {
         synchronized (GUARD) {
-            latency(phase).add(nanos, nowNanos);
+            add(phase, nanos, nowNanos);
         }
     }
 
-    private Latency latency(Phase phase) {
+    private void add(Phase phase, long nanos, long nowNanos) {
+        Latency latency = latencyOrNull(phase);
+        if (latency == null) {
+            latency = new Latency();
+            switch (phase) {
+                case CONNECT -> connect = latency;
+                case ANSWER -> answer = latency;
+                case TOTAL -> total = latency;
+            }
+        }
+        latency.add(nanos, nowNanos);
+    }
+
+    private Latency latencyOrNull(Phase phase) {
         return switch (phase) {
             case CONNECT -> connect;
             case ANSWER -> answer;
@@ -131,20 +153,25 @@ public final class Tally {
     /** Null where nothing was timed yet. */
     public Histogram histogramOrNull(Phase phase) {
         synchronized (GUARD) {
-            return latency(phase).histogramOrNull();
+            Latency latency = latencyOrNull(phase);
+            return latency == null ? null : latency.histogram();
         }
     }
 
     /** As {@link Percentiles#nanosAt}, of this one alone, which allocates nothing: a scrape asks for thousands. */
     public long lastMinuteNanosAt(Phase phase, int permille, long nowNanos) {
         synchronized (GUARD) {
-            return latency(phase).lastMinuteNanosAt(permille, nowNanos);
+            Latency latency = latencyOrNull(phase);
+            return latency == null ? 0 : latency.lastMinuteNanosAt(permille, nowNanos);
         }
     }
 
     void addLastMinuteTo(Percentiles sums, Phase phase, long nowNanos) {
         synchronized (GUARD) {
-            latency(phase).addLastMinuteTo(sums, nowNanos);
+            Latency latency = latencyOrNull(phase);
+            if (latency != null) {
+                latency.addLastMinuteTo(sums, nowNanos);
+            }
         }
     }
 
