@@ -14,6 +14,7 @@ import io.millrace.proxy.net.tls.keys.Trust;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import javax.net.ssl.SSLException;
 final class ServerMaterial {
 
     private final ListenerContext listener;
+    private final List<CertificateFiles> certificates;
     private final List<ServerContext> contexts;
     private final NameChoice<ServerContext> choice;
     private final List<Lifetime> lifetimes;
@@ -37,11 +39,13 @@ final class ServerMaterial {
 
     private ServerMaterial(
             ListenerContext listener,
+            List<CertificateFiles> certificates,
             List<ServerContext> contexts,
             Trust trust,
             List<Lifetime> lifetimes,
             Map<Path, FileStamp> stamps) {
         this.listener = listener;
+        this.certificates = certificates;
         this.contexts = List.copyOf(contexts);
         this.choice = new NameChoice<>(
                 this.contexts,
@@ -86,14 +90,12 @@ final class ServerMaterial {
         if (trust != null && !keepsBroken && plan.provider() == Provider.BORINGSSL) {
             ClientKeys.warnOfCas(plan.config().clientAuth().ca(), trust, loading);
         }
-        Map<CertificateFiles, ServerContext> byFiles = new HashMap<>();
-        if (knownOrNull != null) {
-            knownOrNull.contexts.forEach(
-                    context -> byFiles.put(context.identity().files(), context));
-        }
+        List<CertificateFiles> files = plan.config().certificates();
+        List<ServerContext> previous =
+                knownOrNull == null ? Collections.nCopies(files.size(), null) : knownOrNull.contextsOf(files);
         List<Identity> identities = knownOrNull == null
-                ? ParallelIdentities.read(plan.config().certificates(), plan.provider(), loading)
-                : readAgain(plan, byFiles, loading);
+                ? ParallelIdentities.read(files, plan.provider(), loading)
+                : readAgain(plan, previous, loading);
         if (!keepsBroken && loading.problems().size() > earlierProblems) {
             return null;
         }
@@ -102,7 +104,7 @@ final class ServerMaterial {
                 : new ListenerContext(plan, trust);
         List<ServerContext> contexts = new ArrayList<>();
         for (Identity identity : identities) {
-            ServerContext known = byFiles.get(identity.files());
+            ServerContext known = previous.get(contexts.size());
             boolean unchanged = known != null && known.isMadeOf(identity, listener);
             contexts.add(
                     unchanged
@@ -120,16 +122,25 @@ final class ServerMaterial {
             return earlierOrNull;
         }
         return new ServerMaterial(
-                listener, contexts, trust, lifetimes(plan.config().clientAuth(), contexts, trust), loading.stamps());
+                listener, files, contexts, trust, lifetimes(plan.config().clientAuth(), contexts, trust), loading.stamps());
+    }
+
+    /** Its context for each of these files, or null. */
+    private List<ServerContext> contextsOf(List<CertificateFiles> files) {
+        if (files.equals(certificates)) {
+            return contexts;
+        }
+        Map<CertificateFiles, ServerContext> byFiles = HashMap.newHashMap(contexts.size());
+        contexts.forEach(context -> byFiles.put(context.identity().files(), context));
+        return files.stream().map(byFiles::get).toList();
     }
 
     /** On one thread, because the other cores have clients. */
-    private static List<Identity> readAgain(
-            ServerTls.Plan plan, Map<CertificateFiles, ServerContext> byFiles, Loading loading) {
-        List<Identity> identities = new ArrayList<>();
-        IdentityReader reader = new IdentityReader(plan.config().certificates().size(), plan.provider(), loading);
+    private static List<Identity> readAgain(ServerTls.Plan plan, List<ServerContext> previous, Loading loading) {
+        List<Identity> identities = new ArrayList<>(previous.size());
+        IdentityReader reader = new IdentityReader(previous.size(), plan.provider(), loading);
         for (CertificateFiles files : plan.config().certificates()) {
-            ServerContext known = byFiles.get(files);
+            ServerContext known = previous.get(identities.size());
             // A broken file is a problem even if its old content is returned.
             identities.add(reader.readOrNull(files, known == null ? null : known.identity()));
         }

@@ -103,7 +103,9 @@ public final class Identity {
 
     /** Whether both were made from the same file contents, with the same OCSP response. Only for those from files. */
     public boolean isSameAs(Identity other) {
-        return Arrays.equals(source.digest, other.source.digest) && Arrays.equals(ocspOrNull(), other.ocspOrNull());
+        return equals(other)
+                || (Arrays.equals(source.digest, other.source.digest)
+                        && Arrays.equals(ocspOrNull(), other.ocspOrNull()));
     }
 
     private byte[] ocspOrNull() {
