@@ -9,7 +9,9 @@ import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.PrintWriter;
+import java.lang.reflect.Method;
 import java.util.List;
+import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -28,32 +30,70 @@ import picocli.CommandLine.UnmatchedArgumentException;
         versionProvider = Commands.BuiltVersions.class,
         synopsisSubcommandLabel = "COMMAND")
 public final class Commands implements Runnable {
+    /** The default of {@link Command#name}. */
+    private static final String UNNAMED = "<main class>";
+
     @Spec
     private CommandSpec spec;
 
     /** All commands, with those of the features. */
     static CommandLine commandLine() {
+        return commandLine(name -> true);
+    }
+
+    private static CommandLine commandLine(Predicate<String> wanted) {
         List<Feature> features = Extensions.of(Feature.class);
-        CommandLine ctl = new CommandLine(new CtlCommand());
-        features.forEach(feature -> feature.ctlCommands().forEach(ctl::addSubcommand));
         CommandLine root = new CommandLine(new Commands());
-        List.of(
-                        new DemoCommand(),
-                        new ProxyCommand(),
-                        new RunCommand(),
-                        new CheckCommand(),
-                        new UpgradeCommand(),
-                        ctl,
-                        new TopCommand())
-                .forEach(root::addSubcommand);
-        features.forEach(feature -> feature.commands().forEach(root::addSubcommand));
-        List.of(new SchemaCommand(), new ArchiveCommand(), new VersionCommand()).forEach(root::addSubcommand);
+        add(root, wanted, List.of(new DemoCommand(), new ProxyCommand(), new RunCommand(), new CheckCommand(), new UpgradeCommand()));
+        if (wanted.test("ctl")) {
+            CommandLine ctl = new CommandLine(new CtlCommand());
+            add(ctl, wanted, CommandLine.getCommandMethods(CtlCommand.class, null));
+            features.forEach(feature -> add(ctl, wanted, feature.ctlCommands()));
+            root.addSubcommand(ctl);
+        }
+        add(root, wanted, List.of(new TopCommand()));
+        features.forEach(feature -> add(root, wanted, feature.commands()));
+        add(root, wanted, List.of(new SchemaCommand(), new ArchiveCommand(), new VersionCommand()));
         return root;
+    }
+
+    private static void add(CommandLine parent, Predicate<String> wanted, List<?> commands) {
+        for (Object command : commands) {
+            String name = command instanceof Method method ? nameOf(method) : command.getClass().getAnnotation(Command.class).name();
+            if (wanted.test(name)) {
+                parent.addSubcommand(name, command);
+            }
+        }
+    }
+
+    private static String nameOf(Method method) {
+        String name = method.getAnnotation(Command.class).name();
+        return name.equals(UNNAMED) ? method.getName() : name;
+    }
+
+    /**
+     * Only the commands that the arguments name, because building all takes as long as the rest of a short command.
+     * All of them if the arguments are wrong or ask for help, because the output may list them.
+     */
+    private static CommandLine commandLineFor(String[] args) {
+        CommandLine named = commandLine(List.of(args)::contains).setExpandAtFiles(false);
+        try {
+            List<CommandLine> path = named.parseArgs(args).asCommandLineList();
+            boolean listsCommands = path.stream().anyMatch(each -> isGroup(each) && (each.isUsageHelpRequested() || each == path.getLast()));
+            return listsCommands ? commandLine() : named;
+        } catch (ParameterException wrong) {
+            return commandLine();
+        }
+    }
+
+    private static boolean isGroup(CommandLine command) {
+        Object user = command.getCommandSpec().userObject();
+        return user instanceof Commands || user instanceof CtlCommand;
     }
 
     /** The exit code of a command line whose output goes to {@code out} and {@code err}. */
     public static int execute(PrintWriter out, PrintWriter err, String... args) {
-        return commandLine()
+        return commandLineFor(args)
                 .setOut(out)
                 .setErr(err)
                 .setExpandAtFiles(false)

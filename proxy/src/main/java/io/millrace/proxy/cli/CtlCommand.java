@@ -52,6 +52,7 @@ import picocli.CommandLine.ScopeType;
         description = "Inspect and control a running node through its admin API.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
+        addMethodSubcommands = false,
         synopsisSubcommandLabel = "COMMAND",
         footer = "TARGET is POOL/ENDPOINT, POOL/ZONE, ZONE for that zone in all pools, or LINK (also link:LINK).")
 final class CtlCommand extends Ctl {

@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
+import io.millrace.proxy.node.Versions;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,15 +18,24 @@ public final class Main {
 
     /** Runs one command and leaves with its exit code. */
     public static void main(String[] args) throws InterruptedException {
-        LogProvider.announce();
-        configureLibraries();
-        ProcessLaunch.avoidSpawnHelper();
-        EnvironmentProxy.install(System.getenv());
+        // Loading the command line library would take several times as long.
+        if (args.length == 1 && (args[0].equals("--version") || args[0].equals("version"))) {
+            System.out.println(String.join(System.lineSeparator(), Versions.lines()));
+            return;
+        }
+        prepareProcess();
         PrintWriter err = new PrintWriter(System.err, true);
         System.exit(
                 isPlainRun(args)
                         ? Foreground.run(Path.of(args[1]), List.of(args), err)
                         : Commands.execute(out(), err, args));
+    }
+
+    static void prepareProcess() {
+        LogProvider.announce();
+        configureLibraries();
+        ProcessLaunch.avoidSpawnHelper();
+        EnvironmentProxy.install(System.getenv());
     }
 
     /**

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -177,6 +178,15 @@ final class MainTest {
         assertThat(millrace(line.split(" "))).isEqualTo(2);
         assertThat(err.toString().lines().skip(1).findFirst().orElseThrow()).contains(advice);
         assertThat(err.toString()).doesNotContain("Did you mean");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ctl", "ctl --help status", "ctl statsu pools", "ctl --address status"})
+    void aListOfCommandsIsCompleteWhicheverTheArgumentsName(String arguments) {
+        StringWriter both = new StringWriter();
+        Commands.execute(new PrintWriter(both), new PrintWriter(both), arguments.split(" ", -1));
+
+        assertThat(both.toString()).contains("  status ", "  drain ", "  test-alarm ", "  capacity ");
     }
 
     @Test

@@ -35,7 +35,7 @@ public final class ReportReader {
             .withConfigOverride(
                     List.class, list -> list.setNullHandling(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
             .enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
-            .addModule(new SimpleModule().setDeserializerModifier(new Constants()))
+            .addModule(new SimpleModule().setDeserializerModifier(new Constants()).setValueInstantiators(new RecordConstructors()))
             .build();
 
     private ReportReader() {}
