@@ -1,6 +1,8 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.proxy.cli.warmup.FirstRequests;
+import io.millrace.proxy.cli.warmup.WarmUp;
+import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.Transport;
 import io.millrace.proxy.control.client.ExitCode;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -30,8 +33,27 @@ import org.slf4j.LoggerFactory;
  */
 public final class Training {
 
-    private static final int EXCHANGES = 60_000;
+    private static final int EXCHANGES = 2_000;
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(6);
+
+    /** What most nodes have. The path of the certificate is left open. */
+    private static final String SITE = """
+            node: { state-dir: off }
+            admin: { bind: "127.0.0.1:0" }
+            listeners:
+              - name: secure
+                bind: "127.0.0.1:0"
+                protocol: https
+                tls: { certificates: [ { certificate: "%s" } ] }
+                access-log: { to: /dev/null }
+                routes:
+                  - { match: { host: a.invalid, path: /a/ }, pool: web, response-headers: { set: { A: b } } }
+                  - { match: { host: a.invalid, path: / }, pool: web }
+              - { name: plain, bind: "127.0.0.1:0", protocol: http, pool: web }
+              - { name: relay, bind: "127.0.0.1:0", protocol: tcp, pool: web }
+            pools:
+              - { name: web, health-check: { type: http }, endpoints: [ "127.0.0.1:1" ] }
+            """;
 
     /** With further keys of the node and the port of the listener left open. */
     private static final String CONFIGURATION = """
@@ -59,26 +81,43 @@ public final class Training {
 
     private Training() {}
 
-    /** The process; with any argument it shows a node of a cluster. Errors: leaves with 1 when nothing could be shown. */
+    /** The process; with any argument it also shows a warm-up and a cluster. Errors: leaves with 1 when nothing could be shown. */
     public static void main(String[] args) throws InterruptedException {
-        ProcessLaunch.avoidSpawnHelper();
-        LogProvider.announce();
+        Main.prepareProcess();
         Logger log = LoggerFactory.getLogger(Training.class);
         log.info("{}; {}", Main.isPlainRun(args), Versions.lines());
         try {
-            LogSetup.silently(() -> new FirstRequests(Transport.AUTO, true, EXCHANGES, LIMIT_NANOS).run(0));
-            ConfigReader.read("training", CONFIGURATION.formatted("", 80));
-            if (args.length == 0) {
-                run(CONFIGURATION.formatted("", 0), orders -> orders.askStop(NanoClock.now()));
-            } else {
-                runTwoOfACluster();
-            }
+            train(args.length > 0);
         } catch (IOException | UncheckedIOException failed) {
             System.err.println("millrace: no archive: " + failed.getMessage());
             System.exit(ExitCode.FAILED);
         }
         ProcessLog.flush();
         System.exit(ExitCode.FINE);
+    }
+
+    private static void train(boolean cluster) throws IOException, InterruptedException {
+        Path certificate = Files.createTempFile(PREFIX, ".pem");
+        try {
+            writeCertificate(certificate);
+            String site = SITE.formatted(certificate);
+            if (cluster) {
+                recordProfiles(site);
+                runTwoOfACluster(certificate);
+            }
+            LogSetup.silently(() -> new FirstRequests(Transport.AUTO, true, EXCHANGES, LIMIT_NANOS).run(0));
+            run(site, orders -> orders.askStop(NanoClock.now()));
+        } finally {
+            Files.delete(certificate);
+        }
+    }
+
+    /** The JVM keeps the profiles of the methods that it compiles, so this is a whole warm-up. */
+    private static void recordProfiles(String site) {
+        Config config = ((ConfigReader.Valid) ConfigReader.read("training", site)).config();
+        try (WarmUp warmUp = new WarmUp(config, true, new CompletableFuture<>())) {
+            warmUp.train(config);
+        }
     }
 
     /** The very steps of {@code run FILE}: whatever else a start does, it reads and links by itself, each time. */
@@ -98,18 +137,12 @@ public final class Training {
     }
 
     /* The second one joins the first one, and then both stop. */
-    private static void runTwoOfACluster() throws IOException, InterruptedException {
-        Path certificate = Files.createTempFile(PREFIX, ".pem");
-        try {
-            writeCertificate(certificate);
-            int first = freePort();
-            run(member(first, first, certificate), orders -> {
-                joinAndLeave(first, certificate);
-                orders.askStop(NanoClock.now());
-            });
-        } finally {
-            Files.delete(certificate);
-        }
+    private static void runTwoOfACluster(Path certificate) throws IOException, InterruptedException {
+        int first = freePort();
+        run(member(first, first, certificate), orders -> {
+            joinAndLeave(first, certificate);
+            orders.askStop(NanoClock.now());
+        });
     }
 
     private static int freePort() throws IOException {

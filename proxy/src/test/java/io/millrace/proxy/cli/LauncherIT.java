@@ -313,16 +313,16 @@ class LauncherIT {
     @Tag("packages")
     void startsWithTheArchiveOfClassesThatItHasMade() throws Exception {
         build();
-        assertThat(run(launcher, "version").lines()).noneMatch(line -> line.contains("AOTCache"));
+        assertThat(run(launcher, "run").lines()).noneMatch(line -> line.contains("AOTCache"));
 
         environment.put("MILLRACE_JVM_OPTS", "-Dx=y");
         environment.put("MILLRACE_ARCHIVE", "now");
-        assertThat(run(launcher, "version").lines()).containsSubsequence("[-XX:AOTCache=" + archive() + "]", "[-Dx=y]");
+        assertThat(run(launcher, "run").lines()).containsSubsequence("[-XX:AOTCache=" + archive() + "]", "[-Dx=y]");
         environment.remove("MILLRACE_ARCHIVE");
-        assertThat(run(launcher, "version").lines()).contains("[-XX:AOTCache=" + archive() + "]");
+        assertThat(run(launcher, "run").lines()).contains("[-XX:AOTCache=" + archive() + "]");
 
         environment.put("MILLRACE_ARCHIVE", "off");
-        assertThat(run(launcher, "version").lines()).noneMatch(line -> line.contains("AOTCache"));
+        assertThat(run(launcher, "run").lines()).noneMatch(line -> line.contains("AOTCache"));
     }
 
     @Test
@@ -331,7 +331,7 @@ class LauncherIT {
         build();
         Path file = Files.writeString(folder.resolve("a node.yaml"), "node: { name: a }\ncluster:\n  bind: x\n");
         environment.put("MILLRACE_ARCHIVE", "now");
-        run(launcher, "version");
+        run(launcher, "run");
         Path common = archive();
         environment.remove("MILLRACE_ARCHIVE");
         assertThat(run(launcher, "check", file.toString()).lines()).contains("[-XX:AOTCache=" + common + "]");
@@ -339,11 +339,11 @@ class LauncherIT {
         environment.put("MILLRACE_ARCHIVE", "now");
         List<String> lines = run(launcher, "check", file.toString()).lines();
         assertThat(lines).anyMatch(line -> line.startsWith("[-XX:AOTCache=" + common.resolveSibling("cluster-")));
-        assertThat(run(launcher, "version").lines()).contains("[-XX:AOTCache=" + common + "]");
+        assertThat(run(launcher, "run").lines()).contains("[-XX:AOTCache=" + common + "]");
 
         environment.remove("MILLRACE_ARCHIVE");
         Files.delete(common);
-        assertThat(run(launcher, "version").lines()).contains("[-XX:AOTCache=" + archive() + "]");
+        assertThat(run(launcher, "run").lines()).contains("[-XX:AOTCache=" + archive() + "]");
     }
 
     @Test
@@ -351,25 +351,25 @@ class LauncherIT {
     void passesOverAnArchiveThatIsDamagedOrOlderThanTheBuild() throws Exception {
         build();
         environment.put("MILLRACE_ARCHIVE", "now");
-        run(launcher, "version");
+        run(launcher, "run");
         environment.remove("MILLRACE_ARCHIVE");
         Path archive = archive();
 
         FileTime built = Files.getLastModifiedTime(jar());
         Files.setLastModifiedTime(jar(), FileTime.fromMillis(built.toMillis() + 3_600_000));
-        assertThat(run(launcher, "version").lines()).noneMatch(line -> line.contains("AOTCache"));
+        assertThat(run(launcher, "run").lines()).noneMatch(line -> line.contains("AOTCache"));
 
         // Packages give the jars of every release the same time.
         Files.writeString(jar(), "another release");
         Files.setLastModifiedTime(jar(), built);
-        assertThat(run(launcher, "version").lines()).noneMatch(line -> line.contains("AOTCache"));
+        assertThat(run(launcher, "run").lines()).noneMatch(line -> line.contains("AOTCache"));
 
         Files.writeString(jar(), "");
         Files.setLastModifiedTime(jar(), built);
-        assertThat(run(launcher, "version").lines()).contains("[-XX:AOTCache=" + archive + "]");
+        assertThat(run(launcher, "run").lines()).contains("[-XX:AOTCache=" + archive + "]");
 
         Files.writeString(archive, "classeS");
-        assertThat(run(launcher, "version").lines()).noneMatch(line -> line.contains("AOTCache"));
+        assertThat(run(launcher, "run").lines()).noneMatch(line -> line.contains("AOTCache"));
     }
 
     @Test
@@ -380,12 +380,12 @@ class LauncherIT {
         Path release = folder.resolve("java-home/release");
         Files.writeString(library, "1");
         environment.put("MILLRACE_ARCHIVE", "now");
-        run(launcher, "version");
+        run(launcher, "run");
         for (Path changed : List.of(library, release)) {
             Path old = archive();
             Files.writeString(changed, Files.readString(changed) + "BUILD=2\n");
             Files.setLastModifiedTime(changed, FileTime.fromMillis(0));
-            assertThat(run(launcher, "version").lines()).contains("[-XX:AOTCache=" + archive() + "]");
+            assertThat(run(launcher, "run").lines()).contains("[-XX:AOTCache=" + archive() + "]");
             assertThat(archive()).isNotEqualTo(old);
         }
     }
@@ -396,12 +396,12 @@ class LauncherIT {
         build();
         environment.put("MILLRACE_ARCHIVE", "now");
         environment.put("FAKE_ARCHIVE_EXIT", "1");
-        Run run = run(launcher, "version");
+        Run run = run(launcher, "run");
         assertThat(run.exit()).isZero();
         assertThat(run.error())
                 .startsWith("millrace: cannot build the class archive in " + jar().resolveSibling("archives") + ": ")
                 .hasLineCount(1);
-        assertThat(run.lines()).endsWith("[version]").noneMatch(line -> line.contains("AOTCache"));
+        assertThat(run.lines()).endsWith("[run]").noneMatch(line -> line.contains("AOTCache"));
     }
 
     @Test
@@ -411,13 +411,13 @@ class LauncherIT {
         environment.put("MILLRACE_ARCHIVE", "now");
         List<Process> processes = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
-            processes.add(start(folder.resolve("output-" + i), launcher, "version"));
+            processes.add(start(folder.resolve("output-" + i), launcher, "run"));
         }
         for (Process process : processes) {
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).isZero();
         }
-        assertThat(run(launcher, "version").lines()).contains("[-XX:AOTCache=" + archive() + "]");
+        assertThat(run(launcher, "run").lines()).contains("[-XX:AOTCache=" + archive() + "]");
         try (Stream<Path> files = Files.list(archive().getParent())) {
             assertThat(files).noneMatch(file -> file.getFileName().toString().startsWith("new."));
         }
@@ -428,10 +428,10 @@ class LauncherIT {
     void keepsTheArchivesOfTwoJavasApart() throws Exception {
         build();
         environment.put("MILLRACE_ARCHIVE", "now");
-        run(launcher, "version");
+        run(launcher, "run");
         environment.remove("MILLRACE_ARCHIVE");
         environment.put("MILLRACE_JAVA", jdk("another", "97.0.1").toString());
-        assertThat(run(launcher, "version").lines()).noneMatch(line -> line.contains("AOTCache"));
+        assertThat(run(launcher, "run").lines()).noneMatch(line -> line.contains("AOTCache"));
     }
 
     @Test
@@ -440,7 +440,7 @@ class LauncherIT {
         build();
         Files.createFile(jar().resolveSibling("archives"));
         environment.put("MILLRACE_ARCHIVE", "now");
-        List<String> lines = run(launcher, "version").lines();
+        List<String> lines = run(launcher, "run").lines();
         assertThat(lines).anyMatch(line -> line.startsWith("[-XX:AOTCache=" + folder.resolve(".cache/millrace")));
     }
 
@@ -451,7 +451,7 @@ class LauncherIT {
         Files.createFile(jar().resolveSibling("archives"));
         Files.createFile(folder.resolve(".cache"));
         environment.put("MILLRACE_ARCHIVE", "now");
-        Run run = run(launcher, "version");
+        Run run = run(launcher, "run");
         assertThat(run.exit()).isZero();
         assertThat(run.error()).isEmpty();
         assertThat(run.lines()).noneMatch(line -> line.contains("AOTCache"));
@@ -463,7 +463,7 @@ class LauncherIT {
         build();
         environment.put("MILLRACE_ARCHIVE", "now");
         environment.put("MILLRACE_JVM_OPTS", "-XX:AOTMode=off");
-        assertThat(run(launcher, "version").lines()).noneMatch(line -> line.contains("AOTCache"));
+        assertThat(run(launcher, "run").lines()).noneMatch(line -> line.contains("AOTCache"));
     }
 
     @Test
@@ -508,7 +508,7 @@ class LauncherIT {
 
         Run archive = run(wrapper, "archive");
         assertThat(archive.exit()).as(archive.error()).isZero();
-        assertThat(archive.lines()).hasSize(2).allMatch(line -> line.startsWith(lib + "/archives/"));
+        assertThat(archive.lines()).hasSize(3).allMatch(line -> line.startsWith(lib + "/archives/"));
 
         environment.put("MILLRACE_JVM_OPTS", "-Dx=* -XX:MaxRAM=512m");
         Run run = run(wrapper, "check", "a file.yaml", "", "*");
@@ -531,11 +531,37 @@ class LauncherIT {
         Path directory = folder.resolve("my archives");
         environment.put("MILLRACE_ARCHIVE_DIR", directory.toString());
         List<String> archives = run(launcher, "archive").lines();
-        assertThat(archives).hasSize(2).allMatch(line -> line.startsWith(directory + "/"));
+        assertThat(archives).hasSize(3).allMatch(line -> line.startsWith(directory + "/"));
         assertThat(Files.readAllLines(trainings()))
-                .hasSize(2)
+                .hasSize(3)
                 .allMatch(line -> line.contains("-XX:-AOTAdapterCaching"));
-        assertThat(run(launcher, "version").lines()).contains("[-XX:AOTCache=" + archives.get(0) + "]");
+        assertThat(run(launcher, "run").lines()).contains("[-XX:AOTCache=" + archives.get(0) + "]");
+    }
+
+    @Test
+    void aClientHasItsOwnArchiveAndOnlyASuccessorUsesProfiles() throws Exception {
+        install();
+        List<String> archives = run(launcher, "archive").lines().stream().map(each -> "[-XX:AOTCache=" + each + "]").toList();
+        String fixedAddress = "[-XX:ArchiveRelocationMode=0]";
+        String noProfiles = "[-XX:-AOTReplayTraining]";
+
+        assertThat(run(launcher, "run").lines()).contains(archives.get(0), noProfiles).doesNotContain(fixedAddress);
+        assertThat(run(launcher, "ctl", "status").lines()).contains(archives.get(1), fixedAddress);
+        environment.put("MILLRACE_PREDECESSOR", "socket");
+        assertThat(run(launcher, "run").lines()).contains(archives.get(2)).doesNotContain(noProfiles, fixedAddress);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"run, node", "version, node client", "upgrade, cluster client"})
+    void aCommandAlsoBuildsTheArchiveOfTheNodeOnRequest(String command, String kinds) throws Exception {
+        Path lib = install();
+        environment.put("MILLRACE_ARCHIVE", "now");
+        run(launcher, command);
+
+        try (Stream<Path> files = Files.list(lib.resolve("archives"))) {
+            assertThat(files.map(file -> file.getFileName().toString().replaceAll("-.*", "")))
+                    .containsExactlyInAnyOrder(kinds.split(" ", -1));
+        }
     }
 
     @Test

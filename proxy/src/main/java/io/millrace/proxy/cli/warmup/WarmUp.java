@@ -34,6 +34,9 @@ public final class WarmUp implements WarmUpPart, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
+    /** Real traffic and the warm-up in the background do the rest. */
+    private static final Duration TAKEOVER_LIMIT = Duration.ofSeconds(4);
+
     /** A controller's changes come in bursts, and each check reads all routes. */
     private static final long CHANGE_DELAY_SECONDS = 5;
 
@@ -42,6 +45,7 @@ public final class WarmUp implements WarmUpPart, AutoCloseable {
     private final Future<?> stop;
     private final AtomicBoolean checkPlanned = new AtomicBoolean();
     private final Set<Object> warmed = new HashSet<>();
+    private long firstDelaySeconds;
     private volatile WarmUpReport report;
     private volatile boolean suspended = true;
 
@@ -69,26 +73,36 @@ public final class WarmUp implements WarmUpPart, AutoCloseable {
         };
     }
 
-    /** Blocks for at most {@code limit}, and leaves the predecessor the CPU time that it needs. Returns whether it has sent traffic. */
+    /** Blocks for at most {@code limit}. Returns whether it has sent traffic. */
     public boolean beforeTakeover(Config config, ProcessHandle predecessor, boolean busy, Duration limit) {
         if (isWanted(config, busy) && !limit.isNegative()) {
             Future<?> exit = predecessor.onExit();
-            WarmUpRun run = new WarmUpRun(
-                    Collections.min(List.of(limit, LIMIT)),
-                    List.of(ProcessHandle.current(), predecessor),
-                    () -> stop.isDone() || exit.isDone());
+            // The predecessor pauses this process when its own workers need the CPU.
+            WarmUpRun run = WarmUpRun.atFullSpeed(
+                    Collections.min(List.of(limit, LIMIT)), TAKEOVER_LIMIT, () -> stop.isDone() || exit.isDone());
             // The buffer allocator's cache of a thread is freed only when that thread ends.
             CompletableFuture.runAsync(() -> warm(Shape.of(config), run), thread)
                     .join();
+            if (!report.equals(WarmUpReport.WARM) && isWanted(config, false)) {
+                // The rest runs in the background, once the clients have moved.
+                warmed.clear();
+                report = WarmUpReport.WARMING;
+                firstDelaySeconds = CHANGE_DELAY_SECONDS;
+            }
             return run.hasServed();
         }
         return false;
     }
 
+    /** Blocks for a whole warm-up, for the profiles of the class archive. */
+    public void train(Config config) {
+        warm(Shape.of(config), WarmUpRun.atFullSpeed(LIMIT, LIMIT, stop::isDone));
+    }
+
     /** Warms up in the background from now on, whenever the node needs it. */
     public void follow(Node node) {
         suspended = false;
-        planCheck(node, 0);
+        planCheck(node, firstDelaySeconds);
     }
 
     @Override
@@ -118,7 +132,7 @@ public final class WarmUp implements WarmUpPart, AutoCloseable {
                 suspended || stop.isDone() || node.inForce().config().node().warmUp() == WarmUpMode.OFF;
         Shape shape = Shape.of(node.inForce().config());
         if (warmed.isEmpty() || !warmed.containsAll(shape.traits())) {
-            warm(shape, new WarmUpRun(LIMIT, List.of(ProcessHandle.current()), cancelled));
+            warm(shape, WarmUpRun.inBackground(LIMIT, cancelled));
         }
     }
 

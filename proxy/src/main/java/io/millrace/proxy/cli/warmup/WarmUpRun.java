@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** One warm-up: repeats the episodes until they give the JIT compiler hardly any work, or the time is over. */
 @NullMarked
@@ -39,18 +40,32 @@ final class WarmUpRun implements SampleTraffic.Pace {
     private static final Duration TICK = Duration.ofMillis(10);
 
     private final long deadlineNanos;
-    private final List<ProcessHandle> processes;
+    private final long lastPassNanos;
     private final BooleanSupplier cancelled;
-    private final CpuBudget budget;
+    private final @Nullable CpuBudget budget;
     private boolean served;
+    private int pass = 1;
     private long checkedNanos = NanoClock.now();
 
-    /** @param processes those whose CPU time comes first */
-    WarmUpRun(Duration limit, List<ProcessHandle> processes, BooleanSupplier cancelled) {
-        this.processes = processes;
+    private WarmUpRun(Duration limit, Duration laterPasses, boolean yields, BooleanSupplier cancelled) {
         this.cancelled = cancelled;
         deadlineNanos = checkedNanos + limit.toNanos();
-        budget = new CpuBudget(Runtime.getRuntime().availableProcessors(), checkedNanos, cpuNanos());
+        lastPassNanos = checkedNanos + laterPasses.toNanos();
+        budget = yields ? new CpuBudget(Runtime.getRuntime().availableProcessors(), checkedNanos, cpuNanos()) : null;
+    }
+
+    /** For a process that serves clients: it uses only the CPU time that they leave. */
+    static WarmUpRun inBackground(Duration limit, BooleanSupplier cancelled) {
+        return new WarmUpRun(limit, limit, true, cancelled);
+    }
+
+    /**
+     * For a process without clients.
+     *
+     * @param laterPasses a shorter limit, which does not cut the first pass short, because that one loads the classes
+     */
+    static WarmUpRun atFullSpeed(Duration limit, Duration laterPasses, BooleanSupplier cancelled) {
+        return new WarmUpRun(limit, laterPasses, false, cancelled);
     }
 
     WarmUpReport run(Shape shape) {
@@ -80,11 +95,14 @@ final class WarmUpRun implements SampleTraffic.Pace {
 
     private WarmUpReport repeat(List<SampleTraffic.Episode> episodes, SampleTraffic traffic)
             throws IOException, NodeStartException {
-        for (int pass = 1; ; pass++) {
+        for (; ; pass++) {
             long beganNanos = NanoClock.now();
             long beforeMillis = compilerMillis();
             boolean allServed = true;
             for (SampleTraffic.Episode episode : episodes) {
+                if (isOver()) {
+                    return cutShort();
+                }
                 if (Descriptors.free(Descriptors.limit()) < MIN_FREE_DESCRIPTORS) {
                     return WarmUpReport.incomplete("fewer than " + MIN_FREE_DESCRIPTORS + " file descriptors are free");
                 }
@@ -93,9 +111,7 @@ final class WarmUpRun implements SampleTraffic.Pace {
                 served |= share > 0;
                 allServed &= share > 0.25;
                 if (isOver()) {
-                    return cancelled.getAsBoolean()
-                            ? WarmUpReport.OFF
-                            : WarmUpReport.incomplete("the time ran out in pass " + pass);
+                    return cutShort();
                 }
             }
             long passMillis = TimeUnit.NANOSECONDS.toMillis(NanoClock.now() - beganNanos);
@@ -103,6 +119,10 @@ final class WarmUpRun implements SampleTraffic.Pace {
                 return allServed ? WarmUpReport.WARM : WarmUpReport.incomplete("most sample requests failed");
             }
         }
+    }
+
+    private WarmUpReport cutShort() {
+        return cancelled.getAsBoolean() ? WarmUpReport.OFF : WarmUpReport.incomplete("the time ran out in pass " + pass);
     }
 
     boolean hasServed() {
@@ -118,7 +138,7 @@ final class WarmUpRun implements SampleTraffic.Pace {
 
     @Override
     public void await() {
-        if (NanoClock.now() - checkedNanos < TICK.toNanos()) {
+        if (budget == null || NanoClock.now() - checkedNanos < TICK.toNanos()) {
             return;
         }
         try {
@@ -134,15 +154,12 @@ final class WarmUpRun implements SampleTraffic.Pace {
     @Override
     public boolean isOver() {
         return NanoClock.now() - deadlineNanos >= 0
+                || (pass > 1 && NanoClock.now() - lastPassNanos >= 0)
                 || cancelled.getAsBoolean()
                 || Thread.currentThread().isInterrupted();
     }
 
-    private long cpuNanos() {
-        long sum = 0;
-        for (ProcessHandle process : processes) {
-            sum += process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
-        }
-        return sum;
+    private static long cpuNanos() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
     }
 }

@@ -126,14 +126,22 @@ final class WarmUpTest {
     }
 
     @Test
+    void aSuccessorFinishesItsFirstPassHoweverLongThatTakes() throws Exception {
+        WarmUpRun run = WarmUpRun.atFullSpeed(Duration.ofHours(1), Duration.ZERO, () -> false);
+
+        assertThat(run.run(Shape.of(Sites.read(directory, Sites.PLAIN))).reason()).isEqualTo("the time ran out in pass 2");
+        assertThat(run.hasServed()).isTrue();
+    }
+
+    @Test
     void aRunThatIsCutShortDoesNotReportWarm() throws Exception {
         Shape shape = Shape.of(Sites.read(directory, Sites.PLAIN));
 
-        assertThat(new WarmUpRun(Duration.ZERO, List.of(), () -> false)
+        assertThat(WarmUpRun.inBackground(Duration.ZERO, () -> false)
                         .run(shape)
                         .state())
                 .isEqualTo(WarmUpReport.State.INCOMPLETE);
-        assertThat(new WarmUpRun(Duration.ofHours(1), List.of(), () -> true).run(shape))
+        assertThat(WarmUpRun.inBackground(Duration.ofHours(1), () -> true).run(shape))
                 .isEqualTo(WarmUpReport.OFF);
     }
 }
