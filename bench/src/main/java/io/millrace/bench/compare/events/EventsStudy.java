@@ -53,8 +53,11 @@ public final class EventsStudy implements Callable<Integer> {
     @Option(names = "--sites", description = "Sites, each with a certificate, five routes and a pool.")
     private int sites = 1;
 
-    @Option(names = "--rate", description = "Requests a second; 0 for half of HAProxy's peak.")
+    @Option(names = "--rate", description = "Requests a second; 0 for --percent of HAProxy's peak.")
     private int rate;
+
+    @Option(names = "--percent", description = "The load without --rate, as a share of HAProxy's peak.")
+    private int percent = 50;
 
     @Option(names = "--reloads", description = "Reloads in the event of that name.")
     private int reloads = 3;
@@ -107,6 +110,9 @@ public final class EventsStudy implements Callable<Integer> {
         if (reloads < 1 || reloads > MAX_RELOADS) {
             throw new CannotCompare("--reloads: " + reloads + " (expected: 1 to " + MAX_RELOADS + ")");
         }
+        if (percent < 1 || percent > 100) {
+            throw new CannotCompare("--percent: " + percent + " (expected: 1 to 100)");
+        }
         if (from.isEmpty() && !OwnNetwork.isEntered()) {
             return OwnNetwork.rerun(
                     spec,
@@ -157,7 +163,7 @@ public final class EventsStudy implements Callable<Integer> {
                 Clients clients = new Clients()) {
             rig.startZone(Rig.BACKUP);
             clients.warmUp(Rig.BACKUP + Rig.TLS_OFFSET);
-            int perSecond = rate > 0 ? rate : halfOfPeak(rig, subject(Program.haproxy, rig, tree), loadCore);
+            int perSecond = rate > 0 ? rate : shareOfPeak(rig, subject(Program.haproxy, rig, tree), loadCore);
             for (Subject subject : subjects) {
                 Result.Setting setting = new Result.Setting(subject.version(), sites, perSecond, machine);
                 try (Trial trial = new Trial(rig, clients, subject, setting, reloads)) {
@@ -192,13 +198,13 @@ public final class EventsStudy implements Callable<Integer> {
         };
     }
 
-    private static int halfOfPeak(Rig rig, Subject haproxy, int loadCore) throws IOException {
+    private int shareOfPeak(Rig rig, Subject haproxy, int loadCore) throws IOException {
         ProcessHandle primary = rig.startZone(Rig.PRIMARY);
         ProcessHandle proxy = haproxy.start(haproxy.configure("proxy.conf", 0));
         long peak = new H2load(List.of(loadCore)).httpsPeak(Rig.PORT, 5);
         Rig.kill(proxy);
         Rig.kill(primary);
-        return (int) Math.max(1, Math.round(peak / 200.0)) * 100;
+        return (int) Math.max(1, Math.round(peak * percent / 10_000.0)) * 100;
     }
 
     private void record(Result result, Path file) {

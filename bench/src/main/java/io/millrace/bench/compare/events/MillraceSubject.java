@@ -19,11 +19,13 @@ record MillraceSubject(Rig rig, Path tree, boolean standby) implements Subject {
     private static final String LOG = "millrace.log";
     private static final Pattern WARMING = Pattern.compile("\"warmUp\"\\s*:\\s*\\{[^}]*\"warming\"");
 
-    /** Builds a missing class archive. */
+    /** Builds missing class archives, also that of a successor. */
     static MillraceSubject prepare(Rig rig, Path tree, boolean standby) throws IOException {
         String program = tree + "/bin/millrace";
         String archive = "MILLRACE_ARCHIVE=" + System.getenv().getOrDefault("MILLRACE_ARCHIVE", "now");
-        Commands.output(Rig.PATIENCE_SECONDS, List.of("env", "MILLRACE_JVM_OPTS=", archive, program, "version"));
+        for (String command : List.of("run", "upgrade")) {
+            Commands.output(Rig.PATIENCE_SECONDS, List.of("env", "MILLRACE_JVM_OPTS=", archive, program, command, "--help"));
+        }
         return new MillraceSubject(rig, tree, standby);
     }
 

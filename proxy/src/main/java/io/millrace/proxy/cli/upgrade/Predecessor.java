@@ -11,6 +11,7 @@ import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.reload.Reloads;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -175,6 +176,7 @@ final class Predecessor {
 
     /** Serves the connections that stay here until they have ended, the time is over or a stop is asked for. */
     void drain(DrainLimits limits, Future<?> stop) throws InterruptedException {
+        CompilerPriority.lower(Path.of("/proc/self"));
         LOG.info("draining {} connections for {}", node.admission().open(), limits.describe());
         List<IdleSweep> sweeps = Stream.generate(() -> new IdleSweep(limits))
                 .limit(node.context().workers().count())

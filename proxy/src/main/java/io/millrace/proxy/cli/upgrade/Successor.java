@@ -84,8 +84,11 @@ final class Successor {
 
     boolean warmUp(WarmUp warmUp, Config config, Duration timeout) {
         Duration limit = warmUpLimit(timeout, WallClock.source().instant());
-        return predecessor.isPresent()
-                && warmUp.beforeTakeover(config, predecessor.get(), predecessorLoad.isBusy(NanoClock.now()), limit);
+        boolean busy = predecessorLoad.isBusy(NanoClock.now());
+        if (busy) {
+            CompilerPriority.lower(Path.of("/proc/self"));
+        }
+        return predecessor.isPresent() && warmUp.beforeTakeover(config, predecessor.get(), busy, limit);
     }
 
     /** Reports that this process has warmed up with the configuration of this hash, and takes the offer. */

@@ -5,12 +5,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
-/** When a starting successor is paused: as much as it takes for each worker to wait for a CPU only a share of the time. */
+/**
+ * When a starting successor is paused: as much as it takes for each worker to sleep now and then. A worker that only runs
+ * and waits for a CPU is falling behind. One that waits often and also sleeps only handles its clients in batches.
+ */
 @NullMarked
 final class ThrottleRule {
 
-    private static final double WAIT_SHARE = 1.0 / 3;
-    private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** How long a worker may wait for a CPU for each nanosecond that it sleeps. */
+    private static final int WAIT_PER_SLEEP = 3;
+
+    /** A saturated worker on a core of its own never sleeps, and waits a little for other threads. */
+    private static final double FREE_WAIT_SHARE = 0.1;
+
+    private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
     private static final long MAX_DEBT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Other programs may be what the workers wait for. */
@@ -30,12 +38,13 @@ final class ThrottleRule {
 
     /** Whether the successor is to be paused until the next call. */
     boolean pauses(List<Times> workers, long nowNanos) {
-        long allowedNanos = (long) (WAIT_SHARE * (nowNanos - lastNanos));
+        long freeWaitNanos = (long) (FREE_WAIT_SHARE * (nowNanos - lastNanos));
         boolean inDebt = false;
         for (int i = 0; i < balanceNanos.length; i++) {
-            long sumNanos = balanceNanos[i]
-                    + allowedNanos
-                    - (workers.get(i).waitNanos() - last.get(i).waitNanos());
+            long waitNanos = workers.get(i).waitNanos() - last.get(i).waitNanos();
+            long runNanos = workers.get(i).runNanos() - last.get(i).runNanos();
+            long sleepNanos = nowNanos - lastNanos - runNanos - waitNanos;
+            long sumNanos = balanceNanos[i] + freeWaitNanos + WAIT_PER_SLEEP * sleepNanos - waitNanos;
             balanceNanos[i] = Math.max(-MAX_DEBT_NANOS, Math.min(MAX_CREDIT_NANOS, sumNanos));
             inDebt |= sumNanos < 0;
         }

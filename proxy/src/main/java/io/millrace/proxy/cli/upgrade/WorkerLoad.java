@@ -26,7 +26,7 @@ final class WorkerLoad {
 
     /** @param process its directory in /proc */
     WorkerLoad(Path process, long nowNanos) {
-        workers = workers(process);
+        workers = threads(process, "worker-");
         beganNanos = nowNanos;
         beganCpuNanos = cpuNanos();
     }
@@ -44,7 +44,7 @@ final class WorkerLoad {
     List<Times> times() {
         List<Times> all = new ArrayList<>();
         for (Path worker : workers) {
-            String[] fields = KernelFiles.text(worker).split(" ", -1);
+            String[] fields = KernelFiles.text(worker.resolve("schedstat")).split(" ", -1);
             all.add(
                     fields.length < 2
                             ? new Times(0, 0)
@@ -53,10 +53,10 @@ final class WorkerLoad {
         return all;
     }
 
-    private static List<Path> workers(Path process) {
+    /** The directories of the threads whose names have this prefix. */
+    static List<Path> threads(Path process, String prefix) {
         try (Stream<Path> all = Files.list(process.resolve("task"))) {
-            return all.filter(thread -> KernelFiles.text(thread.resolve("comm")).startsWith("worker-"))
-                    .map(thread -> thread.resolve("schedstat"))
+            return all.filter(thread -> KernelFiles.text(thread.resolve("comm")).startsWith(prefix))
                     .toList();
         } catch (IOException | UncheckedIOException ended) {
             return List.of();

@@ -21,21 +21,24 @@ final class SuccessorThrottleTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "a core of its own, 0, 0, 0, 0",
-        "light load, 20, 0, 0, 0",
-        "a shared core, 75, 0, 50, 70",
-        "other programs, 90, 90, 75, 85"
+        "saturated on a core of its own, 5, 0, 5, 0, 0, 0",
+        "light load on a shared core, 50, 30, 0, 90, 0, 0",
+        "busy on a shared core, 70, 0, 0, 30, 35, 45",
+        "saturated on a shared core, 70, 0, 0, 0, 75, 85",
+        "other programs, 90, 0, 90, 0, 75, 85"
     })
-    void pausesAsMuchAsTheWorstWorkerNeeds(String name, int waitPercent, int whilePaused, int least, int most) {
+    void pausesAsMuchAsTheWorstWorkerNeeds(String name, int waitPercent, int sleepPercent, int pausedWait, int pausedSleep, int least, int most) {
         Times idle = new Times(0, 0);
         ThrottleRule rule = new ThrottleRule(List.of(idle, idle), 0);
         long waitNanos = 0;
+        long sleepNanos = 0;
         boolean paused = false;
         int pausedTicks = 0;
 
         for (long now = TICK_NANOS; now <= 100 * TICK_NANOS; now += TICK_NANOS) {
-            waitNanos += TICK_NANOS * (paused ? whilePaused : waitPercent) / 100;
-            paused = rule.pauses(List.of(new Times(now - waitNanos, waitNanos), idle), now);
+            waitNanos += TICK_NANOS * (paused ? pausedWait : waitPercent) / 100;
+            sleepNanos += TICK_NANOS * (paused ? pausedSleep : sleepPercent) / 100;
+            paused = rule.pauses(List.of(new Times(now - waitNanos - sleepNanos, waitNanos), idle), now);
             pausedTicks += paused ? 1 : 0;
         }
 

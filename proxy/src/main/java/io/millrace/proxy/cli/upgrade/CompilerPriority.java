@@ -1,0 +1,57 @@
+package io.millrace.proxy.cli.upgrade;
+
+import io.millrace.proxy.node.KernelFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lowers the priority of the optimizing JIT compiler in an upgrade, for good. It has several seconds of work in a
+ * successor that takes over a load, and some in the process that drains. It would take half of a worker's core.
+ *
+ * <p>It runs {@code renice}, because a system call filter may kill the process that changes a priority.
+ */
+@NullMarked
+final class CompilerPriority {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
+
+    /** The compiler still gets a tenth of a core that is never idle. */
+    private static final int NICE_STEPS = 10;
+
+    /** The position of the nice value among the fields of /proc/PID/stat that follow the name. */
+    private static final int NICE_FIELD = 16;
+
+    private CompilerPriority() {}
+
+    /** @param process its directory in /proc */
+    static void lower(Path process) {
+        String stat = KernelFiles.text(process.resolve("stat"));
+        List<Path> compilers = WorkerLoad.threads(process, "C2 Compiler");
+        if (stat.isEmpty() || compilers.isEmpty()) {
+            return;
+        }
+        int nice = Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[NICE_FIELD]);
+        // BusyBox reads a negative value as a difference.
+        List<String> command = new ArrayList<>(List.of("renice", String.valueOf(Math.clamp(nice + NICE_STEPS, 0, 19)), "-p"));
+        compilers.forEach(thread -> command.add(String.valueOf(thread.getFileName())));
+        try {
+            Process renice = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            if (!renice.waitFor(5, TimeUnit.SECONDS) || renice.exitValue() != 0) {
+                throw new IOException("renice has failed");
+            }
+        } catch (IOException e) {
+            LOG.info("upgrade: cannot lower the JIT compiler's priority, so it may delay requests: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
