@@ -28,8 +28,10 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -222,9 +224,14 @@ public final class Monitor {
         return stopped ? List.of() : onLoop(() -> watch.status(nanoClock.getAsLong()));
     }
 
-    /** How one pool stands now; null for one that is not watched. */
-    public PoolStatus statusOrNull(String pool) {
-        return stopped ? null : onLoop(() -> watch.statusOrNull(pool, nanoClock.getAsLong()));
+    /** How some pools stand now. Those that are not watched are left out. */
+    public List<PoolStatus> status(Collection<String> pools) {
+        return stopped
+                ? List.of()
+                : onLoop(() -> pools.stream()
+                        .map(pool -> watch.statusOrNull(pool, nanoClock.getAsLong()))
+                        .filter(Objects::nonNull)
+                        .toList());
     }
 
     /**

@@ -37,7 +37,6 @@ import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.FromFiles;
 import io.millrace.proxy.net.tls.FromFiles.Owner;
-import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,8 +75,8 @@ public final class NodeHealth implements AutoCloseable {
     private final Consumer<Path> forgetting = this::forgetTrust;
     private List<Pool> followed = List.of();
     private List<WatchedPool> watched = List.of();
-    /** Weak, because that of thousands of pools would reach the old generation, and be garbage there after each scrape. */
-    private volatile WeakReference<Standing> shown = new WeakReference<>(null);
+    /** Null for none. */
+    private volatile Standing shown;
     private BiConsumer<Collection<Pool>, List<WatchedPool>> applying;
     private boolean alarmsStopped;
     private volatile boolean alarmsHeld;
@@ -212,9 +211,9 @@ public final class NodeHealth implements AutoCloseable {
         return closed ? List.of() : monitor.status();
     }
 
-    /** As {@link #pools}, without reading the others; null for one that is not watched. */
-    public synchronized PoolStatus poolOrNull(String name) {
-        return closed ? null : monitor.statusOrNull(name);
+    /** As {@link #pools()}, for those of these names that are watched. */
+    public synchronized List<PoolStatus> pools(Collection<String> names) {
+        return closed ? List.of() : monitor.status(names);
     }
 
     /** What changed lately, oldest first, at most {@link Journal#KEPT} transitions. */
@@ -381,33 +380,47 @@ public final class NodeHealth implements AutoCloseable {
 
     /** How an endpoint stood within the last half second; null for one that is not watched. */
     public MemberStatus shownOrNull(Endpoint endpoint) {
-        return recent().memberOrNull(endpoint.identity());
+        return recent(endpoint.identity().pool()).memberOrNull(endpoint.identity());
     }
 
     /** How a pool stood within the last half second; null for one that is not watched. */
     public PoolStatus shownOrNull(String pool) {
-        return recent().poolOrNull(pool);
+        return recent(pool).poolOrNull(pool);
+    }
+
+    /**
+     * Reads only these pools for the next calls of {@code shownOrNull}. A scrape goes through thousands of pools in small
+     * steps, and reading all at once would take a core from the workers for a tenth of a second.
+     */
+    public synchronized void prepareToShow(Set<String> pools) {
+        if (!pools.stream().allMatch(pool -> freshOrNull(pool) != null)) {
+            shown = Standing.of(pools(pools), pools::contains, NanoClock.now());
+        }
     }
 
     private void forgetShown() {
-        shown.clear();
+        shown = null;
     }
 
-    private Standing recent() {
-        Standing standing = freshOrNull();
-        return standing != null ? standing : readAgain();
+    private Standing recent(String pool) {
+        Standing standing = freshOrNull(pool);
+        return standing != null ? standing : readAgain(pool);
     }
 
-    private Standing freshOrNull() {
-        Standing standing = shown.get();
-        return standing != null && NanoClock.now() - standing.readNanos() < SHOWN_NANOS ? standing : null;
+    private Standing freshOrNull(String pool) {
+        Standing standing = shown;
+        return standing != null
+                        && standing.covers().test(pool)
+                        && NanoClock.now() - standing.readNanos() < SHOWN_NANOS
+                ? standing
+                : null;
     }
 
-    private synchronized Standing readAgain() {
-        Standing standing = freshOrNull();
+    private synchronized Standing readAgain(String pool) {
+        Standing standing = freshOrNull(pool);
         if (standing == null) {
-            standing = Standing.of(pools(), NanoClock.now());
-            shown = new WeakReference<>(standing);
+            standing = Standing.of(pools(), any -> true, NanoClock.now());
+            shown = standing;
         }
         return standing;
     }

@@ -6,11 +6,12 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
-/** How all pools and members stood at an instant, by name. Threading: immutable. */
-record Standing(long readNanos, Map<String, PoolStatus> pools, Map<String, Map<String, MemberStatus>> members) {
+/** How the pools that it {@code covers} and their members stood at an instant, by name. Threading: immutable. */
+record Standing(long readNanos, Predicate<String> covers, Map<String, PoolStatus> pools, Map<String, Map<String, MemberStatus>> members) {
 
-    static Standing of(List<PoolStatus> statuses, long nowNanos) {
+    static Standing of(List<PoolStatus> statuses, Predicate<String> covers, long nowNanos) {
         Map<String, PoolStatus> pools = new HashMap<>();
         Map<String, Map<String, MemberStatus>> members = new HashMap<>();
         for (PoolStatus pool : statuses) {
@@ -19,7 +20,7 @@ record Standing(long readNanos, Map<String, PoolStatus> pools, Map<String, Map<S
             pools.put(pool.name(), pool);
             members.put(pool.name(), byName);
         }
-        return new Standing(nowNanos, pools, members);
+        return new Standing(nowNanos, covers, pools, members);
     }
 
     PoolStatus poolOrNull(String pool) {

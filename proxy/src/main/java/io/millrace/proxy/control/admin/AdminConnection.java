@@ -72,6 +72,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     /** The target of the current request. */
     private String target = "/";
 
+    /** The route of the current request, once it is found. */
+    private Route route;
+
     /** The fields of the request whose answer are events as they come; null for none. */
     private HttpHeaders streaming;
 
@@ -134,6 +137,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             Access access = server.accessOrNull();
             access.refuseForeign(request);
             Found found = findOrRefuse(channel, access, request);
+            route = found.route();
             Caller caller = found.route().forAll()
                     ? new Caller(Caller.ANYBODY, "")
                     : access.caller(request.headers(), certifiedOrNull(channel), address(channel));
@@ -263,7 +267,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         HttpUtil.setContentLength(head, large.length());
         HttpUtil.setKeepAlive(head, keepAlive);
         channel.write(head);
-        continueAfter(channel, server.send(channel.channel(), large), BodyWriter.heldBytes(large), keepAlive);
+        continueAfter(channel, server.send(channel.channel(), route, large), BodyWriter.heldBytes(large), keepAlive);
     }
 
     private void continueAfter(ChannelHandlerContext channel, ChannelFuture answered, int size, boolean keepAlive) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class BodyWriter {
-    static final int BLOCK_BYTES = 256 << 10;
+    static final int BLOCK_BYTES = 128 << 10;
     private static final int READ_BYTES = 16 << 10;
 
     private final Channel channel;

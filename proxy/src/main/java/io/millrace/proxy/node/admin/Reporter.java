@@ -85,6 +85,9 @@ public final class Reporter {
 
     private static final int EVENTS_SHOWN = 100;
 
+    /** The health thread reads so many in a few milliseconds. */
+    private static final int POOLS_AT_ONCE = 512;
+
     private final Node node;
     private volatile List<String> frozenReasons;
     private final ReloadRoutes reloading;
@@ -263,9 +266,15 @@ public final class Reporter {
     private List<PoolReport> pools(NodeFigures figures, Predicate<Pool> wanted) {
         Pacer pacer = new Pacer(node.context().workers());
         List<PoolReport> pools = new ArrayList<>();
-        for (Pool pool : node.inForce().pools()) {
-            if (wanted.test(pool)) {
-                pools.add(pool(pool, node.health().shownOrNull(pool.name()), figures));
+        List<Pool> all = node.inForce().pools().stream().filter(wanted).toList();
+        for (int from = 0; from < all.size(); from += POOLS_AT_ONCE) {
+            List<Pool> some = all.subList(from, Math.min(all.size(), from + POOLS_AT_ONCE));
+            Map<String, PoolStatus> statuses = new HashMap<>();
+            node.health()
+                    .pools(some.stream().map(Pool::name).toList())
+                    .forEach(status -> statuses.put(status.name(), status));
+            for (Pool pool : some) {
+                pools.add(pool(pool, statuses.get(pool.name()), figures));
                 pacer.run();
             }
         }
@@ -274,11 +283,7 @@ public final class Reporter {
 
     /** Null for one that is not there. */
     public PoolReport poolOrNull(String name) {
-        return node.inForce().pools().stream()
-                .filter(pool -> pool.name().equals(name))
-                .findFirst()
-                .map(pool -> pool(pool, node.health().poolOrNull(name), node.figures()))
-                .orElse(null);
+        return pools(pool -> pool.name().equals(name)).stream().findFirst().orElse(null);
     }
 
     private PoolReport pool(Pool pool, PoolStatus status, NodeFigures figures) {

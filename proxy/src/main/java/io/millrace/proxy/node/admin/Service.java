@@ -43,6 +43,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** All that may be asked of a node, and what is done then. Threading: one that may wait, but for routes that are for all. */
@@ -51,6 +52,10 @@ public final class Service {
     private static final int MOST_EVENTS = 1000;
     private static final int USUAL_CONNECTIONS = 50;
     private static final int MOST_CONNECTIONS = 1000;
+
+    /** How long a scrape gives way to busy workers. Prometheus gives up after 10 s by default. */
+    private static final long SCRAPE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
     private static final String NOTE = "Says that clients which the kernel forwards are left out; may be missing";
 
     private final Node node;
@@ -74,12 +79,8 @@ public final class Service {
         ROUTES
     }
 
-    private Pacer newPacer() {
-        return new Pacer(node.context().workers());
-    }
-
     private Answer large(Object report) {
-        return LargeJson.of(report, newPacer());
+        return LargeJson.of(report, new Pacer(node.context().workers()));
     }
 
     private Answer status(Call call) throws Problem {
@@ -89,7 +90,7 @@ public final class Service {
     }
 
     private Answer metrics() {
-        PrometheusText text = new PrometheusText(node.meters(), newPacer());
+        PrometheusText text = new PrometheusText(node.meters(), new Pacer(node.context().workers(), SCRAPE_WAIT_NANOS));
         return new Answer.Large(PrometheusText.CONTENT_TYPE, text.length(), text.heldBytes(), text::open);
     }
 
@@ -166,7 +167,8 @@ public final class Service {
                                         "Also require that this pool has a healthy endpoint and serves its clients; may be repeated"))
                         .or(HttpResponseStatus.SERVICE_UNAVAILABLE)
                         .openToAll(),
-                Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> metrics()),
+                Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> metrics())
+                        .thatWaits(),
                 Route.get("/status", "Show the whole node status", StatusReport.class, this::status)
                         .asking(Map.of("omit", "routes leaves out the routes of the listeners")),
                 Route.get("/pools", "List all pools", Pools.class, call -> large(new Pools(reporter.pools(pool -> true)))),

@@ -20,8 +20,10 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.stats.metrics.MeterTable;
 import io.millrace.proxy.stats.tally.Phase;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * What is decided on health as meters. States are numbers in the order of their enums: {@link AdminState}, {@link Health},
@@ -119,7 +121,12 @@ final class HealthMeters {
         });
     }
 
+    private <T> void readInBatches(MeterTable<T> meters, Function<T, String> pool) {
+        meters.beforeReading(rows -> health.prepareToShow(rows.map(pool).collect(Collectors.toSet())));
+    }
+
     void addPoolColumns(MeterTable<PoolMeters.Row> meters) {
+        readInBatches(meters, PoolMeters.Row::pool);
         meters.gauge(
                 "millrace.pool.mode",
                 "Which endpoints serve: 0 available ones, 1 reserve ones, 2 failing ones (panic), 3 none",
@@ -148,6 +155,7 @@ final class HealthMeters {
     }
 
     void addTierColumns(MeterTable<PoolMeters.Tier> meters) {
+        readInBatches(meters, PoolMeters.Tier::pool);
         meters.gauge(
                 "millrace.pool.share",
                 "Share of the pool's new traffic that the tier gets, from 0 to 1",
@@ -160,6 +168,7 @@ final class HealthMeters {
     }
 
     void addEndpointColumns(MeterTable<Endpoint> meters) {
+        readInBatches(meters, endpoint -> endpoint.identity().pool());
         meters.gauge(
                 "millrace.endpoint.state",
                 "Admin state: 0 ready, 1 draining, 2 maintenance",

@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -32,6 +33,7 @@ public final class MeterTable<T> {
     private final Function<T, Object> keys;
     private final List<Column<T>> columns = new ArrayList<>();
     private final AtomicReference<@Nullable Supplier<Stream<T>>> pending = new AtomicReference<>();
+    private Consumer<Stream<T>> preparation = subjects -> {};
     private List<Row<T>> rows = List.of();
 
     /** One meter of every row. Its id has the labels that it adds to the row's. */
@@ -96,6 +98,15 @@ public final class MeterTable<T> {
      */
     public void setRows(Supplier<Stream<T>> subjects) {
         pending.set(subjects);
+    }
+
+    /** Has a scrape pass each batch of objects to {@code preparation}, just before it reads their columns. */
+    public void beforeReading(Consumer<Stream<T>> preparation) {
+        this.preparation = preparation;
+    }
+
+    void prepare(List<Row<T>> batch) {
+        preparation.accept(batch.stream().map(Row::subject));
     }
 
     List<Column<T>> columns() {

@@ -81,6 +81,7 @@ public final class PrometheusText {
         List<Row<T>> all = table.rows(pace);
         for (int from = 0; from < all.size(); from += ROWS_AT_ONCE) {
             List<Row<T>> rows = all.subList(from, Math.min(all.size(), from + ROWS_AT_ONCE));
+            table.prepare(rows);
             for (Column<T> column : table.columns()) {
                 BiConsumer<T, TextBlock> read =
                         switch (column) {

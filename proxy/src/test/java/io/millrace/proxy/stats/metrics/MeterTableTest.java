@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +90,21 @@ class MeterTableTest {
                                     + name.length())
                             .toList());
         }
+    }
+
+    @Test
+    void aScrapePreparesEachBatchJustBeforeItReadsIt() {
+        List<String> batch = new ArrayList<>();
+        table.beforeReading(names -> {
+            batch.clear();
+            names.forEach(batch::add);
+        });
+        table.gauge("batch", "The size of the row's batch", name -> batch.contains(name) ? batch.size() : 0);
+        table.setRows(() -> IntStream.rangeClosed(0, PrometheusText.ROWS_AT_ONCE).mapToObj(Integer::toString));
+        assertThat(Scrape.text(registry))
+                .contains(
+                        "batch{endpoint=\"0\",zone=\"z\"} " + PrometheusText.ROWS_AT_ONCE + "\n",
+                        "batch{endpoint=\"" + PrometheusText.ROWS_AT_ONCE + "\",zone=\"z\"} 1\n");
     }
 
     @Test
