@@ -3,9 +3,9 @@ package io.millrace.healthcheck;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
@@ -41,15 +41,12 @@ public final class ListDiff {
 
     /** Compares two lists. */
     public static <T> ListDiff of(List<T> before, List<T> after) {
-        Object[] one = before.toArray();
-        Object[] other = after.toArray();
-        List<Run> kept = new ArrayList<>();
-        for (Run run = nextRun(one, 0, other, 0);
-                run != null;
-                run = nextRun(one, run.before + run.length, other, run.after + run.length)) {
-            kept.add(run);
-        }
-        return new ListDiff(kept, one.length, other.length);
+        return new Search(before.toArray(), after.toArray(), false).diff();
+    }
+
+    /** The same by identity, for elements that are costly to compare. It reads none of them. */
+    public static <T> ListDiff byIdentity(List<T> before, List<T> after) {
+        return new Search(before.toArray(), after.toArray(), true).diff();
     }
 
     /** Keeps nothing. */
@@ -70,44 +67,6 @@ public final class ListDiff {
             after += part.sizeAfter;
         }
         return new ListDiff(kept, before, after);
-    }
-
-    /** Reads ahead in both lists at the same pace, so the cost is that of what it skips. */
-    private static @Nullable Run nextRun(Object[] one, int from, Object[] other, int otherFrom) {
-        if (from == one.length || otherFrom == other.length) {
-            return null;
-        }
-        if (Objects.equals(one[from], other[otherFrom])) {
-            return runAt(one, from, other, otherFrom);
-        }
-        Map<Object, Integer> seen = new HashMap<>();
-        Map<Object, Integer> otherSeen = new HashMap<>();
-        for (int i = from, j = otherFrom; i < one.length || j < other.length; i++, j++) {
-            if (i < one.length) {
-                Integer match = otherSeen.get(one[i]);
-                if (match != null) {
-                    return runAt(one, i, other, match);
-                }
-                seen.putIfAbsent(one[i], i);
-            }
-            if (j < other.length) {
-                Integer match = seen.get(other[j]);
-                if (match != null) {
-                    return runAt(one, match, other, j);
-                }
-                otherSeen.putIfAbsent(other[j], j);
-            }
-        }
-        return null;
-    }
-
-    private static Run runAt(Object[] one, int from, Object[] other, int otherFrom) {
-        int most = Math.min(one.length - from, other.length - otherFrom);
-        int length = 1;
-        while (length < most && Objects.equals(one[from + length], other[otherFrom + length])) {
-            length++;
-        }
-        return new Run(from, otherFrom, length);
     }
 
     /** The entries of the removed elements, out of a list that is parallel to the old one. */
@@ -172,6 +131,62 @@ public final class ListDiff {
                 action.accept(index++);
             }
             index += at < kept.size() ? kept.get(at).length : 0;
+        }
+    }
+
+    /** One comparison of two lists. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Search(Object[] one, Object[] other, boolean byIdentity) {
+
+        ListDiff diff() {
+            List<Run> kept = new ArrayList<>();
+            for (Run run = nextRun(0, 0); run != null; run = nextRun(run.before + run.length, run.after + run.length)) {
+                kept.add(run);
+            }
+            return new ListDiff(kept, one.length, other.length);
+        }
+
+        /** Reads ahead in both lists at the same pace, so the cost is that of what it skips. */
+        private @Nullable Run nextRun(int from, int otherFrom) {
+            if (from == one.length || otherFrom == other.length) {
+                return null;
+            }
+            if (same(one[from], other[otherFrom])) {
+                return runAt(from, otherFrom);
+            }
+            Map<Object, Integer> seen = byIdentity ? new IdentityHashMap<>() : new HashMap<>();
+            Map<Object, Integer> otherSeen = byIdentity ? new IdentityHashMap<>() : new HashMap<>();
+            for (int i = from, j = otherFrom; i < one.length || j < other.length; i++, j++) {
+                if (i < one.length) {
+                    Integer match = otherSeen.get(one[i]);
+                    if (match != null) {
+                        return runAt(i, match);
+                    }
+                    seen.putIfAbsent(one[i], i);
+                }
+                if (j < other.length) {
+                    Integer match = seen.get(other[j]);
+                    if (match != null) {
+                        return runAt(match, j);
+                    }
+                    otherSeen.putIfAbsent(other[j], j);
+                }
+            }
+            return null;
+        }
+
+        private Run runAt(int from, int otherFrom) {
+            int most = Math.min(one.length - from, other.length - otherFrom);
+            int length = 1;
+            while (length < most && same(one[from + length], other[otherFrom + length])) {
+                length++;
+            }
+            return new Run(from, otherFrom, length);
+        }
+
+        @SuppressWarnings("ReferenceEquality")
+        private boolean same(Object element, Object another) {
+            return element == another || (!byIdentity && element.equals(another));
         }
     }
 }

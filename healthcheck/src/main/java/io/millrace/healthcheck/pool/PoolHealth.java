@@ -519,8 +519,13 @@ public final class PoolHealth {
     }
 
     /** Whether it needs more than a slow tick. */
-    boolean busy() {
-        return news || due || pending();
+    boolean busy(long nowNanos) {
+        return news || due && dueNanos - nowNanos < 2 * Monitor.SLOW_TICK_NANOS || pending();
+    }
+
+    /** Whether a hold-down, a ramp or a slow start will need a decision. */
+    boolean changesInTime() {
+        return due;
     }
 
     /** How long until {@link #tick}, or a decision, has something to do. */
@@ -634,7 +639,9 @@ public final class PoolHealth {
                 ? LastResortSelection.allTo(awaitedTier, Mode.RESERVE, tiers.size())
                 : lastResort.apply(plan.tiers().lastResort(), selected, usable, nowNanos);
         long nextShareInNanos = tierSelection.nextChangeInNanos(nowNanos);
-        wakeIn(Math.min(nextShareInNanos, Math.max(combined.changeInNanos(), SLOW_START_PACE_NANOS)), nowNanos);
+        // The weight of a single member moves no traffic.
+        long nextWeightInNanos = members.all().size() == 1 && combined.warm() ? SlowStart.NEVER : combined.changeInNanos();
+        wakeIn(Math.min(nextShareInNanos, Math.max(nextWeightInNanos, SLOW_START_PACE_NANOS)), nowNanos);
         boolean settled = nextShareInNanos == TierSelection.NEVER && combined.warm();
         // Waiting moves no traffic, so it is no shift. The first decision is only the baseline for later ones.
         if (!waits || routing == null) {

@@ -57,7 +57,7 @@ final class Watch {
     private Map<String, PoolMemory> inherited = Map.of();
     private boolean returning;
     private boolean hadLinks;
-    private Object[] applied = {};
+    private List<WatchedPool> applied = List.of();
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private List<Entry> inOrder = List.of();
     private final Map<Check, List<Ref>> byCheck = new LinkedHashMap<>();
@@ -90,26 +90,6 @@ final class Watch {
         final Set<Check> foreign = new HashSet<>();
     }
 
-    /** How many objects two lists share at their start and at their end. */
-    private record Common(int head, int tail) {
-        static Common of(Object[] one, Object[] other) {
-            int most = Math.min(one.length, other.length);
-            int head = 0;
-            while (head < most && one[head] == other[head]) {
-                head++;
-            }
-            int tail = 0;
-            while (tail < most - head && one[one.length - 1 - tail] == other[other.length - 1 - tail]) {
-                tail++;
-            }
-            return new Common(head, tail);
-        }
-
-        <T> List<T> between(List<T> list) {
-            return list.subList(head, list.size() - tail);
-        }
-    }
-
     /** A pool and who is told of it. */
     private static final class Entry {
         private WatchedPool watched;
@@ -119,14 +99,14 @@ final class Watch {
 
         private long seenPicks;
 
-        /** Whether it has had no traffic since the last call, and has no ejection to end. */
+        /** Whether it has had no traffic since the last call, and has no ejection or slow start to end. */
         boolean isDormant() {
             long before = seenPicks;
             seenPicks = 0;
             for (long ofTier : picks()) {
                 seenPicks += ofTier;
             }
-            boolean dormant = watched.picksByTier() != null && seenPicks == before;
+            boolean dormant = watched.picksByTier() != null && seenPicks == before && !pool.changesInTime();
             for (Ref ref : refs) {
                 dormant &= ref.member().plan().traffic().inFlight() == 0
                         && ref.member().ejection() == Ejection.NONE;
@@ -258,9 +238,8 @@ final class Watch {
                 .forEach(each -> pools.add(each.scope().pool()));
         givenOverrides = List.copyOf(all);
         overrides.replace(all);
-        List<WatchedPool> same = inOrder.stream().map(entry -> entry.watched).toList();
         // An override without a pool is for a zone in all of them.
-        apply(same, List.of(Cause.seen(why)), hadLinks || pools.contains(null), pools, nowNanos);
+        apply(applied, List.of(Cause.seen(why)), hadLinks || pools.contains(null), pools, nowNanos);
     }
 
     void setDrill(InjectedFailure next, long nowNanos) {
@@ -353,40 +332,38 @@ final class Watch {
      * @param overridden the others that are planned again
      */
     private void apply(List<WatchedPool> pools, List<Cause> why, boolean whole, Set<String> overridden, long nowNanos) {
-        Common common = whole || !overridden.isEmpty() ? new Common(0, 0) : Common.of(applied, pools.toArray());
-        applied = pools.toArray();
-        List<Entry> before = List.copyOf(common.between(inOrder));
+        ListDiff diff = whole || !overridden.isEmpty()
+                ? ListDiff.whole(applied.size(), pools.size())
+                : ListDiff.byIdentity(applied, pools);
+        applied = List.copyOf(pools);
+        List<Entry> before = diff.removed(inOrder);
         List<Entry> changed = new ArrayList<>();
         Replanning work = new Replanning();
-        int kept = 0;
-        List<Entry> next = new ArrayList<>();
-        for (WatchedPool watched : common.between(pools)) {
+        inOrder = diff.carry(inOrder, index -> {
+            WatchedPool watched = pools.get(index);
             String name = watched.plan().name();
             Entry known = entries.get(name);
-            Entry entry = known;
             boolean again = whole || overridden.contains(name);
-            if (again || known == null || known.watched != watched) {
-                boolean anew = known == null
-                        || returning
-                                && inherited.containsKey(name)
-                                && !basis(known.watched).equals(basis(watched));
-                if (known != null) {
-                    known.pool.countClients(nowNanos);
-                }
-                PoolPlan plan = again || anew
-                        ? overrides.planned(watched.plan())
-                        : overrides.planned(watched.plan(), known.watched.plan(), known.pool.plan());
-                entry = takenOver(anew ? null : known, watched, plan, why, work, nowNanos);
-                entries.put(name, entry);
-                changed.add(entry);
+            if (!again && known != null && known.watched == watched) {
+                return known;
             }
-            kept += entry == known ? 1 : 0;
-            next.add(entry);
-        }
-        inOrder = new ArrayList<>(inOrder);
-        common.between(inOrder).clear();
-        inOrder.addAll(common.head(), next);
-        if (kept < before.size()) {
+            boolean anew = known == null
+                    || returning
+                            && inherited.containsKey(name)
+                            && !basis(known.watched).equals(basis(watched));
+            if (known != null) {
+                known.pool.countClients(nowNanos);
+            }
+            PoolPlan plan = again || anew
+                    ? overrides.planned(watched.plan())
+                    : overrides.planned(watched.plan(), known.watched.plan(), known.pool.plan());
+            Entry entry = takenOver(anew ? null : known, watched, plan, why, work, nowNanos);
+            entries.put(name, entry);
+            changed.add(entry);
+            return entry;
+        });
+        List<Entry> next = diff.added(inOrder);
+        if (!next.equals(before)) {
             Set<Entry> staying = new HashSet<>(next);
             before.stream().filter(entry -> !staying.contains(entry)).forEach(gone -> remove(gone, work, nowNanos));
         }
@@ -415,10 +392,10 @@ final class Watch {
     }
 
     void refuseDoubles(List<WatchedPool> pools) {
-        Common common = Common.of(applied, pools.toArray());
-        Set<Entry> replaced = new HashSet<>(common.between(inOrder));
+        ListDiff diff = ListDiff.byIdentity(applied, pools);
+        Set<Entry> replaced = new HashSet<>(diff.removed(inOrder));
         Set<String> names = new HashSet<>();
-        for (WatchedPool watched : common.between(pools)) {
+        for (WatchedPool watched : diff.added(pools)) {
             Entry known = entries.get(watched.plan().name());
             if (!names.add(watched.plan().name()) || known != null && !replaced.contains(known)) {
                 throw new IllegalArgumentException("pool: " + watched.plan().name() + " (expected: each name once)");
@@ -613,7 +590,9 @@ final class Watch {
         journal.tick(nowNanos);
         attended().forEach(entry -> guarded(entry.pool, () -> entry.pool.tick(nowNanos)));
         if (hasManyPools()) {
-            busy.removeIf(entry -> !entry.pool.busy());
+            // Its next visit makes it busy in time.
+            busy.stream().filter(entry -> entry.pool.changesInTime()).forEach(awake::add);
+            busy.removeIf(entry -> !entry.pool.busy(nowNanos));
             visitSome(nowNanos);
             return;
         }
@@ -645,7 +624,7 @@ final class Watch {
         }
         guarded(entry.pool, () -> entry.pool.tick(nowNanos));
         entry.refs.forEach(ref -> look(ref, nowNanos));
-        if (entry.pool.busy()) {
+        if (entry.pool.busy(nowNanos)) {
             busy.add(entry);
         }
     }

@@ -16,6 +16,7 @@ import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
+import io.millrace.proxy.net.tls.ClientTls;
 import io.millrace.proxy.node.cluster.Recovery;
 import io.millrace.proxy.node.metrics.NodeMeters;
 import io.millrace.proxy.node.metrics.RouteTallies;
@@ -160,8 +161,11 @@ final class ActiveConfig {
         PoolIdentities nextIdentities = reload ? PoolIdentities.of(change.file()) : identities;
         Map<String, String> renames = reload ? identities.successorsIn(nextIdentities) : Map.of();
         identities = nextIdentities;
-        Pools pools = before.pools()
-                .next(resolved.pools(), next.node().zone(), material.tls().pools(), cookies, sessions, renames);
+        String zone = next.node().zone();
+        Map<String, ClientTls> poolTls = material.tls().pools();
+        Pools pools = !reload && next.listeners().equals(before.config().listeners())
+                ? before.pools().nextUnderSameRoutes(resolved.pools(), zone, poolTls, cookies, sessions)
+                : before.pools().next(resolved.pools(), zone, poolTls, cookies, sessions, renames);
         tallies.update(next);
         Told told = new Told(accessLogs, tallies, features.all(), before.told().files());
         if (reload) {

@@ -106,7 +106,7 @@ final class CompiledRoutes<T> {
             ListenerConfig listener, Pools pools, Reuse reuse, BiFunction<RouteConfig, PolicyScope, T> compile) {
         ListChange<RouteConfig> change = ListChange.of(routes, listener.routes());
         Set<Group> lostPool = new HashSet<>();
-        pools.retired().forEach(pool -> lostPool.addAll(byPool.getOrDefault(pool.name(), List.of())));
+        pools.replaced().forEach(pool -> lostPool.addAll(byPool.getOrDefault(pool.name(), List.of())));
         List<Group> before = change.middle(owners);
         routes = listener.routes();
         owners = change.splice(owners, route -> groups.computeIfAbsent(route.label(), Group::new));

@@ -1,7 +1,9 @@
 package io.millrace.proxy.node;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.EndpointConfig;
+import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.ZoneConfig;
 import java.net.InetSocketAddress;
@@ -11,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,19 +28,45 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record FittedPools(
-        List<PoolConfig> pools, long configBytes, @Nullable String problem) {
+        List<PoolConfig> pools, long configBytes, @Nullable String problem, Sums sums) {
 
-    static final FittedPools NONE = new FittedPools(List.of(), 0, null);
+    static final FittedPools NONE = new FittedPools(List.of(), 0, null, new Sums(Sum.none(), Sum.none(), Sum.none(), Sum.none(), Sum.none()));
+
+    /** The estimates for the whole lists, so that the next change need measure only what differs. */
+    private record Sums(
+            Sum<ListenerConfig> listeners,
+            Sum<PoolConfig> written,
+            Sum<PoolConfig> resolved,
+            Sum<PoolConfig> writtenAsFound,
+            Sum<PoolConfig> resolvedAsFound) {}
+
+    private record Sum<T>(List<T> list, long bytes) {
+
+        static <T> Sum<T> none() {
+            return new Sum<>(List.of(), 0);
+        }
+
+        Sum<T> next(List<T> next, ToLongFunction<List<T>> size) {
+            ListDiff diff = ListDiff.byIdentity(list, next);
+            return new Sum<>(next, bytes + size.applyAsLong(diff.added(next)) - size.applyAsLong(diff.removed(list)));
+        }
+    }
 
     /** The pools that follow these. Endpoints that are in use stay before others are added. */
     FittedPools next(Config config, List<PoolConfig> resolved, ConfigMemory memory) {
         ConfigSize size = memory.size();
-        long listenerBytes = size.ofListeners(config.listeners());
-        long fixedBytes = listenerBytes + ConfigSize.ofFound(config.pools(), resolved);
-        long wantedBytes = fixedBytes + size.ofPools(resolved);
-        long limitBytes = memory.resolvedLimitBytes(listenerBytes + size.ofPools(config.pools()));
+        ToLongFunction<List<PoolConfig>> asFound = some -> ConfigSize.ofFound(List.of(), some);
+        Sums now = new Sums(
+                sums.listeners.next(config.listeners(), size::ofListeners),
+                sums.written.next(config.pools(), size::ofPools),
+                sums.resolved.next(resolved, size::ofPools),
+                sums.writtenAsFound.next(config.pools(), asFound),
+                sums.resolvedAsFound.next(resolved, asFound));
+        long fixedBytes = now.listeners.bytes + Math.max(0, now.resolvedAsFound.bytes - now.writtenAsFound.bytes);
+        long wantedBytes = fixedBytes + now.resolved.bytes;
+        long limitBytes = memory.resolvedLimitBytes(now.listeners.bytes + now.written.bytes);
         if (wantedBytes <= limitBytes) {
-            return new FittedPools(resolved, wantedBytes, null);
+            return new FittedPools(resolved, wantedBytes, null, now);
         }
         Map<String, PoolConfig> written = ConfigSize.byName(config.pools());
         List<Excess> excesses = new ArrayList<>();
@@ -51,7 +80,7 @@ record FittedPools(
             }
         }
         if (excesses.isEmpty()) {
-            return new FittedPools(resolved, wantedBytes, null);
+            return new FittedPools(resolved, wantedBytes, null, now);
         }
         int most = largestZone(excesses, wantedBytes - limitBytes);
         Map<String, PoolConfig> active = ConfigSize.byName(pools);
@@ -63,7 +92,8 @@ record FittedPools(
                 fitted,
                 fixedBytes + size.ofPools(fitted),
                 leftOut + " endpoints from discovery or DNS are left out; all of them need "
-                        + memory.shortage(wantedBytes));
+                        + memory.shortage(wantedBytes),
+                now);
     }
 
     /** A zone that may be cut. */

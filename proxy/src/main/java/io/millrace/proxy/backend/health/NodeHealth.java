@@ -1,6 +1,7 @@
 package io.millrace.proxy.backend.health;
 
 import io.millrace.healthcheck.Health;
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.alarm.Alarm;
 import io.millrace.healthcheck.alarm.AlarmCounts;
 import io.millrace.healthcheck.alarm.Alarms;
@@ -30,7 +31,6 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.value.FileRef;
-import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.net.loop.Clocks;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Transport;
@@ -121,20 +121,22 @@ public final class NodeHealth implements AutoCloseable {
     public synchronized void apply(Collection<Pool> pools, List<Alarm> called) {
         applyAlarms(called);
         network.forgetTrust(null);
-        follow(ListChange.whole(followed, List.copyOf(pools)));
+        follow(ListDiff.whole(followed.size(), pools.size()), List.copyOf(pools));
     }
 
     /** As {@link #apply}, without reading files again. */
     public synchronized void follow(Collection<Pool> pools) {
-        follow(ListChange.of(followed, List.copyOf(pools)));
+        List<Pool> next = List.copyOf(pools);
+        follow(ListDiff.byIdentity(followed, next), next);
     }
 
-    private void follow(ListChange<Pool> change) {
+    private void follow(ListDiff diff, List<Pool> next) {
         // A pool with links has another plan, so it is never found here: its links may have changed.
         Map<PoolPlan, WatchedPool> known = new IdentityHashMap<>();
-        change.middle(watched).forEach(each -> known.put(each.plan(), each));
-        watched = change.splice(watched, pool -> known.computeIfAbsent(pool.plan(), added -> watch(pool)));
-        followed = change.after();
+        diff.removed(watched).forEach(each -> known.put(each.plan(), each));
+        watched = diff.carry(
+                watched, index -> known.computeIfAbsent(next.get(index).plan(), added -> watch(next.get(index))));
+        followed = next;
         applying.accept(followed, watched);
         forgetShown();
         alarms.refreshProblems();

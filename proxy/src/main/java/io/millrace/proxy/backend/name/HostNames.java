@@ -1,5 +1,6 @@
 package io.millrace.proxy.backend.name;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Journal;
@@ -103,9 +104,12 @@ public final class HostNames implements AutoCloseable {
     }
 
     private List<PoolConfig> apply(NamePolicy policy, List<PoolConfig> written, boolean waits) {
-        Map<String, Set<String>> wanted = Expansion.poolsByName(written);
+        // Without names so far, only a changed pool can have one.
+        List<PoolConfig> candidates =
+                poolsByName.isEmpty() ? ListDiff.byIdentity(followed, written).added(written) : written;
+        Map<String, Set<String>> wanted = Expansion.poolsByName(candidates);
         poolsByName = wanted;
-        unchecked = Expansion.poolsByName(written.stream()
+        unchecked = Expansion.poolsByName(candidates.stream()
                         .filter(pool -> pool.healthCheck() == null)
                         .toList())
                 .keySet();
@@ -124,11 +128,15 @@ public final class HostNames implements AutoCloseable {
 
     /** As {@link #apply}, but asks nothing if the pools have the same names as before. */
     public List<PoolConfig> follow(NamePolicy policy, List<PoolConfig> written) {
-        List<PoolConfig> added = ListChange.of(followed, written).added();
-        followed = written;
+        List<PoolConfig> added = ListDiff.byIdentity(followed, written).added(written);
         if (poolsByName.isEmpty() && Expansion.poolsByName(added).isEmpty()) {
+            followed = written;
             return written;
         }
+        if (poolsByName.isEmpty()) {
+            return apply(policy, written, added.stream().anyMatch(Expansion::hasTrustedName));
+        }
+        followed = written;
         List<PoolConfig> reused = reusedOrNull(written);
         if (reused != null) {
             return reused;
@@ -251,7 +259,8 @@ public final class HostNames implements AutoCloseable {
     /** The pools with the addresses that are known now. */
     private synchronized List<PoolConfig> expanded(List<PoolConfig> pools) {
         Map<String, KnownName> known = names.known();
-        Expansion expansion = Expansion.of(pools, known, fallbacks);
+        Expansion expansion =
+                poolsByName.isEmpty() ? new Expansion(pools, List.of(), Map.of()) : Expansion.of(pools, known, fallbacks);
         fallbacks = expansion.fallbacks();
         last = poolsByName.isEmpty() ? Expanded.NONE : new Expanded(pools, known, expansion.pools());
         expansion.complaints().stream()

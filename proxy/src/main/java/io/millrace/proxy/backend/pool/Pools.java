@@ -5,7 +5,6 @@ import io.millrace.proxy.backend.session.Sessions;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.AffinityConfig;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.net.tls.ClientTls;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.Function;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -124,12 +123,32 @@ public final class Pools {
             PoolCookies nextCookies,
             Sessions nextSessions,
             Map<String, String> renames) {
-        return next(configs, localZone, tls, nextCookies, nextSessions, renames, before -> new PoolRef());
+        return next(configs, localZone, tls, nextCookies, nextSessions, renames, (_, _) -> false);
+    }
+
+    /**
+     * As {@link #next(List, String, Map, PoolCookies, Sessions, Map)}, for a change that leaves the routes as they are. A
+     * pool that has only other endpoints keeps its {@link PoolRef}, as with discovery.
+     */
+    public Pools nextUnderSameRoutes(
+            List<PoolConfig> configs,
+            String localZone,
+            Map<String, ClientTls> tls,
+            PoolCookies nextCookies,
+            Sessions nextSessions) {
+        return next(
+                configs,
+                localZone,
+                tls,
+                nextCookies,
+                nextSessions,
+                Map.of(),
+                (before, config) -> before.isMadeOf(config.with(before.config().zones()), localZone, tls.get(config.name())));
     }
 
     /** The same pools with other endpoints or cookie secrets. Routes reach each new version once it has a routing. */
     public Pools refresh(List<PoolConfig> configs, PoolCookies nextCookies) {
-        return next(configs, members.zone(), members.tls(), nextCookies, sessions, Map.of(), Pool::ref);
+        return next(configs, members.zone(), members.tls(), nextCookies, sessions, Map.of(), (_, _) -> true);
     }
 
     private Pools next(
@@ -139,7 +158,7 @@ public final class Pools {
             PoolCookies nextCookies,
             Sessions nextSessions,
             Map<String, String> renames,
-            Function<Pool, PoolRef> refAfter) {
+            BiPredicate<Pool, PoolConfig> keepsRef) {
         Map<String, Pool> predecessors = new HashMap<>();
         renames.keySet().forEach(name -> predecessors.put(name, null));
         renames.forEach((name, newName) -> predecessors.put(newName, namedOrNull(name)));
@@ -148,12 +167,13 @@ public final class Pools {
                 && nextCookies.equals(cookies)
                 && nextSessions == sessions
                 && renames.isEmpty();
-        ListChange<PoolConfig> change = sameSurroundings
-                ? ListChange.of(members.configs(), configs)
-                : ListChange.whole(members.configs(), configs);
+        ListDiff diff = sameSurroundings
+                ? ListDiff.byIdentity(members.configs(), configs)
+                : ListDiff.whole(members.configs().size(), configs.size());
         List<Pool> made = new ArrayList<>();
-        Set<Pool> gone = new HashSet<>(change.middle(members.inOrder()));
-        List<Pool> pools = change.splice(members.inOrder(), config -> {
+        Set<Pool> gone = new HashSet<>(diff.removed(members.inOrder()));
+        List<Pool> pools = diff.carry(members.inOrder(), index -> {
+            PoolConfig config = configs.get(index);
             Pool before = predecessors.getOrDefault(config.name(), namedOrNull(config.name()));
             ClientTls tlsOfPool = tls.get(config.name());
             boolean sameClients = before != null && hasSameClients(config, nextCookies, nextSessions);
@@ -165,7 +185,7 @@ public final class Pools {
             Affinity affinity = affinityOrNull(
                     config, next, sameClients ? before.affinityOrNull() : null, nextCookies, nextSessions);
             LivePool live = before == null ? new LivePool(workers) : before.live();
-            PoolRef ref = before == null ? live.active() : refAfter.apply(before);
+            PoolRef ref = before == null ? live.active() : keepsRef.test(before, config) ? before.ref() : new PoolRef();
             Pool pool = new Pool(config, tlsOfPool, affinity, live, ref, next, before, workers, seeds.nextLong());
             if (before == null || ref != before.ref()) {
                 ref.set(pool);
@@ -176,17 +196,18 @@ public final class Pools {
         Map<String, Pool> recent = new HashMap<>(members.recent());
         gone.forEach(pool -> recent.put(pool.name(), null));
         made.forEach(pool -> recent.put(pool.name(), pool));
-        Members next = new Members(List.copyOf(configs), localZone, tls, List.copyOf(pools), members.indexed(), recent);
+        Members next = new Members(List.copyOf(configs), localZone, tls, pools, members.indexed(), recent);
         return new Pools(workers, seeds, next, made, gone, departed.next(gone, made), nextCookies, nextSessions);
     }
 
     /** The listeners now route to these pools. Each client in the queue of a replaced one asks where it belongs. */
     public void activate(long nowNanos) {
+        List<Pool> replaced = replaced();
         // In this order, a client that finds its version replaced also finds the successor.
         created.forEach(pool -> pool.live().activate(pool.ref()));
-        retired.forEach(pool -> pool.ref().markReplaced());
+        replaced.forEach(pool -> pool.ref().markReplaced());
         created.forEach(pool -> pool.live().follow(pool.ref().get(), nowNanos));
-        retired.forEach(pool -> pool.counters().limiter().wakeAll());
+        replaced.forEach(pool -> pool.counters().limiter().wakeAll());
     }
 
     private boolean hasSameClients(PoolConfig pool, PoolCookies nextCookies, Sessions nextSessions) {
@@ -204,6 +225,12 @@ public final class Pools {
     /** The pools of the previous configuration that were removed or replaced. */
     public Set<Pool> retired() {
         return retired;
+    }
+
+    /** Those of {@link #retired} whose {@link PoolRef} has no further version. */
+    public List<Pool> replaced() {
+        Set<PoolRef> continued = created.stream().map(Pool::ref).collect(Collectors.toSet());
+        return retired.stream().filter(pool -> !continued.contains(pool.ref())).toList();
     }
 
     /** {@code earlier} is that of the previous version; null if its secrets or table have changed. */

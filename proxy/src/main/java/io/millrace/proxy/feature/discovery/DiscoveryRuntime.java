@@ -51,10 +51,8 @@ final class DiscoveryRuntime {
     /** Lets an endpoint that moves between two slices arrive as no change. */
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** After applying, it rests this many times as long, but not so long that a change would wait a second. */
-    private static final int REST_FACTOR = 39;
-
-    private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Even after a single change, it rests this many times as long as it took, within the longest rest. */
+    private static final int REST_FACTOR = 9;
 
     /** A pool's set with its source and its counters, which outlive a change of the source. */
     record Running(DiscoveredSet set, SourceThread thread, LongAdder changes, LongAdder failures) {}
@@ -244,12 +242,15 @@ final class DiscoveryRuntime {
             // Between reloads, the sets are those of the active configuration.
             node.betweenReloads(() -> {
                 long beganNanos = NanoClock.now();
-                if (settle(active)) {
+                int changes = settle(active);
+                if (changes > 0) {
                     node.refreshEndpoints();
                     long tookNanos = NanoClock.now() - beganNanos;
                     applies.increment();
                     applyNanos.add(tookNanos);
-                    restUntilNanos = NanoClock.now() + Math.min(LONGEST_REST_NANOS, REST_FACTOR * tookNanos);
+                    restUntilNanos = NanoClock.now()
+                            + Math.clamp(
+                                    REST_FACTOR * tookNanos, UpdateRest.nanos(tookNanos, changes), UpdateRest.LONGEST_NANOS);
                 }
                 if (files != null) {
                     files.save(active.sets());
@@ -267,14 +268,14 @@ final class DiscoveryRuntime {
         }
     }
 
-    /** Returns whether any set has changed. */
-    private boolean settle(Active of) {
+    /** Returns how many endpoints have changed. */
+    private int settle(Active of) {
         int room = ConfigSpec.MAX_ENDPOINTS
                 - of.listed()
                 - of.pools().values().stream()
                         .mapToInt(each -> each.set().endpoints().size())
                         .sum();
-        boolean any = false;
+        int all = 0;
         for (Running each : of.pools().values()) {
             DiscoveredSet set = each.set();
             room += set.endpoints().size();
@@ -282,9 +283,9 @@ final class DiscoveryRuntime {
             int changes = set.settle(room, known -> anyServes(set.pool(), known), NanoClock.now());
             room -= set.endpoints().size();
             each.changes().add(changes);
-            any |= changes > 0;
+            all += changes;
         }
-        return any;
+        return all;
     }
 
     /**

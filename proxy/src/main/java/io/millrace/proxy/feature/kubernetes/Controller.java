@@ -10,6 +10,7 @@ import io.millrace.proxy.control.NodePart;
 import io.millrace.proxy.feature.discovery.DepartedOverrides;
 import io.millrace.proxy.feature.discovery.RegistryClients;
 import io.millrace.proxy.feature.discovery.RegistryServer;
+import io.millrace.proxy.feature.discovery.UpdateRest;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.api.Watches;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,7 +66,7 @@ final class Controller implements AutoCloseable {
     /** Objects that are applied together arrive within this time. */
     private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Between two updates, so that a flood of changes leaves CPU time for the traffic. */
+    /** The least time between two updates, so that a flood of changes leaves CPU time for the traffic. */
     private static final long SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** After an outage, changes wait this long at most for the lists of the other kinds. */
@@ -81,12 +83,20 @@ final class Controller implements AutoCloseable {
     private final Budget budget = new Budget(limits);
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-kubernetes");
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicInteger changes = new AtomicInteger();
     private final LongAdder updates = new LongAdder();
     private final ApiCalls api;
     private final Watches watches;
     private final DepartedOverrides departed;
     private volatile List<PoolConfig> filePools = List.of();
     private @Nullable Inputs inputs;
+
+    /** The latest translation of all objects; null if that has failed. */
+    private @Nullable Translation latest;
+
+    /** The translation that {@link #warnings} are of. */
+    private @Nullable Translation committed;
+
     private volatile Set<InetAddress> localAddresses = Set.of();
     private volatile @Nullable StatusWriter writer;
     private volatile List<String> warnings = List.of();
@@ -95,7 +105,7 @@ final class Controller implements AutoCloseable {
     private volatile boolean complete;
 
     private volatile @Nullable String failure;
-    private volatile long lastUpdateNanos = NanoClock.now();
+    private volatile long restUntilNanos = NanoClock.now() + SPACING_NANOS;
 
     /** The listeners of Gateways that could not be opened since the last {@link #recheck}. */
     private volatile List<ListenerConfig> unbound = List.of();
@@ -144,12 +154,13 @@ final class Controller implements AutoCloseable {
         Map<List<InetSocketAddress>, String> problems = new HashMap<>();
         List<ListenerConfig> failing = probe(unbound, problems);
         Machine machine = new Machine(localAddresses, Map.copyOf(problems), serviceRefusals);
+        latest = listed ? latest : null;
         Translation first =
                 listed ? translateWithAllUsed(current, machine) : current.run(machine, Translation::waiting);
         List<ListenerConfig> listeners = first.config().listeners();
         Translation result =
                 failing.addAll(probe(listeners.subList(file.listeners().size(), listeners.size()), problems))
-                        ? Translation.of(current, new Machine(localAddresses, problems, serviceRefusals), budget)
+                        ? translateAll(current, new Machine(localAddresses, problems, serviceRefusals))
                         : first;
         unbound = failing;
 
@@ -162,6 +173,13 @@ final class Controller implements AutoCloseable {
                 () -> {});
     }
 
+    private Translation translateAll(Inputs current, Machine machine) {
+        Translation before = latest;
+        latest = null;
+        latest = Translation.after(before, current, machine, budget);
+        return latest;
+    }
+
     /** A translation can need objects that were left out as unused, and those can name further ones. */
     private Translation translateWithAllUsed(Inputs current, Machine machine) {
         long deadlineNanos = NanoClock.now() + (applied ? FURTHER_LISTS : firstListsTimeout()).toNanos();
@@ -169,7 +187,7 @@ final class Controller implements AutoCloseable {
             long beganNanos = NanoClock.now();
             Translation result;
             synchronized (store) {
-                result = Translation.of(current, machine, budget);
+                result = translateAll(current, machine);
                 complete = store.isComplete();
             }
             // A large translation must not use up the time for the lists.
@@ -204,9 +222,12 @@ final class Controller implements AutoCloseable {
     }
 
     private void commit(Translation result) {
-        List<String> next = result.allWarnings().limit(MAX_WARNINGS).toList();
-        next.stream().filter(text -> !warnings.contains(text)).forEach(text -> LOG.warn("kubernetes: {}", text));
-        warnings = next;
+        if (committed == null || !committed.reportsAs(result)) {
+            List<String> next = result.allWarnings().limit(MAX_WARNINGS).toList();
+            next.stream().filter(text -> !warnings.contains(text)).forEach(text -> LOG.warn("kubernetes: {}", text));
+            warnings = next;
+        }
+        committed = result;
         applied = applied || complete;
         failure = null;
         updates.increment();
@@ -230,6 +251,7 @@ final class Controller implements AutoCloseable {
     }
 
     private void onChange() {
+        changes.incrementAndGet();
         if (watches.listed() && scheduled.compareAndSet(false, true)) {
             long sinceNanos = NanoClock.now();
             var unused = thread.schedule(() -> apply(sinceNanos), COLLECT_NANOS, TimeUnit.NANOSECONDS);
@@ -252,12 +274,14 @@ final class Controller implements AutoCloseable {
 
     private void apply(long sinceNanos) {
         boolean held = watches.catchingUp() && NanoClock.now() - sinceNanos < CATCH_UP_NANOS;
-        long waitNanos = held ? SPACING_NANOS : lastUpdateNanos + SPACING_NANOS - NanoClock.now();
+        long waitNanos = held ? SPACING_NANOS : restUntilNanos - NanoClock.now();
         if (waitNanos > 0) {
             var unused = thread.schedule(() -> apply(sinceNanos), waitNanos, TimeUnit.NANOSECONDS);
             return;
         }
         scheduled.set(false);
+        int batch = changes.getAndSet(0);
+        long beganNanos = NanoClock.now();
         try {
             node.refreshConfig();
         } catch (ConfigChangeException | RuntimeException | VirtualMachineError e) {
@@ -267,7 +291,8 @@ final class Controller implements AutoCloseable {
             }
             failure = text;
         }
-        lastUpdateNanos = NanoClock.now();
+        long nowNanos = NanoClock.now();
+        restUntilNanos = nowNanos + Math.max(SPACING_NANOS, UpdateRest.nanos(nowNanos - beganNanos, batch));
     }
 
     /** Nothing announces that a port has become free, or that the machine has another address. */

@@ -1,9 +1,11 @@
 package io.millrace.proxy.feature.kubernetes;
 
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.gateway.GatewayTranslation;
 import io.millrace.proxy.feature.kubernetes.gateway.PortOwners;
 import io.millrace.proxy.feature.kubernetes.ingress.HealthzRoutes;
@@ -16,7 +18,9 @@ import io.millrace.proxy.feature.kubernetes.model.HostRecord;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.Machine;
 import io.millrace.proxy.feature.kubernetes.model.ServicePlan;
+import io.millrace.proxy.feature.kubernetes.model.ServicePool;
 import io.millrace.proxy.feature.kubernetes.model.Tier;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -36,6 +40,44 @@ record Translation(
         List<String> warnings,
         HostRecord hosts,
         @Nullable ServicePlan services) {
+
+    /**
+     * The translation of the present objects. If only pods have changed, it replaces their pools and reads nothing else.
+     *
+     * @param last the latest translation of these inputs within this budget; null for none
+     */
+    static Translation after(@Nullable Translation last, Inputs inputs, Machine machine, Budget budget) {
+        List<Inputs.Revised> revised =
+                last == null || budget.hasRefused() ? null : inputs.revise(ObjectKind.ENDPOINT_SLICE, machine);
+        Translation patched = last == null || revised == null ? null : last.withPools(revised, budget);
+        return patched == null ? of(inputs, machine, budget) : patched;
+    }
+
+    /** Null if the change concerns more than the endpoints of pools, or does not fit. */
+    @SuppressWarnings("ReferenceEquality") // Of several pools with one name, the configuration has one.
+    private @Nullable Translation withPools(List<Inputs.Revised> revised, Budget budget) {
+        Object[] present = config.pools().toArray();
+        List<PoolConfig> pools = new ArrayList<>(config.pools());
+        for (Inputs.Revised each : revised) {
+            if (!(each.before() instanceof ServicePool.Built before
+                    && each.after() instanceof ServicePool.Built after
+                    && before.warnings().equals(after.warnings())
+                    && budget.resizePool(after))) {
+                return null;
+            }
+            for (int index = 0; index < present.length; index++) {
+                if (present[index] == before.pool()) {
+                    pools.set(index, after.pool());
+                }
+            }
+        }
+        return new Translation(config.with(config.listeners(), pools), reports, warnings, hosts, services);
+    }
+
+    /** Whether it has the same reports and warnings. */
+    boolean reportsAs(Translation other) {
+        return reports.equals(other.reports) && warnings.equals(other.warnings);
+    }
 
     static Translation of(Inputs inputs, Machine machine, Budget budget) {
         Translation result = inputs.run(machine, each -> round(each, budget));

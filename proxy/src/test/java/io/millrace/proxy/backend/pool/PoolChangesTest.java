@@ -90,6 +90,20 @@ class PoolChangesTest {
                 .isSameAs(((CookieAffinity) before.affinityOrNull()).value(2));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void underTheSameRoutesOnlyOtherSettingsReplaceTheReference(boolean sameSettings) {
+        Pools pools = start(config(SETTINGS.getFirst(), List.of(new Listed(1, 0, 1))));
+        PoolRef held = pools.ref("p");
+        List<PoolConfig> next = config(SETTINGS.get(sameSettings ? 0 : 1), List.of(new Listed(2, 0, 1)));
+
+        Pools after = RoutedPools.of(pools.nextUnderSameRoutes(next, null, Map.of(), COOKIES, sessions));
+        after.activate(0);
+
+        assertThat(held.replaced()).isEqualTo(!sameSettings);
+        assertThat(held.get()).isSameAs((sameSettings ? after : pools).named("p"));
+    }
+
     private Pools start(List<PoolConfig> config) {
         return RoutedPools.of(Pools.none(1, 3).next(config, null, Map.of(), COOKIES, sessions, Map.of()));
     }

@@ -40,6 +40,8 @@ public final class TestCluster {
     private final Map<ObjectKey, ObjectNode> objects = new LinkedHashMap<>();
     private final long maxBytes;
     private int created;
+    private Translation latest;
+    private Budget latestBudget;
     private final Map<Long, Budget> budgets = new HashMap<>();
 
     /** The file has the Ingress listeners web and secure on ports 80 and 443, and these further keys in {@code kubernetes}. */
@@ -123,7 +125,7 @@ public final class TestCluster {
     }
 
     Translation translateWithin(Budget budget) {
-        Translation result = Translation.of(inputs, machine, budget);
+        Translation result = translateOnce(budget);
         while (!store.isComplete()) {
             for (ObjectKind kind : ObjectKind.values()) {
                 if (store.wantsList(kind)) {
@@ -134,9 +136,15 @@ public final class TestCluster {
                     store.endList(kind);
                 }
             }
-            result = Translation.of(inputs, machine, budget);
+            result = translateOnce(budget);
         }
         return result;
+    }
+
+    private Translation translateOnce(Budget budget) {
+        latest = Translation.after(budget.equals(latestBudget) ? latest : null, inputs, machine, budget);
+        latestBudget = budget;
+        return latest;
     }
 
     private static Budget budget(long bytes) {

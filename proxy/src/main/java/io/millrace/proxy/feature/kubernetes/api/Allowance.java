@@ -56,6 +56,12 @@ public final class Allowance {
         return true;
     }
 
+    /** Sets another amount above 0 for a known holder, without renewing it. Returns false if it does not fit. */
+    public boolean adjust(Object holder, long amount) {
+        Holding holding = holdings.get(holder);
+        return holding != null && resize(holding, amount, true);
+    }
+
     private boolean resize(Holding holding, long amount, boolean mayUseReserve) {
         long extra = amount - holding.regular;
         if (extra == 0 && holding.ofReserve == 0) {

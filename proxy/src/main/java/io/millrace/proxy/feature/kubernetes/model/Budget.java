@@ -73,6 +73,16 @@ public final class Budget {
                 bytes -> pools.resize(pool.name(), user.namespace(), bytes, items.holds(user)));
     }
 
+    /** Gives an admitted pool another size between two rounds. Returns false if that does not fit. */
+    public boolean resizePool(ServicePool.Built next) {
+        return pools.adjust(next.pool().name(), next.bytes());
+    }
+
+    /** Whether the last round has left anything out, so that each change must be weighed against it. */
+    public boolean hasRefused() {
+        return !refusedBefore.isEmpty();
+    }
+
     /** Returns whether the number of its routes and certificates fits. */
     public boolean admitItems(Contribution contribution) {
         ObjectKey key = contribution.object().key();

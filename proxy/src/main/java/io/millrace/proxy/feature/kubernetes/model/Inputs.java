@@ -9,6 +9,7 @@ import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +34,9 @@ public final class Inputs {
     public interface Query<V> {
         V compute(Inputs inputs);
     }
+
+    /** A result that the translation itself has read, and that has changed since. */
+    public record Revised(Object before, Object after) {}
 
     /** A read of the store, the file or the machine. */
     private interface Lookup<V> extends Query<V> {
@@ -118,8 +122,8 @@ public final class Inputs {
         /** Whether something that it depends on may have changed. */
         boolean suspect;
 
-        /** The last round in which the translation itself asked for it, and as which of its reads. */
-        long rootInRound;
+        /** The last run in which the translation itself asked for it, and as which of its reads. */
+        long rootInRun;
 
         int position;
 
@@ -150,6 +154,16 @@ public final class Inputs {
     private @Nullable List<Result> reads;
 
     private long round;
+
+    /** How many rounds have run the whole translation. */
+    private long runs;
+
+    /** The roots that have become suspect since the last round. */
+    private final List<Result> suspectRoots = new ArrayList<>();
+
+    /** The kinds of the objects that have changed since the last round; null if anything else has. */
+    private @Nullable Set<ObjectKind> changedKinds;
+
     private List<HostClaim.Use> gatewayClaims = List.of();
 
     public Inputs(ObjectStore store, Config file) {
@@ -170,6 +184,7 @@ public final class Inputs {
             file = next;
             settings = nextSettings;
             fileRevision++;
+            changedKinds = null;
             suspect(results.get(new FileRevision()));
         }
         return this;
@@ -179,36 +194,86 @@ public final class Inputs {
     public <V> V run(Machine current, Function<Inputs, V> translation) {
         synchronized (store) {
             round++;
-            if (!machine.equals(current)) {
-                machine = current;
-                suspect(results.get(new ThisMachine()));
-            }
-            Result shortage = results.get(new StoreShortage());
-            if (shortage != null && !store.shortage().equals(shortage.value)) {
-                suspect(shortage);
-            }
-            store.readBy(object -> results.containsKey(new One(object.key()))
-                    || results.containsKey(new Many(object.key().kind(), object.group())));
-            suspectChanged();
+            runs++;
+            findChanges(current);
+            changedKinds = null;
             lastRoots = roots;
             roots = new ArrayList<>(lastRoots.size() + 16);
             expected = 0;
             try {
-                return translation.apply(this);
+                V translated = translation.apply(this);
+                changedKinds = EnumSet.noneOf(ObjectKind.class);
+                return translated;
             } finally {
+                suspectRoots.clear();
                 dropUnused();
             }
         }
+    }
+
+    /**
+     * Brings the results that the last translation has read up to date without running it, and returns those that differ.
+     * It is null, and the translation must run, if anything but objects of one kind has changed.
+     */
+    public @Nullable List<Revised> revise(ObjectKind kind, Machine current) {
+        synchronized (store) {
+            findChanges(current);
+            if (changedKinds == null || !Set.of(kind).containsAll(changedKinds)) {
+                return null;
+            }
+            round++;
+            List<Revised> revised = new ArrayList<>();
+            try {
+                // One root may read another, so all old values are taken first.
+                List<Object> before = suspectRoots.stream()
+                        .map(root -> Objects.requireNonNull(root.value))
+                        .toList();
+                for (int index = 0; index < before.size(); index++) {
+                    Result root = suspectRoots.get(index);
+                    update(root);
+                    if (root.changedInRound == round) {
+                        revised.add(new Revised(before.get(index), Objects.requireNonNull(root.value)));
+                    }
+                }
+            } catch (RuntimeException bug) {
+                // The translation meets it again, and may handle it.
+                changedKinds = null;
+                return null;
+            }
+            suspectRoots.clear();
+            dropUnused();
+            return revised;
+        }
+    }
+
+    private void findChanges(Machine current) {
+        if (!machine.equals(current)) {
+            machine = current;
+            changedKinds = null;
+            suspect(results.get(new ThisMachine()));
+        }
+        Result shortage = results.get(new StoreShortage());
+        if (shortage != null && !store.shortage().equals(shortage.value)) {
+            suspect(shortage);
+            changedKinds = null;
+        }
+        store.readBy(object -> results.containsKey(new One(object.key()))
+                || results.containsKey(new Many(object.key().kind(), object.group())));
+        suspectChanged();
     }
 
     private void suspectChanged() {
         List<ObjectStore.Change> changed = changes.poll();
         if (changed == null) {
             results.values().forEach(result -> result.suspect = true);
+            changedKinds = null;
             return;
         }
         for (ObjectStore.Change change : changed) {
             if (change.relevant()) {
+                if (changedKinds != null) {
+                    changedKinds.add(change.key().kind());
+                }
                 suspect(results.get(new One(change.key())));
                 suspect(results.get(new Many(change.key().kind(), null)));
                 suspect(results.get(new Many(change.key().kind(), change.group())));
@@ -216,23 +281,26 @@ public final class Inputs {
         }
     }
 
-    private static void suspect(@Nullable Result result) {
+    private void suspect(@Nullable Result result) {
         if (result != null && !result.suspect) {
             result.suspect = true;
-            result.readers.forEach(Inputs::suspect);
+            if (result.rootInRun == runs) {
+                suspectRoots.add(result);
+            }
+            result.readers.forEach(this::suspect);
         }
     }
 
     private void dropUnused() {
         for (Result result : lastRoots) {
-            if (result.rootInRound != round) {
+            if (result.rootInRun != runs) {
                 unread.add(result);
             }
         }
         lastRoots = List.of();
         while (!unread.isEmpty()) {
             Result result = unread.remove();
-            if (result.readers.isEmpty() && result.rootInRound != round) {
+            if (result.readers.isEmpty() && result.rootInRun != runs) {
                 results.remove(result.query);
                 link(result, List.of());
             }
@@ -322,9 +390,9 @@ public final class Inputs {
         Result result = expected < lastRoots.size() && query.equals(lastRoots.get(expected).query)
                 ? lastRoots.get(expected)
                 : results.computeIfAbsent(query, Result::new);
-        if (result.rootInRound != round) {
-            expected = result.rootInRound == round - 1 ? result.position + 1 : expected;
-            result.rootInRound = round;
+        if (result.rootInRun != runs) {
+            expected = result.rootInRun == runs - 1 ? result.position + 1 : expected;
+            result.rootInRun = runs;
             result.position = roots.size();
             roots.add(result);
         }
