@@ -2,10 +2,8 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
-import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.control.report.InForce;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +47,7 @@ public final class ConfigMemory {
 
     /** Throws {@link HeapRoom.FullException} unless the heap has room for both configurations during the switch. */
     void requireRoom(InForce active, Config next) {
-        List<PoolConfig> resolved = active.pools().stream().map(Pool::config).toList();
-        HeapRoom.require(size.ofSwitch(active.config(), resolved, next));
+        HeapRoom.require(size.ofSwitch(active.config(), active.pools().stream().map(Pool::config), next));
     }
 
     String shortage(long configBytes) {

@@ -9,11 +9,13 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.config.value.ListChange;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -75,7 +77,7 @@ record ConfigSize(int workers) {
      *
      * @param resolved the pools of {@code before} with their discovered and resolved endpoints
      */
-    long ofSwitch(Config before, List<PoolConfig> resolved, Config next) {
+    long ofSwitch(Config before, Stream<PoolConfig> resolved, Config next) {
         Map<String, List<RouteConfig>> routes =
                 before.listeners().stream().collect(Collectors.toMap(ListenerConfig::name, ListenerConfig::routes));
         long bytes = 0;
@@ -97,16 +99,17 @@ record ConfigSize(int workers) {
 
     /** The discovered and resolved endpoints that may return at once as new objects, in this pool or another. */
     private long ofResolvedAgain(
-            List<PoolConfig> resolved, Map<String, PoolConfig> replaced, Map<String, PoolConfig> successors) {
-        long bytes = 0;
-        for (PoolConfig pool : resolved) {
-            PoolConfig old = replaced.get(pool.name());
-            PoolConfig successor = successors.get(pool.name());
-            if (old != null && (successor == null || !successor.upstream().equals(old.upstream()))) {
-                bytes += Math.max(0, endpointCount(pool) - endpointCount(old)) * ofEndpoint(pool);
-            }
-        }
-        return bytes;
+            Stream<PoolConfig> resolved, Map<String, PoolConfig> replaced, Map<String, PoolConfig> successors) {
+        Map<String, PoolConfig> lost = new HashMap<>(replaced);
+        lost.values()
+                .removeIf(old -> successors.containsKey(old.name())
+                        && successors.get(old.name()).upstream().equals(old.upstream()));
+        return lost.isEmpty()
+                ? 0
+                : resolved.filter(pool -> lost.containsKey(pool.name()))
+                        .mapToLong(pool -> Math.max(0, endpointCount(pool) - endpointCount(lost.get(pool.name())))
+                                * ofEndpoint(pool))
+                        .sum();
     }
 
     private static boolean resolves(PoolConfig pool) {

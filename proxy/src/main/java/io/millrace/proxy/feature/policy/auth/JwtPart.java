@@ -73,6 +73,7 @@ final class JwtPart implements FeaturePart, UpgradePart {
 
     private volatile long startedNanos;
     private Set<KeySource> active = Set.of();
+    private List<ListenerConfig> followed = List.of();
     private @Nullable ExecutorService threads;
     private @Nullable TokenChecks checks;
 
@@ -83,7 +84,8 @@ final class JwtPart implements FeaturePart, UpgradePart {
 
     @Override
     public Prepared<Void> refresh(Config next) {
-        return prepare(next, false);
+        // Most changes of a cluster are pods, and concern no route.
+        return next.listeners().equals(followed) ? Prepared.onCommit(() -> {}) : prepare(next, false);
     }
 
     @Override
@@ -107,7 +109,7 @@ final class JwtPart implements FeaturePart, UpgradePart {
         }
         Set<KeySource> sources = configured.stream().map(AuthConfig.Jwt::keys).collect(Collectors.toSet());
         if (!reload && sources.equals(active)) {
-            return Prepared.onCommit(() -> {});
+            return Prepared.onCommit(() -> followed = next.listeners());
         }
         if (!sources.isEmpty() && checks == null) {
             Runtime runtime = Runtime.getRuntime();
@@ -127,6 +129,7 @@ final class JwtPart implements FeaturePart, UpgradePart {
         awaited.forEach(WatchedKeys::refresh);
         awaitReads(awaited);
         Runnable commit = () -> {
+            followed = next.listeners();
             keepOnly(sources);
             mismatches
                     .keySet()
