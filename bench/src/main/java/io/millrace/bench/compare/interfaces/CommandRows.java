@@ -60,9 +60,9 @@ final class CommandRows {
                 "POOL/ENDPOINT", SitesNode.POOL + "/" + SitesNode.ENDPOINT);
     }
 
-    void measure() throws IOException, InterruptedException {
+    void measure(int runs) throws IOException, InterruptedException {
         for (String command : COMMANDS) {
-            timings.time("`" + command + "`", () -> run(command));
+            timings.time("`" + command + "`", runs, () -> run(command));
         }
     }
 
@@ -84,8 +84,8 @@ final class CommandRows {
                 .start();
         boolean ended = process.waitFor(Duration.ofSeconds(SitesNode.PATIENCE_SECONDS));
         double millis = (System.nanoTime() - beganNanos) / 1e6;
-        // The preview refuses the plan, because it fails a pool's only endpoint.
-        int expected = command.startsWith("drill preview") ? 1 : 0;
+        // The plan fails a pool's only endpoint, and no tier waits for a failback.
+        int expected = command.startsWith("drill preview") || command.startsWith("ctl failback") ? 1 : 0;
         if (!ended || process.exitValue() != expected) {
             throw new CannotCompare(command + " failed:\n" + Files.readString(errors));
         }

@@ -36,6 +36,9 @@ public final class InterfacesStudy implements Callable<Integer> {
     @Option(names = "--calls", description = "Calls for each figure, which is their median. Fewer if they take over 2 s.")
     private int calls = 3;
 
+    @Option(names = "--runs", description = "The same for commands, each of which starts a JVM.")
+    private int runs = 1;
+
     @Option(names = "--millrace", paramLabel = "TREE", description = "Another built tree, in place of this one.")
     private @Nullable Path otherTree;
 
@@ -50,8 +53,8 @@ public final class InterfacesStudy implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (calls < 1 || sizes.stream().anyMatch(sites -> sites < 1 || sites > MAX_SITES)) {
-            throw new CannotCompare("expected: --sites from 1 to " + MAX_SITES + ", and --calls of at least 1");
+        if (calls < 1 || runs < 1 || sizes.stream().anyMatch(sites -> sites < 1 || sites > MAX_SITES)) {
+            throw new CannotCompare("expected: --sites from 1 to " + MAX_SITES + ", and --calls and --runs of at least 1");
         }
         if (!OwnNetwork.isEntered()) {
             return OwnNetwork.rerun(spec, "-Xmx256m", "-Djdk.httpclient.allowRestrictedHeaders=host");
@@ -74,15 +77,15 @@ public final class InterfacesStudy implements Callable<Integer> {
         return 0;
     }
 
-    private static void measure(SitesNode node, Timings timings) throws IOException, InterruptedException {
+    private void measure(SitesNode node, Timings timings) throws IOException, InterruptedException {
         timings.put("`run`, until `/ready`", node.start());
         node.requestEachSite();
         timings.put("Resident MiB after a request to each site", node.residentMebibytes());
         new RouteRows(node, timings).measure();
-        new CommandRows(node, timings).measure();
+        new CommandRows(node, timings).measure(runs);
         ConsoleRows.measure(node, timings);
         timings.put("Resident MiB after all rows", node.residentMebibytes());
-        timings.time("Resident MiB 7 s later", node::idleMebibytes);
+        timings.time("Resident MiB 7 s later", 1, node::idleMebibytes);
     }
 
     private void cleanUp(Path work) {

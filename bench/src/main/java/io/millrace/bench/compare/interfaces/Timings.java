@@ -46,12 +46,16 @@ final class Timings {
     }
 
     void time(String row, Call call) throws IOException, InterruptedException {
+        time(row, calls, call);
+    }
+
+    void time(String row, int times, Call call) throws IOException, InterruptedException {
         if (wants(row)) {
             List<Double> figures = new ArrayList<>();
             long beganNanos = System.nanoTime();
             do {
                 figures.add(call.run());
-            } while (figures.size() < calls && System.nanoTime() - beganNanos < ROW_NANOS);
+            } while (figures.size() < times && System.nanoTime() - beganNanos < ROW_NANOS);
             figures.sort(null);
             put(row, figures.get(figures.size() / 2));
         }
