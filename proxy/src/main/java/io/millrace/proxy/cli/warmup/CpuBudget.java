@@ -26,7 +26,7 @@ final class CpuBudget {
         lastCpuNanos = cpuNanos;
     }
 
-    /** @param cpuNanos all CPU time that the node's processes have used */
+    /** @param cpuNanos all CPU time that the process has used */
     boolean hasRoom(long nowNanos, long cpuNanos) {
         balanceNanos += (long) ((nowNanos - lastNanos) * SHARE * processors) - (cpuNanos - lastCpuNanos);
         balanceNanos = Math.max(-2 * MAX_BALANCE_NANOS, Math.min(MAX_BALANCE_NANOS, balanceNanos));

@@ -83,6 +83,9 @@ public final class WarmUp implements WarmUpPart, AutoCloseable {
             // The buffer allocator's cache of a thread is freed only when that thread ends.
             CompletableFuture.runAsync(() -> warm(Shape.of(config), run), thread)
                     .join();
+            if (report.equals(WarmUpReport.OFF) && run.hasServed()) {
+                LOG.info("warm-up ends early, for the takeover");
+            }
             if (!report.equals(WarmUpReport.WARM) && isWanted(config, false)) {
                 // The rest runs in the background, once the clients have moved.
                 warmed.clear();

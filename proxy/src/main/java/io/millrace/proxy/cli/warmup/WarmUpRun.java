@@ -121,8 +121,15 @@ final class WarmUpRun implements SampleTraffic.Pace {
         }
     }
 
+    /** The planned end of the later passes is no failure, so it counts as a cancellation. */
     private WarmUpReport cutShort() {
-        return cancelled.getAsBoolean() ? WarmUpReport.OFF : WarmUpReport.incomplete("the time ran out in pass " + pass);
+        return isLate() && !cancelled.getAsBoolean()
+                ? WarmUpReport.incomplete("the time ran out in pass " + pass)
+                : WarmUpReport.OFF;
+    }
+
+    private boolean isLate() {
+        return NanoClock.now() - deadlineNanos >= 0;
     }
 
     boolean hasServed() {
@@ -153,7 +160,7 @@ final class WarmUpRun implements SampleTraffic.Pace {
 
     @Override
     public boolean isOver() {
-        return NanoClock.now() - deadlineNanos >= 0
+        return isLate()
                 || (pass > 1 && NanoClock.now() - lastPassNanos >= 0)
                 || cancelled.getAsBoolean()
                 || Thread.currentThread().isInterrupted();

@@ -126,10 +126,10 @@ final class WarmUpTest {
     }
 
     @Test
-    void aSuccessorFinishesItsFirstPassHoweverLongThatTakes() throws Exception {
+    void aSuccessorFinishesItsFirstPassAndReportsNoFailure() throws Exception {
         WarmUpRun run = WarmUpRun.atFullSpeed(Duration.ofHours(1), Duration.ZERO, () -> false);
 
-        assertThat(run.run(Shape.of(Sites.read(directory, Sites.PLAIN))).reason()).isEqualTo("the time ran out in pass 2");
+        assertThat(run.run(Shape.of(Sites.read(directory, Sites.PLAIN)))).isEqualTo(WarmUpReport.OFF);
         assertThat(run.hasServed()).isTrue();
     }
 
