@@ -48,6 +48,12 @@ final class TrafficFirstIT {
             millrace.awaitLine(line -> line.contains("Node pool "));
             Priority usual = priorities(millrace, "java").iterator().next();
             Priority low = new Priority(SCHED_BATCH, Math.min(19, usual.nice() + 10));
+            // As an upgrade does; the steps must not add up.
+            String renice = "renice $1 -p $(grep -l '^C1 Compiler' /proc/$2/task/*/comm | cut -d/ -f5)";
+            assertThat(new ProcessBuilder("sh", "-c", renice, "sh", "" + (low.nice() - 1), "" + millrace.pid())
+                            .start()
+                            .waitFor())
+                    .isZero();
             Files.writeString(file, PLAIN + ADMIN);
             millrace.signal("HUP");
             millrace.awaitLine(line -> line.contains("traffic comes first"));

@@ -72,17 +72,25 @@ public final class LowPriority {
     private static boolean tryLower(long thread) {
         ByteBuf attributes = Unpooled.directBuffer(ATTRIBUTES_BYTES);
         try {
-            if (!attributes.hasMemoryAddress()
-                    || SystemCall.SCHED_GETATTR.make(thread, attributes.memoryAddress(), ATTRIBUTES_BYTES, 0) != 0
-                    || attributes.getIntLE(POLICY_AT) != SCHED_OTHER) {
+            if (!tryRead(ProcessHandle.current().pid(), attributes)) {
+                return false;
+            }
+            // Not from the thread's own value, which an upgrade may have lowered already.
+            int nice = attributes.getIntLE(NICE_AT) + NICE_STEPS;
+            if (!tryRead(thread, attributes) || attributes.getIntLE(POLICY_AT) != SCHED_OTHER) {
                 return false;
             }
             attributes.setIntLE(POLICY_AT, SCHED_BATCH);
-            attributes.setIntLE(NICE_AT, attributes.getIntLE(NICE_AT) + NICE_STEPS);
+            attributes.setIntLE(NICE_AT, Math.max(nice, attributes.getIntLE(NICE_AT)));
             attributes.setLongLE(SLICE_AT, SLICE_NANOS);
             return SystemCall.SCHED_SETATTR.make(thread, attributes.memoryAddress(), 0, 0) == 0;
         } finally {
             attributes.release();
         }
+    }
+
+    private static boolean tryRead(long thread, ByteBuf attributes) {
+        return attributes.hasMemoryAddress()
+                && SystemCall.SCHED_GETATTR.make(thread, attributes.memoryAddress(), ATTRIBUTES_BYTES, 0) == 0;
     }
 }
