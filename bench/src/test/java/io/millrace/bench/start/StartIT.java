@@ -38,6 +38,26 @@ class StartIT {
                 "cluster: { bind: \"127.0.0.1:" + port + "\", peers: [ \"127.0.0.1:1\" ] }\n");
     }
 
+    /** The shell writes the name, because this JVM may have an ASCII locale. */
+    @Test
+    void buildsArchivesInARelativeDirectoryWithAnUmlautWhateverTheToken() throws IOException, InterruptedException {
+        String script = """
+                export LC_ALL=C.UTF-8 MILLRACE_TOKEN= MILLRACE_ARCHIVE=now MILLRACE_ARCHIVE_DIR="$(printf '\\303\\274')"
+                mkdir -p proxy/target && cp -R "$1/bin" .
+                cp -R "$1/proxy/target/lib" "$1/proxy/target/millrace-proxy.jar" proxy/target
+                bin/millrace version && ls "$MILLRACE_ARCHIVE_DIR"
+                rm -r "$MILLRACE_ARCHIVE_DIR"
+                """;
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", script, "sh", LAUNCHER.getParent() + "/..")
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log.txt").toFile());
+        builder.environment().put("MILLRACE_JAVA", System.getProperty("java.home"));
+
+        assertThat(builder.start().waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(log()).contains("node-java", "client-java").doesNotContain("cannot");
+    }
+
     private void assertTakesItsClassesFromTheArchive(String more) throws IOException, InterruptedException {
         Path classes = folder.resolve("classes.txt");
         Process millrace = start(classes, more);

@@ -88,8 +88,8 @@ public final class ClientTraining {
                         "run",
                         file.toString())
                 .redirectErrorStream(true);
-        // It must not inherit the user's predecessor, systemd socket or JVM options.
-        node.environment().clear();
+        // It must not inherit the user's predecessor, systemd socket or JVM options. Java reads paths by the locale.
+        node.environment().keySet().removeIf(name -> !name.matches("LANG|LC_.*|LD_LIBRARY_PATH"));
         node.environment().put("MILLRACE_RUNTIME_DIR", file.resolveSibling("").toString());
         return node.start();
     }

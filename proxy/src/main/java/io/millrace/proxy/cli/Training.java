@@ -97,7 +97,7 @@ public final class Training {
     }
 
     private static void train(boolean cluster) throws IOException, InterruptedException {
-        Path certificate = Files.createTempFile(PREFIX, ".pem");
+        Path certificate = Files.createTempFile(PREFIX, ".pem").toAbsolutePath();
         try {
             writeCertificate(certificate);
             String site = SITE.formatted(certificate);
