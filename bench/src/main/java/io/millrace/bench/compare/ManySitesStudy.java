@@ -69,7 +69,7 @@ record ManySitesStudy(String name, String title, Fleet fleet) implements Study.O
     @Override
     public boolean suits(Contender contender) {
         return contender.has(door())
-                && (fleet.equals(Fleet.SITES) || contender instanceof Millrace || contender instanceof Peer);
+                && (fleet.size() <= Fleet.SITES.size() || contender instanceof Millrace || contender instanceof Peer);
     }
 
     /** The proxy also gets the load's core, which is idle during a start. */

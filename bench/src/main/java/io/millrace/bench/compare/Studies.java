@@ -64,6 +64,7 @@ final class Studies {
             new MemoryStudy("upload-memory", "stalled upload", MemoryStudy.Holding.STALLED_UPLOAD, 200),
             new ChecksStudy("checks-tcp", "4,000 TCP health checks every 2 s", Door.TCP_CHECKS),
             new ChecksStudy("checks-http", "4,000 HTTP health checks every 2 s", Door.HTTP_CHECKS),
+            new ManySitesStudy("many-sites-10", "10 sites, start and memory", new Fleet(10)),
             new ManySitesStudy("many-sites", "1,000 sites, start and memory", Fleet.SITES),
             new ManySitesStudy("many-sites-10000", "10,000 sites, start and memory", new Fleet(10_000)),
             new WorkersStudy(1),
