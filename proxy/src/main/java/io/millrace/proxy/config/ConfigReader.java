@@ -14,6 +14,7 @@ import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.spec.LogSpec;
 import io.millrace.proxy.config.spec.TlsSpec;
+import io.millrace.proxy.config.value.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -129,15 +130,16 @@ public final class ConfigReader {
         return sections.use(fileName, pass -> {
             try {
                 Reading reading = new Reading(fileName, environment, pass, pacer);
-                Outline main = outlineOrNull(bytesOrNull.apply(reading), reading);
+                MainFile main = MainFile.ofOrNull(bytesOrNull.apply(reading), pass.isFirst(), reading);
                 if (main == null) {
                     return new Invalid(reading.problems());
                 }
                 Result result = read(
-                        main,
+                        main.outline(),
                         keptOrNull,
                         reading,
-                        document -> new ConfigText(fileName, main.text(), document, environment, sections));
+                        document -> new ConfigText(
+                                fileName, main.outline().text(), main.sha256(), document, environment, sections));
                 if (result instanceof Valid) {
                     pass.commit();
                 }
@@ -148,9 +150,12 @@ public final class ConfigReader {
         });
     }
 
-    /** The bytes of a large file must be garbage before the next collection, which would move them to the old heap. */
-    private static Outline outlineOrNull(byte[] bytes, Reading reading) {
-        return bytes == null ? null : Outline.of(bytes, reading);
+    /** All that is needed of the file's bytes, which a collection during the reading would move to the old generation. */
+    private record MainFile(Outline outline, String sha256) {
+        /** A reload needs the digest, and it takes longer in pieces. A start may never need it. */
+        static MainFile ofOrNull(byte[] bytes, boolean first, Reading reading) {
+            return bytes == null ? null : new MainFile(Outline.of(bytes, reading), first ? null : Sha256.hex(bytes));
+        }
     }
 
     static Result read(

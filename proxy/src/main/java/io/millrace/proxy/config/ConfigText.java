@@ -42,6 +42,7 @@ public final class ConfigText {
 
     private final String file;
     private final FileText text;
+    private final String mainSha256;
     private final List<Located<String>> patterns;
     private final List<IncludedFile> included;
     private final Map<String, String> environment;
@@ -49,15 +50,18 @@ public final class ConfigText {
     /** Computed on first use. */
     private String sha256;
 
+    /** @param mainSha256 of {@code text}; null to compute it on first use */
     ConfigText(
             String file,
             FileText text,
+            String mainSha256,
             ConfigDocument document,
             Map<String, String> environment,
             SectionCache sections) {
         this.sections = sections;
         this.file = file;
         this.text = text;
+        this.mainSha256 = mainSha256;
         this.patterns = document.patterns();
         this.included = document.included();
         this.environment = environment;
@@ -87,14 +91,14 @@ public final class ConfigText {
     public String sha256() {
         String known = sha256;
         if (known == null) {
-            known = hash(text.parts(), included);
+            known = hash(mainSha256 == null ? HexFormat.of().formatHex(Sha256.of(text.parts())) : mainSha256, included);
             sha256 = known;
         }
         return known;
     }
 
-    private static String hash(byte[][] main, List<IncludedFile> included) {
-        StringBuilder hashes = new StringBuilder(HexFormat.of().formatHex(Sha256.of(main)));
+    private static String hash(String main, List<IncludedFile> included) {
+        StringBuilder hashes = new StringBuilder(main);
         included.forEach(each ->
                 hashes.append(Sha256.hex(each.bytes())).append(each.name()).append('\0'));
         return included.isEmpty()
@@ -115,7 +119,7 @@ public final class ConfigText {
         byte[] bytes = ConfigFile.bytesOrNull(main, reading);
         return bytes != null
                 && bytes.length == text.length()
-                && sha256().equals(hash(new byte[][] {bytes}, new IncludePatterns(patterns, reading).read(bytes.length)))
+                && sha256().equals(hash(Sha256.hex(bytes), new IncludePatterns(patterns, reading).read(bytes.length)))
                 && reading.clean();
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.proxy.config;
 
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.ListEdit;
 import io.millrace.proxy.config.value.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -17,6 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pools of a configuration file by their servers, and the rule for which pool replaces which.
@@ -43,19 +45,44 @@ public record PoolIdentities(Map<String, String> servers) {
     }
 
     public static PoolIdentities of(Config file) {
-        Sources sources = file.find(Sources.class);
-        return of(file.pools(), sources == null ? Map.of() : sources.identities());
+        return NONE.edited(List.of(), Map.of(), file);
     }
 
-    private static PoolIdentities of(List<PoolConfig> pools, Map<String, String> sources) {
-        Map<String, String> servers = new LinkedHashMap<>();
-        for (PoolConfig pool : pools) {
-            Set<String> listed = new TreeSet<>();
-            pool.zones().forEach(zone -> zone.endpoints().forEach(endpoint -> listed.add(text(endpoint))));
-            Optional.ofNullable(sources.get(pool.name())).ifPresent(listed::add);
-            servers.put(pool.name(), listed.stream().map(PoolIdentities::hash).collect(Collectors.joining(" ")));
+    /** The identities of {@code next}, if these are those of {@code before}. Only changed pools are hashed. */
+    public PoolIdentities next(Config before, Config next) {
+        return edited(servers.isEmpty() ? List.of() : before.pools(), sources(before), next);
+    }
+
+    private PoolIdentities edited(List<PoolConfig> before, Map<String, String> sourcesBefore, Config file) {
+        List<PoolConfig> pools = file.pools();
+        Map<String, String> sources = sources(file);
+        ListEdit edit = ListEdit.between(sources.equals(sourcesBefore) ? before : List.of(), pools);
+        Map<String, String> changed = new HashMap<>();
+        boolean same = edit.removed().equals(edit.inserted()) && pools.size() == servers.size();
+        for (int position : edit.inserted().stream().toArray()) {
+            PoolConfig pool = pools.get(position);
+            String hashes = hashes(pool, sources.get(pool.name()));
+            changed.put(pool.name(), hashes);
+            same = same && pool.name().equals(before.get(position).name()) && hashes.equals(servers.get(pool.name()));
         }
-        return new PoolIdentities(servers);
+        if (same) {
+            return this;
+        }
+        Map<String, String> next = LinkedHashMap.newLinkedHashMap(pools.size());
+        pools.forEach(pool -> next.put(pool.name(), changed.getOrDefault(pool.name(), servers.get(pool.name()))));
+        return new PoolIdentities(next);
+    }
+
+    private static Map<String, String> sources(Config file) {
+        Sources sources = file.find(Sources.class);
+        return sources == null ? Map.of() : sources.identities();
+    }
+
+    private static String hashes(PoolConfig pool, @Nullable String source) {
+        Set<String> listed = new TreeSet<>();
+        pool.zones().forEach(zone -> zone.endpoints().forEach(endpoint -> listed.add(text(endpoint))));
+        Optional.ofNullable(source).ifPresent(listed::add);
+        return listed.stream().map(PoolIdentities::hash).collect(Collectors.joining(" "));
     }
 
     private static String hash(String server) {
@@ -80,6 +107,10 @@ public record PoolIdentities(Map<String, String> servers) {
      * come and go, two pools pair up if they share at least half of their servers, and none with a third.
      */
     public Map<String, String> successorsIn(PoolIdentities next) {
+        if (names().equals(next.names())) {
+            // No name comes or goes.
+            return Map.of();
+        }
         Map<String, Queue<String>> gained = new HashMap<>();
         next.servers.forEach((name, hash) -> {
             if (!hash.equals(servers.get(name))) {

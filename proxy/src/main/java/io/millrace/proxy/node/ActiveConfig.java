@@ -59,6 +59,9 @@ final class ActiveConfig {
 
     private PoolIdentities identities = PoolIdentities.NONE;
 
+    /** The file that the identities belong to. */
+    private Config identified;
+
     ActiveConfig(
             Node node,
             Config file,
@@ -72,6 +75,7 @@ final class ActiveConfig {
         this.listeners = listeners;
         this.logs = logs;
         this.metrics = metrics;
+        identified = file;
         sources = new Contributions(file, file);
         Told told = new Told(Map.of(), tallies, features.all(), files);
         snapshot = new Snapshot(file, Pools.none(node.workers().count(), Seeds.next()), TlsSetup.NONE, told, Map.of());
@@ -158,9 +162,10 @@ final class ActiveConfig {
         } else {
             fit(next, node.hostNames().follow(next.names(), features.pools(next)));
         }
-        PoolIdentities nextIdentities = reload ? PoolIdentities.of(change.file()) : identities;
+        PoolIdentities nextIdentities = reload ? identities.next(identified, change.file()) : identities;
         Map<String, String> renames = reload ? identities.successorsIn(nextIdentities) : Map.of();
         identities = nextIdentities;
+        identified = reload ? change.file() : identified;
         String zone = next.node().zone();
         Map<String, ClientTls> poolTls = material.tls().pools();
         Pools pools = !reload && next.listeners().equals(before.config().listeners())

@@ -8,6 +8,7 @@ import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.value.BitRate;
+import io.millrace.proxy.config.value.ListEdit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,9 +32,10 @@ final class Changes {
 
     private static <T> void compare(
             List<String> lines, List<T> before, List<T> after, Function<T, String> name, Function<T, String> describe) {
+        ListEdit edit = ListEdit.between(before, after);
         Map<String, T> gone = new LinkedHashMap<>();
-        before.forEach(each -> gone.put(name.apply(each), each));
-        for (T each : after) {
+        edit.removed().stream().mapToObj(before::get).forEach(each -> gone.put(name.apply(each), each));
+        for (T each : edit.inserted().stream().mapToObj(after::get).toList()) {
             T earlier = gone.remove(name.apply(each));
             if (earlier == null) {
                 lines.add("new " + describe.apply(each));

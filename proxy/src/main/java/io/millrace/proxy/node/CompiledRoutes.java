@@ -3,7 +3,7 @@ package io.millrace.proxy.node;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.config.value.ListChange;
+import io.millrace.proxy.config.value.ListEdit;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
@@ -35,13 +35,9 @@ final class CompiledRoutes<T> {
     /** Which unchanged routes keep their compiled form. */
     enum Reuse {
         ALL,
-        /** Equal settings of some policies can stand for a changed file or plug-in after a reload. */
-        REUSABLE,
-        NONE;
-
-        boolean covers(RouteConfig route) {
-            return this == ALL || (this == REUSABLE && route.policies().areReusable());
-        }
+        /** Those whose scope {@linkplain PolicyScope#isCurrent is current}. */
+        CURRENT,
+        NONE
     }
 
     /** By route label. Threading: any thread. */
@@ -50,12 +46,16 @@ final class CompiledRoutes<T> {
     private final FilePresence files;
     private final Map<String, Group> groups = new HashMap<>();
     private final Map<String, List<Group>> byPool = new HashMap<>();
+    private final Set<Group> conditional = new HashSet<>();
     private final RouteTables.Builder<T> tables = new RouteTables.Builder<>();
 
-    // These three are parallel.
+    /** What the table entries take from the listener. */
+    private List<Object> basis = List.of();
+
+    // These three are parallel. The lists are changed in place, since each new one would end up in the old generation.
     private List<RouteConfig> routes = List.of();
-    private List<Group> owners = List.of();
-    private List<RouteTables.@Nullable Entry<T>> entries = List.of();
+    private final List<Group> owners = new ArrayList<>();
+    private final List<RouteTables.@Nullable Entry<T>> entries = new ArrayList<>();
 
     /** The routes with one label. */
     private final class Group {
@@ -86,11 +86,16 @@ final class CompiledRoutes<T> {
             forEachPool(pool -> byPool.computeIfPresent(
                     pool, (unused, users) -> users.remove(this) && users.isEmpty() ? null : users));
             scope = scope.next();
-            compiled = next.stream().map(compiler).toList();
+            compiled = List.copyOf(next.stream().map(compiler).toList());
             forEachPool(pool ->
                     byPool.computeIfAbsent(pool, first -> new ArrayList<>(1)).add(this));
             List<PolicyCounter> own = scope.counters();
             counters.compute(label, (unused, old) -> own.isEmpty() ? null : own);
+            if (scope.hasConditions()) {
+                conditional.add(this);
+            } else if (!conditional.isEmpty()) {
+                conditional.remove(this);
+            }
             if (next.isEmpty()) {
                 groups.remove(label);
             }
@@ -104,31 +109,37 @@ final class CompiledRoutes<T> {
     /** Call it for every configuration, because it learns from its pools which ones were replaced. */
     RouteTable<T> update(
             ListenerConfig listener, Pools pools, Reuse reuse, BiFunction<RouteConfig, PolicyScope, T> compile) {
-        ListChange<RouteConfig> change = ListChange.of(routes, listener.routes());
+        List<Object> before = basis;
+        basis = List.of(listener.routeOrder(), listener.policies());
+        boolean all = reuse == Reuse.NONE || !basis.equals(before);
         Set<Group> lostPool = new HashSet<>();
         pools.replaced().forEach(pool -> lostPool.addAll(byPool.getOrDefault(pool.name(), List.of())));
-        List<Group> before = change.middle(owners);
-        routes = listener.routes();
-        owners = change.splice(owners, route -> groups.computeIfAbsent(route.label(), Group::new));
-        entries = change.splice(entries, route -> null);
 
-        Set<Group> touched = new LinkedHashSet<>(change.middle(owners));
-        touched.addAll(before);
-        touched.addAll(lostPool);
-        for (int position = 0; reuse != Reuse.ALL && position < routes.size(); position++) {
-            if (!reuse.covers(routes.get(position))) {
-                touched.add(owners.get(position));
-            }
+        ListEdit edit = ListEdit.between(routes, listener.routes());
+        routes = listener.routes();
+        Set<Group> touched = new LinkedHashSet<>();
+        edit.removed().stream().mapToObj(owners::get).forEach(touched::add);
+        edit.applyTo(owners, position -> groups.computeIfAbsent(routes.get(position).label(), Group::new));
+        edit.applyTo(entries, position -> null);
+        edit.inserted().stream().mapToObj(owners::get).forEach(touched::add);
+        touched.addAll(all ? owners : lostPool);
+        if (reuse == Reuse.CURRENT) {
+            // A condition may ask only about what the new configuration still has.
+            List<Group> outdated = conditional.stream()
+                    .filter(group -> !touched.contains(group) && !group.scope.isCurrent())
+                    .toList();
+            touched.addAll(outdated);
         }
         findPositions(touched);
         for (Group group : touched) {
             List<Integer> positions = Objects.requireNonNull(group.positions);
             group.positions = null;
             List<RouteConfig> own = positions.stream().map(routes::get).toList();
-            if (lostPool.contains(group)
+            if (all
+                    || lostPool.contains(group)
                     || own.size() != group.compiled.size()
                     || !own.equals(group.routes())
-                    || !own.stream().allMatch(reuse::covers)) {
+                    || (reuse == Reuse.CURRENT && !group.scope.isCurrent())) {
                 group.compile(
                         own, route -> RouteTables.entry(listener, route, files, compile.apply(route, group.scope)));
             }
@@ -136,7 +147,7 @@ final class CompiledRoutes<T> {
                 entries.set(positions.get(i), group.compiled.get(i));
             }
         }
-        return tables.build(listener.routeOrder(), List.copyOf(entries));
+        return tables.build(listener.routeOrder(), entries);
     }
 
     private void findPositions(Set<Group> touched) {

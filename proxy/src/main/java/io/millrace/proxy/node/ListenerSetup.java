@@ -98,7 +98,7 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
                                                 ? listener
                                                 : listener.with(listener.passthrough(), null),
                                         pools,
-                                        reload ? Reuse.NONE : Reuse.ALL,
+                                        reload ? Reuse.CURRENT : Reuse.ALL,
                                         (route, scope) -> target(listener, route, scope)),
                         listener.silentRefusals(),
                         passthroughHosts(listener))

@@ -77,6 +77,7 @@ final class PlanCompiler {
     private PolicyScope listenerScope = new PolicyScope();
     private @Nullable Basis basis;
     private @Nullable RequestFilter deniedClients;
+    private @Nullable RoutePlan unrouted;
 
     PlanCompiler(ListenerConfig listener, Told told) {
         this.listener = listener;
@@ -104,18 +105,19 @@ final class PlanCompiler {
                         .map(part -> part.firstResponseFilter(config))
                         .filter(Objects::nonNull)
                         .toList());
-        Reuse reuse = reload ? Reuse.REUSABLE : Reuse.ALL;
-        if (!basis.equals(before) || (reload && !next.policies().areReusable())) {
+        Reuse reuse = reload ? Reuse.CURRENT : Reuse.ALL;
+        if (!basis.equals(before) || (reload && !listenerScope.isCurrent())) {
             reuse = Reuse.NONE;
             listenerScope = listenerScope.next();
             AccessConfig access = basis.deniedClients();
             deniedClients = access == null ? null : new DeniedClients(access, listenerScope);
             shared.clear();
             next.policies().byType().keySet().forEach(type -> share((PolicyType<?, ?>) type));
+            unrouted = unrouted(tallies);
         }
         Plans plans = new Plans(
                 routes.update(next, nextPools, reuse, (route, scope) -> compile(route, scope, tallies)),
-                unrouted(tallies));
+                Objects.requireNonNull(unrouted));
         pools = null;
         return plans;
     }

@@ -7,7 +7,7 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.Policies;
-import io.millrace.proxy.config.value.ListChange;
+import io.millrace.proxy.config.value.ListEdit;
 import io.millrace.proxy.traffic.guard.ConfiguredScope;
 import io.millrace.proxy.traffic.guard.PathGlobs;
 import io.millrace.proxy.traffic.policy.FilePresence;
@@ -23,8 +23,10 @@ import io.millrace.proxy.traffic.wire.HeadRules;
 import io.millrace.proxy.traffic.wire.HeadRules.UnderscoreNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +35,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -79,8 +82,10 @@ public final class RouteTables {
         private final boolean testsMethod;
         private final boolean exempt;
 
-        /** Negative until it is in a table. */
-        private int rank = -1;
+        /** One of 64 bits for each host, to pass over most entries quickly. */
+        private long hostBits;
+
+        private int rank;
 
         private Entry(
                 ListenerConfig listener,
@@ -107,6 +112,7 @@ public final class RouteTables {
                     conditions.apply(route, wildcards ? match.withPaths(List.of(), List.of(), List.of()) : match);
             Function<MatchConfig, Predicate<RouteRequest>> compiler = compiler(match, files);
             for (String host : orAny(match.hosts())) {
+                hostBits |= bitsOf(host);
                 for (Pattern regex : orAny(fileOrder ? List.of() : match.pathRegexes())) {
                     for (String path : orAny(fileOrder ? List.of() : match.paths())) {
                         MatchConfig own = only(match, path, regex);
@@ -165,6 +171,10 @@ public final class RouteTables {
                     : match.withExclusions().anyMatch(test);
         }
 
+        private static long bitsOf(@Nullable String host) {
+            return 1L << Objects.hashCode(host);
+        }
+
         private void rank(int next) {
             rank = next;
             ways.replaceAll(way -> way.withRank(next));
@@ -175,25 +185,28 @@ public final class RouteTables {
         }
     }
 
-    /** Builds the tables of one listener. In file order, ranks have gaps, so that most changes can edit the last table. */
+    /** Builds the tables of one listener. Most changes edit the last table. For that, ranks in file order have gaps. */
     static final class Builder<T> {
-        private List<Entry<T>> entries = List.of();
+        /** Leaves room for routes before and after a new one. */
+        private static final int MAX_RANK_STEP = 64;
+
+        private final List<Entry<T>> entries = new ArrayList<>();
         private @Nullable RouteTable<T> table;
+        private int testingScheme;
         private int testingHost;
         private int testingMethod;
         private int exempt;
 
         RouteTable<T> build(RouteOrder order, List<Entry<T>> next) {
-            ListChange<Entry<T>> change = ListChange.of(entries, next);
-            List<Entry<T>> added = change.added();
-            List<Entry<T>> removed = change.removed();
-            added.forEach(entry -> count(entry, 1));
-            removed.forEach(entry -> count(entry, -1));
-            boolean same = entries.size() == next.size() && change.middle(next).isEmpty();
-            entries = next;
-            if (table != null && same) {
+            ListEdit edit = ListEdit.between(entries, next);
+            if (table != null && edit.isEmpty()) {
                 return table;
             }
+            List<Entry<T>> removed = edit.removed().stream().mapToObj(entries::get).toList();
+            List<Entry<T>> added = edit.inserted().stream().mapToObj(next::get).toList();
+            boolean hadScheme = testingScheme > 0;
+            added.forEach(entry -> count(entry, 1));
+            removed.forEach(entry -> count(entry, -1));
             boolean fileOrder = order == RouteOrder.FILE;
             // All routes have the path form of their listener.
             PathView form = next.isEmpty()
@@ -202,50 +215,79 @@ public final class RouteTables {
             RouteRules rules =
                     new RouteRules(fileOrder, form, testingHost > 0, fileOrder && testingMethod > 0, exempt > 0);
             RouteTable<T> previous = table;
-            table = table != null && fileOrder && rankAdded(change)
-                    ? table.editedOrNull(ways(removed), ways(added), rules)
-                    : null;
+            table = null;
+            if (previous != null && fileOrder) {
+                // A route that has moved gets another rank.
+                List<Route<T>> gone = ways(removed);
+                table = rankInserted(next, edit.inserted()) ? previous.editedOrNull(gone, ways(added), rules) : null;
+            } else if (previous != null && hadScheme == (testingScheme > 0)) {
+                Set<String> hosts = new HashSet<>();
+                Stream.concat(ways(removed).stream(), ways(added).stream()).forEach(way -> hosts.add(way.host()));
+                List<Route<T>> gone = waysOf(hosts, entries);
+                added.forEach(entry -> entry.rank(rankByScheme(entry)));
+                table = previous.editedOrNull(gone, waysOf(hosts, next), rules);
+            }
+            entries.clear();
+            entries.addAll(next);
             if (table == null) {
                 rankAll(fileOrder);
-                table = new RouteTable<>(ways(next), rules, previous);
+                table = new RouteTable<>(ways(entries), rules, previous);
             }
             return table;
         }
 
         private void count(Entry<T> entry, int step) {
+            testingScheme += entry.testsScheme ? step : 0;
             testingHost += entry.testsHost ? step : 0;
             testingMethod += entry.testsMethod ? step : 0;
             exempt += entry.exempt ? step : 0;
         }
 
-        /** Returns false if routes have changed places, or a gap is full. */
-        private boolean rankAdded(ListChange<Entry<T>> change) {
-            int last = -1;
-            int end = Math.min(entries.size(), entries.size() - change.tail() + 1);
-            for (Entry<T> entry : entries.subList(Math.max(0, change.head() - 1), end)) {
-                if (entry.rank < 0) {
-                    entry.rank(last + 1);
-                }
-                if (entry.rank <= last) {
+        /** Returns false if a gap is full. */
+        private boolean rankInserted(List<Entry<T>> next, BitSet inserted) {
+            for (int start = inserted.nextSetBit(0); start >= 0; ) {
+                int end = inserted.nextClearBit(start);
+                int rank = start == 0 ? 0 : next.get(start - 1).rank;
+                int above = end == next.size() ? Integer.MAX_VALUE : next.get(end).rank;
+                int step = Math.min(MAX_RANK_STEP, (above - rank) / (end - start + 1));
+                if (step <= 0) {
                     return false;
                 }
-                last = entry.rank;
+                for (Entry<T> entry : next.subList(start, end)) {
+                    rank += step;
+                    entry.rank(rank);
+                }
+                start = inserted.nextSetBit(end);
             }
             return true;
         }
 
         private void rankAll(boolean fileOrder) {
-            boolean anyScheme = entries.stream().anyMatch(entry -> entry.testsScheme);
             int gap = Integer.MAX_VALUE / (entries.size() + 2);
             for (int position = 0; position < entries.size(); position++) {
                 Entry<T> entry = entries.get(position);
-                entry.rank(fileOrder ? (position + 1) * gap : anyScheme && !entry.testsScheme ? 1 : 0);
+                entry.rank(fileOrder ? (position + 1) * gap : rankByScheme(entry));
             }
+        }
+
+        private int rankByScheme(Entry<T> entry) {
+            return testingScheme > 0 && !entry.testsScheme ? 1 : 0;
         }
 
         private List<Route<T>> ways(List<Entry<T>> of) {
             List<Route<T>> ways = new ArrayList<>();
             of.forEach(entry -> ways.addAll(entry.ways));
+            return ways;
+        }
+
+        private List<Route<T>> waysOf(Set<String> hosts, List<Entry<T>> of) {
+            long bits = hosts.stream().mapToLong(Entry::bitsOf).reduce(0, (one, other) -> one | other);
+            List<Route<T>> ways = new ArrayList<>();
+            for (Entry<T> entry : of) {
+                if ((entry.hostBits & bits) != 0) {
+                    entry.ways.stream().filter(way -> hosts.contains(way.host())).forEach(ways::add);
+                }
+            }
             return ways;
         }
     }

@@ -207,7 +207,7 @@ class EditedFileTest {
                 whole,
                 null,
                 reading,
-                document -> new ConfigText(file.toString(), whole.text(), document, Map.of(), new SectionCache()));
+                document -> new ConfigText(file.toString(), whole.text(), null, document, Map.of(), new SectionCache()));
     }
 
     /** Origins are all equal, so their positions are compared apart. */

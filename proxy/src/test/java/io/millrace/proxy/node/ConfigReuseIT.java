@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.testing.BackendScript;
@@ -17,13 +18,16 @@ import io.millrace.proxy.traffic.route.RouteTable;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +102,81 @@ class ConfigReuseIT {
         }
     }
 
+    private String listed(int number, Path directory) {
+        return "      - { match: { host: %s, path: %s, method: [ GET, M%s ] }, %s %s }\n"
+                .formatted(
+                        pick("a.test", "a.test", "b.test", "b.test", "[ a.test, b.test ]", "'*.test'"),
+                        pick("/", "/x", "/x/*", "/x/y"),
+                        (char) ('A' + number),
+                        pick(
+                                "pool: p0",
+                                "pool: p1",
+                                "pool: missing",
+                                "static: '" + directory + "'",
+                                "respond: { status: 201, headers: { X-Route: a, X-Step: b } }"),
+                        pick(
+                                "",
+                                "",
+                                ", access: { deny: [ 127.0.0.0/8 ] }",
+                                ", auth: { basic: { users: 'sample:$apr1$sample$A47mHn0dG9JsQkFD40wEG/' } }",
+                                ", response-headers: { set: { X-Route: r" + number + " } }"));
+    }
+
+    @Test
+    void aNodeWhoseFileWasEditedEqualsAFreshOne(@TempDir Path directory) throws Exception {
+        String text = """
+                node: { workers: 1 }
+                listeners:
+                  - name: web
+                    bind: 127.0.0.1:0
+                    protocol: http
+                    route-order: %s
+                    routes:
+                      - { respond: { status: 418 }, match: { host: other } }
+                %spools:
+                  - { name: p0, endpoints: [ %s ] }
+                  - { name: p1, endpoints: [ %s ] }
+                """;
+        Path www = Files.createDirectory(directory.resolve("www"));
+        Path file = directory.resolve("millrace.yaml");
+        try (RecordingBackend one = RecordingBackend.start(BackendScript.ok("one"));
+                RecordingBackend two = RecordingBackend.start(BackendScript.ok("two"));
+                TestNode node = TestNode.start(1, FILE.formatted(""))) {
+            Files.writeString(file, text.formatted("file", "", one.address(), one.address()));
+            ConfigReader.Valid running = (ConfigReader.Valid) ConfigReader.readFile(file);
+            List<String> routes = new ArrayList<>(Collections.nCopies(8, ""));
+            int accepted = 0;
+            for (int step = 0; step < 60; step++) {
+                List<String> edited = new ArrayList<>(routes);
+                int number = random.nextInt(routes.size());
+                edited.set(number, random.nextInt(5) == 0 ? "" : listed(number, www));
+                Files.writeString(www.resolve("x"), "step " + step);
+                Files.writeString(
+                        file,
+                        text.formatted(
+                                step < 30 ? "file" : "specific",
+                                String.join("", edited),
+                                one.address(),
+                                pick(one.address(), two.address(), two.address())));
+                if (!(ConfigReader.rereadFile(file, running, () -> {}) instanceof ConfigReader.Valid valid)) {
+                    continue;
+                }
+                node.node().reload(valid.config());
+                running = valid;
+                routes = edited;
+                accepted++;
+
+                Node fresh = Node.start(((ConfigReader.Valid) ConfigReader.readFile(file)).config());
+                try {
+                    assertThat(behavior(node.node())).as("step %d", step).isEqualTo(behavior(fresh));
+                } finally {
+                    fresh.stop(Duration.ZERO);
+                }
+            }
+            assertThat(accepted).isBetween(30, 59);
+        }
+    }
+
     private static List<String> behavior(Node node) throws IOException {
         List<String> seen = new ArrayList<>();
         for (String host : List.of("a.test", "b.test", "other")) {
@@ -133,7 +212,7 @@ class ConfigReuseIT {
                                     i % 15 == 0
                                             ? "'*.test'"
                                             : i % 7 == 0 ? "[ h1.test, h2.test ]" : "h" + random.nextInt(30) + ".test",
-                                    pick("/", "/x", "/x/y", "/a%40b"),
+                                    pick("/", "/x", "/x/y", "/a%40b") + (i % 17 == 1 ? ", scheme: http" : ""),
                                     'A' + i / 26,
                                     'A' + i % 26,
                                     i % 11 == 0 ? ", access: { deny: [ 10.0.0.0/8 ] }" : ""));
@@ -175,7 +254,7 @@ class ConfigReuseIT {
     }
 
     @Test
-    void aReloadCompilesOnlyChangedRoutesAndThoseWithFiles(@TempDir Path root) {
+    void aReloadCompilesOnlyChangedRoutesAndThoseWhoseConditionFails(@TempDir Path root) {
         String text = """
                 listeners:
                   - name: web
@@ -190,15 +269,21 @@ class ConfigReuseIT {
         CompiledRoutes<Boolean> routes = new CompiledRoutes<>(FilePresence.BLOCKING);
         List<String> compiled = new ArrayList<>();
         Config changed = TestNode.config(1, text.formatted(root, 2));
-        for (Config config : List.of(TestNode.config(1, text.formatted(root, 1)), changed, changed)) {
-            routes.update(
-                    config.listeners().get(0),
-                    Pools.none(1, 1),
-                    CompiledRoutes.Reuse.REUSABLE,
-                    (route, scope) -> compiled.add(route.label()));
-        }
+        Map<String, Object> sources = new HashMap<>(Map.of("/files", 1, "/changed", 1, "/same", 1));
+        Consumer<Config> reload = config -> routes.update(
+                config.listeners().get(0), Pools.none(1, 1), CompiledRoutes.Reuse.CURRENT, (route, scope) -> {
+                    scope.follow(() -> sources.get(route.label()));
+                    return compiled.add(route.label());
+                });
 
-        assertThat(compiled).containsExactly("/files", "/changed", "/same", "/files", "/changed", "/files");
+        reload.accept(TestNode.config(1, text.formatted(root, 1)));
+        reload.accept(changed);
+        reload.accept(changed);
+        sources.put("/files", 2);
+        reload.accept(changed);
+        reload.accept(changed);
+
+        assertThat(compiled).containsExactly("/files", "/changed", "/same", "/changed", "/files");
     }
 
     @Test

@@ -62,6 +62,9 @@ public final class EventsStudy implements Callable<Integer> {
     @Option(names = "--reloads", description = "Reloads in the event of that name.")
     private int reloads = 3;
 
+    @Option(names = "--reload-gap", paramLabel = "MS", description = "Milliseconds between two reloads.")
+    private int reloadGapMillis = 1000;
+
     @Option(
             names = "--warmup",
             description = "Seconds of load on Millrace before any event but the takeover. Peers get a tenth.")
@@ -166,7 +169,7 @@ public final class EventsStudy implements Callable<Integer> {
             int perSecond = rate > 0 ? rate : shareOfPeak(rig, subject(Program.haproxy, rig, tree), loadCore);
             for (Subject subject : subjects) {
                 Result.Setting setting = new Result.Setting(subject.version(), sites, perSecond, machine);
-                try (Trial trial = new Trial(rig, clients, subject, setting, reloads)) {
+                try (Trial trial = new Trial(rig, clients, subject, setting, reloads, reloadGapMillis)) {
                     trial.run(
                             events,
                             subject instanceof MillraceSubject ? warmUpSeconds : warmUpSeconds / 10,

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The events of one proxy, one after another. Each lasts until the proxy has caught up. */
 @NullMarked
 final class Trial implements AutoCloseable {
+    private static final int MAX_LISTED = 10;
     private static final int CALM_SLOTS = 2 * Timeline.SLOTS_PER_SECOND;
     private static final int MAX_RECOVERY_SLOTS = 30 * Timeline.SLOTS_PER_SECOND;
 
@@ -37,12 +39,15 @@ final class Trial implements AutoCloseable {
     private final Path configuration;
     private final String startDetail;
     private ProcessHandle primary;
+    private final int reloadGapMillis;
     private ProcessHandle serving;
     private @Nullable SteadyLoad load;
     private double handshakePeak;
 
     /** Starts the proxy, and leaves it idle. */
-    Trial(Rig rig, Clients clients, Subject subject, Result.Setting setting, int reloads) throws IOException {
+    Trial(Rig rig, Clients clients, Subject subject, Result.Setting setting, int reloads, int reloadGapMillis)
+            throws IOException {
+        this.reloadGapMillis = reloadGapMillis;
         this.rig = rig;
         this.clients = clients;
         this.subject = subject;
@@ -136,12 +141,12 @@ final class Trial implements AutoCloseable {
             case BURST -> clients.burst();
             case FLOOD -> clients.flood(handshakePeak);
             case RELOADS ->
-                timed(revisions.size(), index -> {
+                timed(revisions.size(), reloadGapMillis, index -> {
                     Files.move(revisions.get(index), configuration, StandardCopyOption.ATOMIC_MOVE);
                     serving = subject.reload(serving, configuration);
                 });
-            case SCRAPES -> timed(2, index -> rig.fetch("metrics"));
-            case UPGRADE -> timed(1, index -> serving = subject.upgrade(serving, configuration));
+            case SCRAPES -> timed(2, 1000, index -> rig.fetch("metrics"));
+            case UPGRADE -> timed(1, 0, index -> serving = subject.upgrade(serving, configuration));
             case ZONE -> {
                 primary.destroyForcibly();
                 // Time for the health checks to notice.
@@ -155,16 +160,23 @@ final class Trial implements AutoCloseable {
         void run(int index) throws IOException;
     }
 
-    /** Runs an operation several times, 1 s apart, and lists the durations. */
-    private static String timed(int times, Operation operation) throws IOException {
-        List<String> durations = new ArrayList<>();
+    /** Runs an operation several times, and lists the durations, or of many the median and the longest. */
+    private static String timed(int times, int gapMillis, Operation operation) throws IOException {
+        List<Double> seconds = new ArrayList<>();
         for (int index = 0; index < times; index++) {
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(index == 0 ? 0 : 1));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(index == 0 ? 0 : gapMillis));
             long startNanos = System.nanoTime();
             operation.run(index);
-            durations.add(String.format(Locale.ROOT, "%.1f", secondsSince(startNanos)));
+            seconds.add(secondsSince(startNanos));
         }
-        return "took " + String.join(", ", durations) + " s";
+        if (times > MAX_LISTED) {
+            seconds.sort(null);
+            return String.format(
+                    Locale.ROOT, "%d took a median of %.2f s, at most %.2f s", times, seconds.get(times / 2), seconds.getLast());
+        }
+        return seconds.stream()
+                .map(each -> String.format(Locale.ROOT, "%.1f", each))
+                .collect(Collectors.joining(", ", "took ", " s"));
     }
 
     /** Waits for 2 s in which no request is late or lost, for 30 s at most. Returns the slot after them. */

@@ -29,11 +29,6 @@ public record Policies(Map<PolicyKey<?, ?>, PolicyConfig> byType, Set<String> po
         return byType.values();
     }
 
-    /** Whether a reload that leaves these policies equal need not compile them again. */
-    public boolean areReusable() {
-        return byType.isEmpty() || byType.keySet().stream().allMatch(PolicyKey::isReusable);
-    }
-
     /** Null if the policy is absent or {@code off}. */
     @SuppressWarnings("unchecked") // The type has built every value that is not off.
     public <C extends PolicyConfig> @Nullable C of(PolicyKey<?, C> type) {

@@ -56,11 +56,6 @@ public interface PolicyKey<V, C extends PolicyConfig> extends Extension {
 
     Merge merge();
 
-    /** Whether equal settings always compile to the same steps, so that a reload can keep those that it has. */
-    default boolean isReusable() {
-        return true;
-    }
-
     /** Called only for a file without problems. */
     C build(V value);
 

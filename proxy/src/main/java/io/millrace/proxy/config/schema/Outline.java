@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.nodes.Node;
 
 /**
  * A file without the items of its long lists, which is all that the YAML library has to parse. A marker and empty lines
@@ -30,7 +31,27 @@ public final class Outline {
     private static final int MAX_ITEM_BYTES = 1 << 20;
 
     /** Items that follow each other, and where their marker stands. */
-    record Run(int line, int column, List<ListItem> items) {}
+    static final class Run {
+        final int line;
+        final int column;
+        final List<Node> items = new ArrayList<>();
+        final List<ListItem> withAliases = new ArrayList<>();
+        int nodes;
+
+        Run(int line, int column) {
+            this.line = line;
+            this.column = column;
+        }
+
+        /** Takes all that the composer needs now, because each later look at an item is a cache miss. */
+        void add(ListItem item) {
+            items.add(item.node);
+            nodes += item.nodes;
+            if (!item.aliases.isEmpty()) {
+                withAliases.add(item);
+            }
+        }
+    }
 
     private final FileText text;
     private final byte[] rest;
@@ -82,6 +103,11 @@ public final class Outline {
         /** What comes before is in {@link #pieces}. */
         private int done;
 
+        private int doneLine;
+
+        /** The line that {@link #rest} has reached. */
+        private int restLine;
+
         Splitter(byte[] bytes, Reading reading, SectionCache.Pass cache) {
             this.bytes = bytes;
             this.reading = reading;
@@ -115,8 +141,9 @@ public final class Outline {
         private void takeList(int indent) {
             Run run = null;
             while (skipSpaces(at) == at + indent && isDash(at + indent)) {
-                int end = endOfItem(indent);
-                ListItem item = end - at > MAX_ITEM_BYTES ? null : itemOrNull(end);
+                ListItem next = known.nextOrNull(bytes, at);
+                int end = endOfItem(next == null ? at : at + next.text.length - 1, indent);
+                ListItem item = end - at > MAX_ITEM_BYTES || !cache.hasRoom() ? null : itemOrNull(next, end);
                 if (item == null) {
                     run = null;
                     for (; at < end; at = nextLine(at)) {
@@ -126,26 +153,25 @@ public final class Outline {
                 }
                 if (run == null) {
                     takeGap();
-                    run = new Run(line, indent + 2, new ArrayList<>());
+                    run = new Run(line, indent + 2);
                     runs.add(run);
                     rest.write(bytes, at, indent);
                     rest.writeBytes(MARKER_ITEM);
                 }
-                run.items().add(item);
+                run.add(item);
+                cache.count(item);
                 pieces.add(item);
                 item.line = line;
                 line += item.lines;
-                for (int i = 0; i < item.lines; i++) {
-                    rest.write('\n');
-                }
                 at = end;
                 done = end;
+                doneLine = line;
             }
         }
 
-        private @Nullable ListItem itemOrNull(int end) {
-            if (!cache.hasRoom()) {
-                return null;
+        private @Nullable ListItem itemOrNull(@Nullable ListItem next, int end) {
+            if (next != null && next.text.length == end - at) {
+                return known.takeNext();
             }
             checksum.reset();
             checksum.update(bytes, at, end - at);
@@ -155,15 +181,12 @@ public final class Outline {
                 reading.pace();
                 item = ListItem.parseOrNull(file, Arrays.copyOfRange(bytes, at, end), hash);
             }
-            if (item != null) {
-                cache.count(item);
-            }
             return item;
         }
 
         /** A line that begins with a tab stays with the item, so that the library gets to judge both. */
-        private int endOfItem(int indent) {
-            int end = nextLine(at + indent);
+        private int endOfItem(int from, int indent) {
+            int end = nextLine(from);
             while (end < bytes.length) {
                 int content = skipSpaces(end);
                 if (content - end <= indent && !isEmpty(content) && bytes[content] != '\t') {
@@ -175,6 +198,9 @@ public final class Outline {
         }
 
         private void takeGap() {
+            rest.writeBytes("\n".repeat(doneLine - restLine).getBytes(StandardCharsets.US_ASCII));
+            restLine = line;
+            doneLine = line;
             if (at > done) {
                 pieces.add(Arrays.copyOfRange(bytes, done, at));
                 rest.write(bytes, done, at - done);
@@ -217,53 +243,6 @@ public final class Outline {
                 }
             }
             return bytes.length;
-        }
-    }
-
-    /** The items of a file's last valid version, by their text. */
-    private static final class KnownItems {
-        /** An item beyond this is parsed again, so that thousands of equal ones cost no quadratic time. */
-        private static final int MAX_PROBES = 64;
-
-        private final @Nullable ListItem[] slots;
-        private final int reading;
-
-        KnownItems(Object[] pieces, int reading) {
-            this.reading = reading;
-            slots = new ListItem[Integer.highestOneBit(pieces.length + 1) * 4];
-            for (Object piece : pieces) {
-                if (piece instanceof ListItem item) {
-                    add(item);
-                }
-            }
-        }
-
-        private void add(ListItem item) {
-            for (int probe = 0; probe < MAX_PROBES; probe++) {
-                int slot = (item.hash + probe) & (slots.length - 1);
-                if (slots[slot] == null) {
-                    slots[slot] = item;
-                    return;
-                }
-            }
-        }
-
-        /** One with this text that the reading has not taken yet. */
-        @Nullable
-        ListItem takeOrNull(int hash, byte[] bytes, int start, int end) {
-            for (int probe = 0; probe < MAX_PROBES; probe++) {
-                ListItem item = slots[(hash + probe) & (slots.length - 1)];
-                if (item == null) {
-                    break;
-                }
-                if (item.hash == hash
-                        && item.foundIn != reading
-                        && Arrays.equals(item.text, 0, item.text.length, bytes, start, end)) {
-                    item.foundIn = reading;
-                    return item;
-                }
-            }
-            return null;
         }
     }
 }

@@ -70,11 +70,11 @@ final class OutlineComposer extends CompactComposer {
         if (found < runs.size() && ((ScalarNode) node).getValue().equals(Outline.MARKER)) {
             Outline.Run run = runs.get(found++);
             Mark mark = node.getStartMark().orElseThrow();
-            require(mark.getLine() == run.line() && mark.getColumn() == run.column());
+            require(mark.getLine() == run.line && mark.getColumn() == run.column);
             require(depth + ItemParser.MAX_DEPTH <= YamlTree.MAX_DEPTH);
             markers.put(node, run);
-            budget.nodes--;
-            run.items().forEach(this::bind);
+            budget.nodes += run.nodes - 1;
+            run.withAliases.forEach(this::bind);
         }
         return node;
     }
@@ -112,16 +112,14 @@ final class OutlineComposer extends CompactComposer {
             if (run == null) {
                 nodes.add(node);
             } else {
-                nodes.addAll(run.items().stream().map(item -> item.node).toList());
+                nodes.addAll(run.items);
             }
         }
     }
 
     /** An item loses its value if what its aliases stand for has changed or moved. */
     private void bind(ListItem item) {
-        budget.nodes += item.nodes;
-        for (int i = 0; i < item.aliases.size(); i++) {
-            ListItem.Alias alias = item.aliases.get(i);
+        for (ListItem.Alias alias : item.aliases) {
             Node target = anchors.get(alias.name);
             require(target != null && (!alias.merged || NodeKind.mapping(target)));
             String description = descriptions.computeIfAbsent(target, OutlineComposer::describe);

@@ -58,6 +58,10 @@ public final class SectionCache {
             notes = nextNotes;
         }
 
+        public boolean isFirst() {
+            return number == 1;
+        }
+
         int number() {
             return number;
         }

@@ -155,6 +155,11 @@ public final class ConfigSpec {
                         .flatMap(route -> PolicySpec.routePools(route.value())));
     }
 
+    /** The routes of a listener that have a policy, or another action than a pool. */
+    public static List<Located<Values>> routesWithPolicies(Values root, Values listener, Reading reading) {
+        return Edits.of(root, reading).routesOf(listener).withPolicies();
+    }
+
     /** Whether the file or the environment rules out a state directory. Otherwise only the start shows it. */
     public static boolean stateDirOff(Values root) {
         Values node = root.of(NODE);

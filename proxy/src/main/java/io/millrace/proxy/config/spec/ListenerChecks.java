@@ -68,9 +68,10 @@ final class ListenerChecks {
                 }
             }
             PolicySpec.listenerPools(listener.value()).forEach(this::checkPool);
-            checkRoutes(listener, edits.routesOf(listener.value()), lostPool);
+            ListenerRoutes routes = edits.routesOf(listener.value());
+            checkRoutes(listener, routes, lostPool);
             if (protocol != null) {
-                checkProtocol(listener, protocol);
+                checkProtocol(listener, protocol, routes);
             }
         }
     }
@@ -130,17 +131,12 @@ final class ListenerChecks {
     }
 
     private void checkRoutes(Located<Values> listener, ListenerRoutes routes, boolean lostPool) {
-        List<Located<Values>> all = routes.all();
-        for (int i = 0; i < all.size(); i++) {
-            Located<Values> route = all.get(i);
-            if (lostPool || routes.isNew(i)) {
-                PolicySpec.routePools(route.value()).forEach(this::checkPool);
-            }
-            // The check of a policy may look at files.
-            if (routes.isNew(i) || !RouteSpec.isPlain(route.value())) {
-                reading.pace();
-                PolicySpec.checkRoute(route, reading);
-            }
+        for (Located<Values> route : lostPool ? routes.all() : routes.inserted()) {
+            PolicySpec.routePools(route.value()).forEach(this::checkPool);
+        }
+        for (Located<Values> route : routes.due()) {
+            reading.pace();
+            PolicySpec.checkRoute(route, reading);
         }
         List<Located<Values>> selection = routes.selection();
         CrossChecks.refuseRepeated("name", CrossChecks.said(selection, RouteSpec.NAME), Function.identity(), reading);
@@ -155,7 +151,7 @@ final class ListenerChecks {
         }
     }
 
-    private void checkProtocol(Located<Values> listener, Protocol protocol) {
+    private void checkProtocol(Located<Values> listener, Protocol protocol, ListenerRoutes routes) {
         Values limits = listener.value().of(ListenerSpec.LIMITS);
         if (protocol.hasOnePool()) {
             checkPoolAlone(listener, protocol);
@@ -164,12 +160,11 @@ final class ListenerChecks {
         }
         if (protocol.speaksHttp()) {
             checkTarget(limits);
-            PolicySpec.checkListener(listener.value(), reading);
+            PolicySpec.checkListener(listener.value(), routes.withPolicies(), reading);
         } else {
             refuseHttpOnly(listener.value(), PolicySpec.unsupported(ListenerSpec.HTTP_ONLY, protocol));
             List<Key<?>> httpOnly = PolicySpec.unsupported(PolicySpec.withRouteKeys(), protocol);
-            CrossChecks.present(listener.value().items(ListenerSpec.ROUTES))
-                    .forEach(route -> refuseHttpOnly(route.value(), httpOnly));
+            routes.withPolicies().forEach(route -> refuseHttpOnly(route.value(), httpOnly));
             refuseHttpOnly(limits == null || protocol == Protocol.UDP ? Values.NONE : limits, HttpSpec.HTTP_LIMITS);
             poolsOf(listener.value()).forEach(this::checkHash);
         }
@@ -178,7 +173,7 @@ final class ListenerChecks {
         }
         udp.check(listener.value(), protocol);
         Http3Spec.check(listener.value(), protocol, reading);
-        tls.check(listener, protocol, CrossChecks.present(listener.value().items(ListenerSpec.ROUTES)));
+        tls.check(listener, protocol, routes.all());
     }
 
     /** Those that it names, of its own or by routes. */

@@ -9,11 +9,12 @@ import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.value.ListEdit;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class ListenerRoutes {
     /**
      * What a valid reading leaves for the next.
      *
+     * @param withPolicies the positions of the routes that are not {@linkplain RouteSpec#isPlain plain}
      * @param warned the routes that have a warning
      */
     record Note(
@@ -43,8 +45,9 @@ final class ListenerRoutes {
             List<Located<Values>> written,
             List<RouteConfig> built,
             long entries,
+            BitSet withPolicies,
             List<RouteConfig> warned) {
-        static final Note NONE = new Note(null, null, List.of(), List.of(), 0, List.of());
+        static final Note NONE = new Note(null, null, List.of(), List.of(), 0, new BitSet(), List.of());
     }
 
     private final Values listener;
@@ -54,13 +57,16 @@ final class ListenerRoutes {
     private final ListEdit edit;
 
     /** Null where a route is new, until it is built. */
-    private final RouteConfig[] routes;
+    private final List<@Nullable RouteConfig> routes;
+
+    private final BitSet withPolicies;
 
     private final BitSet selected = new BitSet();
     private final BitSet warned = new BitSet();
     private List<RouteConfig> built = List.of();
     private Map<Integer, String> unreachable = Map.of();
 
+    /** @param note null unless the reading has no problem so far */
     ListenerRoutes(Values listener, @Nullable Note note) {
         this.listener = listener;
         order = listener.of(RouteSpec.ORDER);
@@ -68,12 +74,17 @@ final class ListenerRoutes {
         // In that combination, one route can turn off the warnings of all.
         boolean byHost = form != PathForm.DECODED || order == RouteOrder.FILE;
         before = note != null && byHost && note.order() == order && note.form() == form ? note : Note.NONE;
-        written = CrossChecks.present(listener.items(ListenerSpec.ROUTES));
+        List<Located<Values>> items = listener.items(ListenerSpec.ROUTES);
+        written = before.written().isEmpty() ? CrossChecks.present(items) : items;
         edit = ListEdit.between(before.written(), written);
-        routes = new RouteConfig[written.size()];
-        edit.copyKept(before.built(), routes);
+        routes = new ArrayList<>(before.built());
+        edit.applyTo(routes, _ -> null);
+        withPolicies = edit.moved(before.withPolicies());
+        edit.inserted().stream()
+                .filter(position -> !RouteSpec.isPlain(written.get(position).value()))
+                .forEach(withPolicies::set);
         selected.or(edit.inserted());
-        if (selected.cardinality() < routes.length && !selectRelated()) {
+        if (selected.cardinality() < routes.size() && !selectRelated()) {
             selectAll();
         }
     }
@@ -99,10 +110,11 @@ final class ListenerRoutes {
                 return false;
             }
             known = keys.size();
-            for (int i = selected.nextClearBit(0); i < routes.length; i = selected.nextClearBit(i + 1)) {
-                if (isRelated(routes[i], keys)) {
+            for (int i = selected.nextClearBit(0); i < routes.size(); i = selected.nextClearBit(i + 1)) {
+                RouteConfig route = Objects.requireNonNull(routes.get(i));
+                if (isRelated(route, keys)) {
                     selected.set(i);
-                    keys.addAll(routes[i].match().hosts());
+                    keys.addAll(route.match().hosts());
                 }
             }
         }
@@ -133,19 +145,35 @@ final class ListenerRoutes {
     }
 
     void selectAll() {
-        selected.set(0, routes.length);
+        selected.set(0, routes.size());
     }
 
     List<Located<Values>> all() {
         return written;
     }
 
-    boolean isNew(int position) {
-        return edit.inserted().get(position);
+    List<Located<Values>> inserted() {
+        return at(edit.inserted());
+    }
+
+    /** Those with a policy, or with another action than a pool. */
+    List<Located<Values>> withPolicies() {
+        return at(withPolicies);
+    }
+
+    /** Those whose own rules must be checked. The check of a policy may look at files. */
+    List<Located<Values>> due() {
+        BitSet due = (BitSet) withPolicies.clone();
+        due.or(edit.inserted());
+        return at(due);
     }
 
     List<Located<Values>> selection() {
-        return selected.stream().mapToObj(written::get).toList();
+        return at(selected);
+    }
+
+    private List<Located<Values>> at(BitSet positions) {
+        return positions.stream().mapToObj(written::get).toList();
     }
 
     private List<RouteConfig> builtSelection() {
@@ -174,12 +202,12 @@ final class ListenerRoutes {
         int next = 0;
         for (int position : selected.stream().toArray()) {
             RouteConfig route = fresh.get(next++);
-            if (!route.equals(routes[position])) {
-                routes[position] = route;
+            if (!route.equals(routes.get(position))) {
+                routes.set(position, route);
                 same = false;
             }
         }
-        built = same ? before.built() : List.copyOf(Arrays.asList(routes));
+        built = same ? before.built() : List.copyOf(routes);
         return built;
     }
 
@@ -210,6 +238,7 @@ final class ListenerRoutes {
                 edit.isEmpty() ? before.written() : written,
                 built,
                 entries(),
+                withPolicies,
                 warned.stream().mapToObj(built::get).toList());
     }
 }

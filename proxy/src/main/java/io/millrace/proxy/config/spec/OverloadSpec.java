@@ -15,6 +15,7 @@ import io.millrace.proxy.config.schema.Values;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,7 @@ public final class OverloadSpec {
                 warnOfSpill(pool, reading);
             }
         }
-        root.items(ConfigSpec.LISTENERS).forEach(listener -> warnOfPriorities(listener.value(), controlled, reading));
+        root.items(ConfigSpec.LISTENERS).forEach(listener -> warnOfPriorities(root, listener.value(), controlled, reading));
     }
 
     private static void warnOfSpill(Values pool, Reading reading) {
@@ -86,33 +87,26 @@ public final class OverloadSpec {
         }
     }
 
-    private static void warnOfPriorities(Values listener, Set<String> controlled, Reading reading) {
-        boolean ofListener =
-                PolicySpec.listenerPools(listener).map(Located::value).anyMatch(controlled::contains);
-        boolean anywhere = ofListener;
-        for (Located<Values> route : listener.items(ListenerSpec.ROUTES)) {
-            if (ofListener
-                    || (!controlled.isEmpty()
-                            && PolicySpec.routePools(route.value())
-                                    .map(Located::value)
-                                    .anyMatch(controlled::contains))) {
-                anywhere = true;
-            } else {
-                warnOfPriority(route.value(), reading);
-            }
+    private static void warnOfPriorities(Values root, Values listener, Set<String> controlled, Reading reading) {
+        if (PolicySpec.listenerPools(listener).map(Located::value).anyMatch(controlled::contains)) {
+            return;
         }
-        if (!anywhere) {
+        Predicate<Located<Values>> isControlled = route ->
+                PolicySpec.routePools(route.value()).map(Located::value).anyMatch(controlled::contains);
+        ConfigSpec.routesWithPolicies(root, listener, reading).stream()
+                .filter(route -> route.value().says(PRIORITY) && !isControlled.test(route))
+                .forEach(route -> warnOfPriority(route.value(), reading));
+        if (listener.says(PRIORITY)
+                && listener.items(ListenerSpec.ROUTES).stream().noneMatch(isControlled)) {
             warnOfPriority(listener, reading);
         }
     }
 
     private static void warnOfPriority(Values owner, Reading reading) {
-        if (owner.says(PRIORITY)) {
-            reading.warn(
-                    owner.located(PRIORITY).spot(),
-                    "priority has no effect unless these requests go to a pool with overload: on;"
-                            + " it does not change which route matches");
-        }
+        reading.warn(
+                owner.located(PRIORITY).spot(),
+                "priority has no effect unless these requests go to a pool with overload: on;"
+                        + " it does not change which route matches");
     }
 
     static @Nullable OverloadConfig build(Values pool) {

@@ -169,22 +169,20 @@ public final class PolicySpec {
         return type.pools(owner.of(type.key()));
     }
 
-    static void checkListener(Values listener, Reading reading) {
+    /** @param routes at least those of the listener that have policies */
+    static void checkListener(Values listener, List<Located<Values>> routes, Reading reading) {
         OF_LISTENER.forEach(type -> check(type, listener, reading));
         checkActions(listener, reading);
-        checkClaims(listener, reading);
+        checkClaims(listener, routes, reading);
     }
 
     /** A listener's policy may use the claims of any of its routes, and a route's those of the listener. */
-    private static void checkClaims(Values listener, Reading reading) {
+    private static void checkClaims(Values listener, List<Located<Values>> routes, Reading reading) {
         if (OF_LISTENER.stream().anyMatch(type -> providesClaims(type, listener))) {
             return;
         }
         boolean provided = false;
-        for (Located<Values> route : CrossChecks.present(listener.items(ListenerSpec.ROUTES))) {
-            if (RouteSpec.isPlain(route.value())) {
-                continue;
-            }
+        for (Located<Values> route : routes) {
             reading.pace();
             List<PolicyKey<?, ?>> types = setBy(route.value(), TYPES);
             if (!types.isEmpty() && types.stream().anyMatch(type -> providesClaims(type, route.value()))) {

@@ -275,6 +275,11 @@ public final class PoolSpec {
         return HealthCheckSpec.buildOrNull(check, UpstreamSpec.build(pool));
     }
 
+    /** Whether a pool names its zones, which can then have keys of their own. */
+    public static boolean hasZones(Values pool) {
+        return pool.says(ZONES);
+    }
+
     /** The zones of a pool. Endpoints that are listed without zones form one primary zone. */
     public static List<Located<Values>> zones(Values pool) {
         Located<List<Located<Values>>> endpoints = pool.located(POOL_ENDPOINTS);
@@ -295,7 +300,7 @@ public final class PoolSpec {
     }
 
     /** The endpoints of all zones, as far as they were not refused. */
-    static List<Located<Values>> endpoints(Values pool) {
+    public static List<Located<Values>> endpoints(Values pool) {
         if (!pool.says(ZONES)) {
             return CrossChecks.present(pool.items(POOL_ENDPOINTS));
         }

@@ -1,8 +1,11 @@
 package io.millrace.proxy.config.value;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The elements to remove from one list and to insert, to get another. It compares by identity and never reads an
@@ -19,6 +22,9 @@ public record ListEdit(BitSet removed, BitSet inserted) {
     private static final int LOOKAHEAD = 256;
 
     public static <T> ListEdit between(List<T> before, List<T> after) {
+        if (before == after) {
+            return new ListEdit(new BitSet(), new BitSet());
+        }
         Object[] one = before.toArray();
         Object[] other = after.toArray();
         int oneEnd = one.length;
@@ -51,12 +57,40 @@ public record ListEdit(BitSet removed, BitSet inserted) {
         return removed.isEmpty() && inserted.isEmpty();
     }
 
-    /** Copies the elements that stay from a list parallel to the first into an array parallel to the second. */
-    public <V> void copyKept(List<V> from, V[] to) {
-        int source = removed.nextClearBit(0);
-        for (int target = inserted.nextClearBit(0); target < to.length; target = inserted.nextClearBit(target + 1)) {
-            to[target] = from.get(source);
-            source = removed.nextClearBit(source + 1);
+    /** Turns a list parallel to the first into one parallel to the second. {@code create} gets a position in that. */
+    public <V extends @Nullable Object> void applyTo(List<V> parallel, IntFunction<V> create) {
+        if (isEmpty()) {
+            return;
         }
+        List<V> before = new ArrayList<>(parallel);
+        int size = before.size() - removed.cardinality() + inserted.cardinality();
+        parallel.clear();
+        for (int source = removed.nextClearBit(0); parallel.size() < size; source = removed.nextClearBit(source)) {
+            int target = parallel.size();
+            if (inserted.get(target)) {
+                parallel.add(create.apply(target));
+            } else {
+                int run = Math.min(nextSet(inserted, target, size) - target, nextSet(removed, source, before.size()) - source);
+                parallel.addAll(before.subList(source, source + run));
+                source += run;
+            }
+        }
+    }
+
+    /** The position in the second list of each of these elements of the first that stays. */
+    public BitSet moved(BitSet positions) {
+        BitSet moved = new BitSet();
+        int source = removed.nextClearBit(0);
+        for (int target = inserted.nextClearBit(0); source < positions.length(); ) {
+            moved.set(target, positions.get(source));
+            source = removed.nextClearBit(source + 1);
+            target = inserted.nextClearBit(target + 1);
+        }
+        return moved;
+    }
+
+    private static int nextSet(BitSet bits, int from, int otherwise) {
+        int next = bits.nextSetBit(from);
+        return next < 0 ? otherwise : next;
     }
 }

@@ -119,20 +119,17 @@ public final class CacheSpec extends PolicyType<Optional<Values>, CacheConfig> {
                         .toList());
     }
 
-    /** A reload may replace the store. */
-    @Override
-    public boolean isReusable() {
-        return false;
-    }
-
     @Override
     public void compile(CacheConfig config, PolicyContext context, PlanBuilder plan) {
         RouteConfig route = Objects.requireNonNull(context.route());
         String id = RouteIds.of(context.listener(), context.listenerPolicies(), route, config);
+        NodeCache part = context.part(NodeCache.class);
+        // Equal settings have another ID if they list their headers in another order.
+        context.scope().validWhile(() -> part.isPrepared(id));
         RouteCache cache = new RouteCache(
                 id,
                 config,
-                context.part(NodeCache.class).store(),
+                context.scope().follow(part::store),
                 RouteIds.policies(context.listenerPolicies(), route),
                 context.scope(),
                 context.files());

@@ -80,6 +80,9 @@ final class NodeCache implements FeaturePart, UpgradePart, RollbackPart, DirectM
     /** Those IDs and the checkpoints'. */
     private volatile Set<String> kept = Set.of();
 
+    /** Threading: the thread that applies a configuration. */
+    private Set<String> preparedIds = Set.of();
+
     NodeCache(NodeContext node) {
         this.node = node;
         purges = new Purges(node.decisions().store(), this::remove);
@@ -152,7 +155,13 @@ final class NodeCache implements FeaturePart, UpgradePart, RollbackPart, DirectM
         return prepare(next, nextRoutes);
     }
 
+    /** Whether the configuration that was last prepared has a route with this ID. */
+    boolean isPrepared(String routeId) {
+        return preparedIds.contains(routeId);
+    }
+
     private Prepared<Void> prepare(Config next, Map<String, CachedRoute> nextRoutes) {
+        preparedIds = nextRoutes.keySet();
         if (!nextRoutes.isEmpty()) {
             createStore(sizeBytes(next));
         }

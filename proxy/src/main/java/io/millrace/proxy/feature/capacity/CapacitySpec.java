@@ -45,17 +45,19 @@ final class CapacitySpec {
             if (pool.value().says(OF_EACH_ENDPOINT)) {
                 backends.put(name, pool.value().of(OF_EACH_ENDPOINT));
             }
-            for (Located<Values> zone : PoolSpec.zones(pool.value())) {
-                Values keys = zone.value();
-                if (keys.says(OF_ZONE)) {
-                    backends.put(CapacityConfig.zoneKey(name, keys.of(PoolSpec.ZONE_NAME)), keys.of(OF_ZONE));
+            if (PoolSpec.hasZones(pool.value())) {
+                for (Located<Values> zone : PoolSpec.zones(pool.value())) {
+                    Values keys = zone.value();
+                    if (keys.says(OF_ZONE)) {
+                        backends.put(CapacityConfig.zoneKey(name, keys.of(PoolSpec.ZONE_NAME)), keys.of(OF_ZONE));
+                    }
                 }
-                keys.items(PoolSpec.ENDPOINTS).stream()
-                        .map(Located::value)
-                        .filter(endpoint -> endpoint.says(OF_ENDPOINT))
-                        .forEach(endpoint -> backends.put(
-                                CapacityConfig.endpointKey(name, endpoint.of(PoolSpec.ADDRESS)),
-                                endpoint.of(OF_ENDPOINT)));
+            }
+            for (Located<Values> endpoint : PoolSpec.endpoints(pool.value())) {
+                Values keys = endpoint.value();
+                if (keys.says(OF_ENDPOINT)) {
+                    backends.put(CapacityConfig.endpointKey(name, keys.of(PoolSpec.ADDRESS)), keys.of(OF_ENDPOINT));
+                }
             }
         }
         GtmSpec.Parsed gtm = root.of(GtmSpec.GTM);
@@ -71,7 +73,7 @@ final class CapacitySpec {
      * not add up: a healthy tier takes all the traffic, however full it is.
      */
     static void check(Values pool, Reading reading) {
-        if (!reading.clean()) {
+        if (!reading.clean() || !PoolSpec.hasZones(pool)) {
             return;
         }
         NavigableMap<Integer, List<Located<Values>>> byTier = PoolSpec.zones(pool).stream()

@@ -53,6 +53,9 @@ final class LinkRules {
     }
 
     private void checkPool(Values pool) {
+        if (!pool.says(ViaSpec.OF_POOL) && !PoolSpec.hasZones(pool)) {
+            return;
+        }
         checkNames(pool.of(ViaSpec.OF_POOL));
         for (Located<Values> zone : CrossChecks.present(PoolSpec.zones(pool))) {
             checkNames(zone.value().of(ViaSpec.OF_ZONE));

@@ -9,6 +9,7 @@ import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.traffic.policy.Decision;
 import io.millrace.proxy.traffic.policy.PlanBuilder;
 import io.millrace.proxy.traffic.policy.PolicyContext;
+import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.PolicyType;
 import io.millrace.proxy.traffic.wire.FieldName;
 import io.millrace.proxy.traffic.wire.HeaderName;
@@ -69,17 +70,14 @@ public final class FiltersSpec extends PolicyType<List<Located<Values>>, Filters
                 PluginSpec.filters(items), PluginSpec.editedHeaders(items), PluginSpec.mayEditAnyHeader(items));
     }
 
-    /** A reload may replace the plug-in. */
-    @Override
-    public boolean isReusable() {
-        return false;
-    }
-
     @Override
     public void compile(Filters config, PolicyContext context, PlanBuilder plan) {
         NodePlugins plugins = context.part(NodePlugins.class);
         plan.endRateLimits();
-        config.uses().forEach(use -> plan.filterRequests(new PluginFilter(plugins.filter(use), context.scope())));
+        PolicyScope scope = context.scope();
+        for (PluginUse use : config.uses()) {
+            plan.filterRequests(new PluginFilter(scope.follow(() -> plugins.filter(use)), scope));
+        }
     }
 
     /** A client of an exempt route must not supply what the filters would. */

@@ -25,7 +25,7 @@ public final class PluginFeature implements Feature {
 
     @Override
     public @Nullable Record build(Values root, Reading reading) {
-        return PluginSpec.build(root);
+        return PluginSpec.build(root, reading);
     }
 
     @Override

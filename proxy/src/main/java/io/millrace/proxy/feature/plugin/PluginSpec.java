@@ -4,6 +4,7 @@ import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Origin;
+import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.ShortForm;
@@ -11,7 +12,6 @@ import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Uncached;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.spec.ConfigSpec;
-import io.millrace.proxy.config.spec.ListenerSpec;
 import io.millrace.proxy.config.spec.PoolSpec;
 import io.millrace.proxy.config.value.FileRef;
 import io.millrace.proxy.config.value.FileType;
@@ -81,18 +81,17 @@ public final class PluginSpec {
     private PluginSpec() {}
 
     /** Null for a configuration without plug-ins. */
-    static @Nullable Declared build(Values root) {
+    static @Nullable Declared build(Values root, Reading reading) {
         Set<PluginUse> uses = new LinkedHashSet<>();
         for (Located<Values> listener : root.items(ConfigSpec.LISTENERS)) {
             uses.addAll(filters(listener.value().items(FILTERS)));
-            for (Located<Values> route : listener.value().items(ListenerSpec.ROUTES)) {
-                if (route.value().says(FILTERS)) {
-                    uses.addAll(filters(route.value().items(FILTERS)));
-                }
+            for (Located<Values> route : ConfigSpec.routesWithPolicies(root, listener.value(), reading)) {
+                uses.addAll(filters(route.value().items(FILTERS)));
             }
         }
+        String path = "discovery." + SOURCE.name();
         for (Located<Values> pool : root.items(ConfigSpec.POOLS)) {
-            Located<?> source = pool.value().at("discovery." + SOURCE.name());
+            Located<?> source = pool.value().at(path);
             if (source != null && source.value() instanceof Values keys) {
                 uses.add(source(pool.value().of(PoolSpec.NAME), keys));
             }

@@ -3,7 +3,9 @@ package io.millrace.proxy.traffic.policy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,7 +18,10 @@ import org.jspecify.annotations.NullMarked;
 public final class PolicyScope {
 
     private final Map<Object, Object> previous;
-    private final Map<Object, Object> current = new LinkedHashMap<>();
+    
+    // Most routes have no policy, so these are made on first use.
+    private Map<Object, Object> current = Map.of();
+    private List<BooleanSupplier> conditions = List.of();
 
     public PolicyScope() {
         this(Map.of());
@@ -41,8 +46,36 @@ public final class PolicyScope {
         Object typed = List.of(type, key);
         Object kept = current.getOrDefault(typed, previous.get(typed));
         T state = kept == null ? create.get() : type.cast(kept);
+        if (current.isEmpty()) {
+            current = new LinkedHashMap<>();
+        }
         current.put(typed, state);
         return state;
+    }
+
+    /**
+     * Has a reload compile the policies again once a condition is false, although their settings are equal. A policy
+     * needs that for whatever else it keeps and a reload can replace.
+     */
+    public void validWhile(BooleanSupplier condition) {
+        conditions = Stream.concat(conditions.stream(), Stream.of(condition)).toList();
+    }
+
+    /** What the source gives now. The policies are valid while it gives the same object. */
+    @SuppressWarnings("ReferenceEquality")
+    public <T> T follow(Supplier<T> source) {
+        T used = source.get();
+        validWhile(() -> source.get() == used);
+        return used;
+    }
+
+    public boolean hasConditions() {
+        return !conditions.isEmpty();
+    }
+
+    /** Whether all conditions hold. Ask only if the settings are unchanged. */
+    public boolean isCurrent() {
+        return conditions.stream().allMatch(BooleanSupplier::getAsBoolean);
     }
 
     public List<PolicyCounter> counters() {

@@ -33,6 +33,9 @@ final class Ambiguity<T> {
     private final GuardCover<T> cover;
     private final RouteRules rules;
     private final PathView form;
+    private final boolean anyIpv6;
+    private final int withHost;
+    private final int aliased;
     private final boolean hasHosts;
     private final boolean hasAliases;
 
@@ -40,7 +43,7 @@ final class Ambiguity<T> {
         this.rules = rules;
         this.form = rules.form();
         this.cover = new GuardCover<>(rules);
-        boolean anyIpv6 = routes.stream()
+        this.anyIpv6 = routes.stream()
                 .anyMatch(route -> route.host() != null && route.host().startsWith("["));
         this.withoutAliases = !anyIpv6
                 ? asWritten
@@ -49,6 +52,40 @@ final class Ambiguity<T> {
                                 .map(route -> respelled(route, route.path(), route.condition()))
                                 .toList(),
                         rules);
+        this.withHost =
+                (int) routes.stream().filter(route -> route.host() != null).count();
+        this.aliased = aliased(routes);
+        this.hasHosts = rules.hostConditions() || withHost > 0;
+        this.hasAliases = aliased > 0;
+        this.withAliases = hasAliases ? new Hosts<>(withAliases(routes), rules) : withoutAliases;
+    }
+
+    /** As {@link RouteTable#editedOrNull}. */
+    Ambiguity(Ambiguity<T> before, List<Route<T>> removed, List<Route<T>> added, Hosts<T> asWritten) {
+        rules = before.rules;
+        form = before.form;
+        cover = new GuardCover<>(rules);
+        anyIpv6 = before.anyIpv6;
+        withoutAliases = anyIpv6 ? new Hosts<>(before.withoutAliases, removed, added) : asWritten;
+        withHost = before.withHost - removed.size() + added.size();
+        aliased = before.aliased - aliased(removed) + aliased(added);
+        hasHosts = rules.hostConditions() || withHost > 0;
+        hasAliases = aliased > 0;
+        withAliases = hasAliases ? new Hosts<>(before.withAliases, removed, withAliases(added)) : withoutAliases;
+    }
+
+    boolean canAdd(int hosts) {
+        return withAliases.canAdd(hosts, rules) && withoutAliases.canAdd(hosts, rules);
+    }
+
+    private int aliased(List<Route<T>> routes) {
+        return (int) routes.stream()
+                .filter(route -> route.aliasCondition() != null
+                        || (route.guarded() && !aliases(route).isEmpty()))
+                .count();
+    }
+
+    private List<Route<T>> withAliases(List<Route<T>> routes) {
         List<Route<T>> all = new ArrayList<>();
         for (Route<T> route : routes) {
             boolean narrowed = !route.guarded() && route.aliasCondition() != null;
@@ -62,25 +99,7 @@ final class Ambiguity<T> {
                 .filter(Route::guarded)
                 .sorted(Comparator.comparingInt(route -> -route.checks().size()))
                 .forEach(route -> all.addAll(aliases(route)));
-        this.hasHosts = rules.hostConditions() || routes.stream().anyMatch(route -> route.host() != null);
-        this.hasAliases =
-                all.size() > routes.size() || routes.stream().anyMatch(route -> route.aliasCondition() != null);
-        this.withAliases = hasAliases ? new Hosts<>(all, rules) : withoutAliases;
-    }
-
-    /** As {@link RouteTable#editedOrNull}. */
-    Ambiguity(Ambiguity<T> before, List<Route<T>> removed, List<Route<T>> added) {
-        rules = before.rules;
-        form = before.form;
-        cover = new GuardCover<>(rules);
-        hasHosts = before.hasHosts || !added.isEmpty();
-        hasAliases = before.hasAliases;
-        withoutAliases = new Hosts<>(before.withoutAliases, removed, added);
-        withAliases = hasAliases ? new Hosts<>(before.withAliases, removed, added) : withoutAliases;
-    }
-
-    boolean canAdd(int routes) {
-        return withAliases.canAdd(routes, rules);
+        return all;
     }
 
     /** With these, {@code /a@b} does not get around the route {@code /a%40b}. */

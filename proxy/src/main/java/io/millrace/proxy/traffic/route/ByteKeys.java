@@ -51,11 +51,11 @@ final class ByteKeys<V> {
                 entries.keySet().stream().mapToInt(String::length).max().orElse(-1);
     }
 
-    private ByteKeys(ByteKeys<V> other, int longestKey) {
+    private ByteKeys(ByteKeys<V> other, int longestKey, boolean sameKeys) {
         this.fold = other.fold;
         this.multiplier = other.multiplier;
-        this.hashes = other.hashes.clone();
-        this.keys = other.keys.clone();
+        this.hashes = sameKeys ? other.hashes : other.hashes.clone();
+        this.keys = sameKeys ? other.keys : other.keys.clone();
         this.values = other.values.clone();
         this.used = other.used;
         this.longestKey = longestKey;
@@ -67,8 +67,11 @@ final class ByteKeys<V> {
 
     /** A copy of a backward table with these entries, if it {@link #hasRoomFor} them. A null value hides its key. */
     ByteKeys<V> withBackward(Map<String, V> changes) {
+        boolean sameKeys = changes.keySet().stream()
+                .map(key -> key.getBytes(StandardCharsets.ISO_8859_1))
+                .allMatch(key -> keys[slotOf(key, hash(key, true))] != null);
         ByteKeys<V> copy = new ByteKeys<>(
-                this, changes.keySet().stream().mapToInt(String::length).reduce(longestKey, Math::max));
+                this, changes.keySet().stream().mapToInt(String::length).reduce(longestKey, Math::max), sameKeys);
         changes.forEach((key, value) ->
                 copy.crowded |= copy.put(key.getBytes(StandardCharsets.ISO_8859_1), value, true) > 2 * FEW_PROBES);
         return copy;
@@ -107,19 +110,32 @@ final class ByteKeys<V> {
 
     /** Returns how many slots it had to pass. */
     private int put(byte[] key, V value, boolean backward) {
+        int hash = hash(key, backward);
+        int slot = slotOf(key, hash);
+        if (keys[slot] == null) {
+            used++;
+            hashes[slot] = hash;
+            keys[slot] = key;
+        }
+        values[slot] = value;
+        return slot - slot(hash) & keys.length - 1;
+    }
+
+    private int hash(byte[] key, boolean backward) {
         int hash = EMPTY_HASH;
         for (int i = 0; i < key.length; i++) {
             hash = step(hash, key[backward ? key.length - 1 - i : i]);
         }
+        return hash;
+    }
+
+    /** The slot that has the key, or else the free one that it would get. */
+    private int slotOf(byte[] key, int hash) {
         int slot = slot(hash);
         while (keys[slot] != null && !(hashes[slot] == hash && Arrays.equals(keys[slot], key))) {
             slot = next(slot);
         }
-        used += keys[slot] == null ? 1 : 0;
-        hashes[slot] = hash;
-        keys[slot] = key;
-        values[slot] = value;
-        return slot - slot(hash) & keys.length - 1;
+        return slot;
     }
 
     /** The hash of a text that is one byte longer than the one {@code hash} is of. */

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -52,19 +53,19 @@ final class Hosts<T> {
         any = before.any;
         suffixes = before.suffixes;
         Map<String, List<Route<T>>> byKey = new HashMap<>();
-        removed.forEach(route -> byKey.computeIfAbsent(key(route.host()), before::copyOfRoutes));
+        Function<String, List<Route<T>>> kept = rules.fileOrder() ? before::copyOfRoutes : _ -> new ArrayList<>();
+        removed.forEach(route -> byKey.computeIfAbsent(key(route.host()), kept));
         Set<Integer> ranks = removed.stream().map(Route::rank).collect(Collectors.toSet());
         byKey.values().forEach(routes -> routes.removeIf(route -> ranks.contains(route.rank())));
-        added.forEach(route ->
-                byKey.computeIfAbsent(key(route.host()), before::copyOfRoutes).add(route));
+        added.forEach(route -> byKey.computeIfAbsent(key(route.host()), kept).add(route));
         Map<String, HostRoutes<T>> changes = new HashMap<>();
         byKey.forEach((key, routes) ->
                 changes.put(key, routes.isEmpty() ? null : chain(routes, lessSpecific(key, suffixes))));
         known = before.known.withBackward(changes);
     }
 
-    boolean canAdd(int routes, RouteRules under) {
-        return rules.equals(under) && known.hasRoomFor(routes);
+    boolean canAdd(int hosts, RouteRules under) {
+        return rules.equals(under) && known.hasRoomFor(hosts);
     }
 
     private List<Route<T>> copyOfRoutes(String name) {

@@ -39,6 +39,8 @@ public final class RouteTable<T> {
     private final boolean upperCaseMethods;
     private final OtherReadings<T> refused = OtherReadings.refusal();
 
+    private final int guarded;
+
     /** Null when no route is guarded. */
     private final Ambiguity<T> ambiguity;
 
@@ -55,10 +57,12 @@ public final class RouteTable<T> {
         this.hosts = new Hosts<>(routes, rules, previousOrNull == null ? null : previousOrNull.hosts);
         this.form = rules.form();
         this.upperCaseMethods = rules.upperCaseMethods();
-        this.ambiguity = routes.stream().anyMatch(Route::guarded) ? new Ambiguity<>(routes, rules, hosts) : null;
+        this.guarded = guarded(routes);
+        this.ambiguity = guarded > 0 ? new Ambiguity<>(routes, rules, hosts) : null;
     }
 
-    private RouteTable(RouteTable<T> before, Hosts<T> hosts, Ambiguity<T> ambiguity) {
+    private RouteTable(RouteTable<T> before, Hosts<T> hosts, int guarded, Ambiguity<T> ambiguity) {
+        this.guarded = guarded;
         this.hosts = hosts;
         this.form = before.form;
         this.upperCaseMethods = before.upperCaseMethods;
@@ -66,26 +70,30 @@ public final class RouteTable<T> {
     }
 
     /**
-     * A copy with other routes, at the cost of their hosts only. That takes file order, the same rules, and unguarded
-     * routes for exact host names; null if a new table is needed.
+     * A copy with other routes, at the cost of their hosts only. That takes the same rules, and routes for exact host
+     * names; null if a new table is needed. In file order, a route is known by its rank. Otherwise the lists must have
+     * all the old and all the new routes of their hosts.
      */
     public RouteTable<T> editedOrNull(List<Route<T>> removed, List<Route<T>> added, RouteRules rules) {
-        boolean plain = Stream.concat(removed.stream(), added.stream())
-                .allMatch(route -> !route.guarded()
-                        && route.aliasCondition() == null
-                        && route.host() != null
+        boolean exact = Stream.concat(removed.stream(), added.stream())
+                .allMatch(route -> route.host() != null
                         && !route.host().startsWith("*")
                         && !route.host().startsWith("["));
-        if (!plain
-                || !rules.fileOrder()
-                || !hosts.canAdd(added.size(), rules)
-                || (ambiguity != null && !ambiguity.canAdd(added.size()))) {
+        int nextGuarded = guarded - guarded(removed) + guarded(added);
+        int newHosts = (int) added.stream().map(Route::host).distinct().count();
+        if (!exact
+                || (nextGuarded > 0) != (guarded > 0)
+                || !hosts.canAdd(newHosts, rules)
+                || (ambiguity != null && !ambiguity.canAdd(newHosts))) {
             return null;
         }
+        Hosts<T> edited = new Hosts<>(hosts, removed, added);
         return new RouteTable<>(
-                this,
-                new Hosts<>(hosts, removed, added),
-                ambiguity == null ? null : new Ambiguity<>(ambiguity, removed, added));
+                this, edited, nextGuarded, ambiguity == null ? null : new Ambiguity<>(ambiguity, removed, added, edited));
+    }
+
+    private static <T> int guarded(List<Route<T>> routes) {
+        return (int) routes.stream().filter(Route::guarded).count();
     }
 
     /**

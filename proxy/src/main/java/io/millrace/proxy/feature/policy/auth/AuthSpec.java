@@ -274,12 +274,6 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
         }
     }
 
-    /** A reload reads the users and keys again. */
-    @Override
-    public boolean isReusable() {
-        return false;
-    }
-
     @Override
     public void compile(AuthConfig config, PolicyContext context, PlanBuilder plan) {
         if (config instanceof AuthConfig.Forward forward) {

@@ -45,6 +45,8 @@ final class BasicAuth implements RequestFilter {
 
     BasicAuth(AuthConfig.Basic config, PolicyScope scope) {
         users = new WatchedUsers(config.users());
+        // The file may have changed and changed back, and a reload applies that at once.
+        scope.validWhile(() -> users.current().equals(config.users()));
         boolean costly =
                 config.users().isInline() && config.users().hashes().stream().anyMatch(PasswordHash::isCostly);
         checks = costly ? PasswordChecks.COSTLY : PasswordChecks.SHARED;

@@ -85,12 +85,6 @@ public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingC
                 .orElse(new BufferingConfig(0, 0));
     }
 
-    /** The plan uses the disk of its configuration. */
-    @Override
-    public boolean isReusable() {
-        return false;
-    }
-
     @Override
     public void compile(BufferingConfig config, PolicyContext context, PlanBuilder plan) {
         PolicyScope scope = context.scope();

@@ -75,12 +75,6 @@ public final class InternalRedirectSpec extends PolicyType<List<Located<Values>>
         }
     }
 
-    /** A reload drops the cached files. */
-    @Override
-    public boolean isReusable() {
-        return false;
-    }
-
     @Override
     public void compile(InternalRedirectConfig config, PolicyContext context, PlanBuilder plan) {
         if (!Objects.requireNonNull(context.route()).action().pools().isEmpty()) {

@@ -38,14 +38,18 @@ final class PrivateFiles implements FeaturePart {
     private static final List<Path> STANDARD_STREAMS = List.of(Path.of("/dev/stdout"), Path.of("/dev/stderr"));
 
     /** The oldest path comes first. Each reload has a new version. */
-    private record Names(long version, List<Path> paths, List<IncludePattern> patterns) {}
+    private record Names(long version, List<Path> paths, List<IncludePattern> patterns, @Nullable PrivatePaths source) {
+        Names withVersion(long next) {
+            return new Names(next, paths, patterns, source);
+        }
+    }
 
     private record Indexed(long version, PrivateIndex index, long expiresNanos) {}
 
     private final LongSupplier clock;
     private final List<Path> permanent;
     private final ReentrantLock indexing = new ReentrantLock();
-    private volatile Names names = new Names(0, List.of(), List.of());
+    private volatile Names names = new Names(0, List.of(), List.of(), null);
 
     /** Null until the first lookup, so a node that serves no files never looks at the disk. */
     private volatile @Nullable Indexed indexed;
@@ -62,10 +66,19 @@ final class PrivateFiles implements FeaturePart {
         Names before = names;
         add(Objects.requireNonNull(next.find(PrivatePaths.class)));
         return new Prepared<>(
-                null, () -> {}, () -> names = new Names(names.version() + 1, before.paths(), before.patterns()));
+                null, () -> {}, () -> names = before.withVersion(names.version() + 1));
+    }
+
+    /** Rises with each reload. */
+    long version() {
+        return names.version();
     }
 
     void add(PrivatePaths configured) {
+        if (configured.equals(names.source())) {
+            names = names.withVersion(names.version() + 1);
+            return;
+        }
         Set<Path> current = new LinkedHashSet<>(configured.paths());
         current.addAll(STANDARD_STREAMS);
         List<Path> former =
@@ -77,7 +90,8 @@ final class PrivateFiles implements FeaturePart {
                 all,
                 configured.patterns().stream()
                         .flatMap(pattern -> IncludePattern.of(configured.base(), pattern).stream())
-                        .toList());
+                        .toList(),
+                configured);
     }
 
     boolean hides(Entry entry) {

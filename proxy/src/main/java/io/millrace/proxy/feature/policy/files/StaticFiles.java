@@ -50,6 +50,7 @@ final class StaticFiles implements LocalAction {
     /** Tells this route's entries in {@link HotFiles} from those of other routes and configurations. */
     private final long id = NEXT_ID.incrementAndGet();
 
+    private final PrivateFiles hidden;
     private final FileLookup lookup;
     private final boolean mounted;
     private final boolean decodesPaths;
@@ -68,7 +69,8 @@ final class StaticFiles implements LocalAction {
     StaticFiles(String policy, StaticConfig config, boolean mounted, FileThreads threads, PolicyContext context) {
         PolicyScope scope = context.scope();
         String pool = config.elsePool();
-        this.lookup = new FileLookup(config, fallbackPaths(config, context), threads, context.part(PrivateFiles.class));
+        this.hidden = context.part(PrivateFiles.class);
+        this.lookup = new FileLookup(config, fallbackPaths(config, context), threads, hidden);
         this.mounted = mounted;
         this.decodesPaths = context.match().pathForm() == PathForm.DECODED;
         this.threads = threads;
@@ -112,12 +114,17 @@ final class StaticFiles implements LocalAction {
         if (otherwise != null && head.upgradeRequested()) {
             return forwardOr(request, NOT_FOUND);
         }
-        return serve(request, HotFiles.of(request.worker()).keyOf(id, head));
+        return serve(request, HotFiles.of(request.worker()).keyOf(cacheId(), head));
     }
 
     /** Responds as to a GET for {@code path}, whatever the request's own path and method. */
     Decision serve(Request request, String path) {
-        return serve(request, FileKey.of(id, path));
+        return serve(request, FileKey.of(cacheId(), path));
+    }
+
+    /** Changes with each reload, which thereby drops the cached files. */
+    private long cacheId() {
+        return id + (hidden.version() << 40);
     }
 
     private Decision serve(Request request, FileKey key) {

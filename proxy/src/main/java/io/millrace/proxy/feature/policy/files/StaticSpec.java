@@ -165,12 +165,6 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
         }
     }
 
-    /** A reload drops the cached files. */
-    @Override
-    public boolean isReusable() {
-        return false;
-    }
-
     @Override
     public void compile(StaticConfig config, PolicyContext context, PlanBuilder plan) {
         Policies route = Objects.requireNonNull(context.route()).policies();

@@ -4,7 +4,9 @@ import io.millrace.proxy.config.policy.ActionConfig;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.value.ValueTemplate;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,26 @@ record RespondConfig(int status, Map<String, ValueTemplate> headers, ValueTempla
     /** A 404 hides the name and not the page, as nginx's {@code internal} does. */
     @Override
     public @Nullable Object pageCheck(MatchConfig route) {
-        return status == 404 ? null : this;
+        return status == 404 ? null : check(route);
+    }
+
+    @Override
+    public Object check(MatchConfig route) {
+        return List.of(status, headers, body);
+    }
+
+    /** The order of the headers counts, because the client sees it. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RespondConfig that
+                && status == that.status
+                && body.equals(that.body)
+                && List.copyOf(headers.entrySet()).equals(List.copyOf(that.headers.entrySet()));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(status, headers, body);
     }
 
     @Override

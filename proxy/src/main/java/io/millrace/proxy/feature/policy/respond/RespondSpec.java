@@ -88,12 +88,6 @@ public final class RespondSpec extends PolicyType<Values, RespondConfig> {
         }
     }
 
-    /** Equal settings may list their headers in another order. */
-    @Override
-    public boolean isReusable() {
-        return false;
-    }
-
     @Override
     public void compile(RespondConfig config, PolicyContext context, PlanBuilder plan) {
         plan.action(new FixedResponse(config, context.listener(), context.scope()));
