@@ -25,6 +25,11 @@ final class HeapTrimmer implements AutoCloseable {
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-heap");
     private final CollectionSchedule schedule;
     private final Node node;
+
+    /** Stands for the live heap until a collection has measured it, so that a large node does not pause at once. */
+    private final long startBytes =
+            Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+
     private long lastOutcomes;
     private long lastUsedBytes;
 
@@ -57,7 +62,8 @@ final class HeapTrimmer implements AutoCloseable {
         lastOutcomes = outcomes;
         lastUsedBytes = usedBytes;
         long beganNanos = NanoClock.now();
-        if (schedule.isDue(usedBytes, old.getCollectionUsage().getUsed(), idle, beganNanos)) {
+        long liveBytes = old.getCollectionUsage().getUsed();
+        if (schedule.isDue(usedBytes, liveBytes == 0 && !idle ? startBytes : liveBytes, idle, beganNanos)) {
             System.gc();
             schedule.onCollected(beganNanos, NanoClock.now());
             LOG.debug(

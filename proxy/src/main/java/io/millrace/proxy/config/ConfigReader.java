@@ -15,10 +15,12 @@ import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.spec.LogSpec;
 import io.millrace.proxy.config.spec.TlsSpec;
 import io.millrace.proxy.config.value.Sha256;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.snakeyaml.engine.v2.nodes.Node;
 
@@ -89,7 +91,7 @@ public final class ConfigReader {
     private static Result readFile(Path file, SectionCache sections, Runnable pacer) {
         return read(
                 file.toString(),
-                reading -> ConfigFile.bytesOrNull(file, reading),
+                (reading, pass) -> ConfigFile.contentOrNull(file, reading, pass::buffer),
                 null,
                 System.getenv(),
                 sections,
@@ -117,12 +119,12 @@ public final class ConfigReader {
 
     private static Result read(
             String fileName, byte[] bytes, List<IncludedFile> keptOrNull, Map<String, String> environment) {
-        return read(fileName, reading -> bytes, keptOrNull, environment, new SectionCache(), () -> {});
+        return read(fileName, (_, _) -> ByteBuffer.wrap(bytes), keptOrNull, environment, new SectionCache(), () -> {});
     }
 
     private static Result read(
             String fileName,
-            Function<Reading, byte[]> bytesOrNull,
+            BiFunction<Reading, SectionCache.Pass, ByteBuffer> contentOrNull,
             List<IncludedFile> keptOrNull,
             Map<String, String> environment,
             SectionCache sections,
@@ -130,16 +132,18 @@ public final class ConfigReader {
         return sections.use(fileName, pass -> {
             try {
                 Reading reading = new Reading(fileName, environment, pass, pacer);
-                MainFile main = MainFile.ofOrNull(bytesOrNull.apply(reading), pass.isFirst(), reading);
-                if (main == null) {
+                ByteBuffer content = contentOrNull.apply(reading, pass);
+                if (content == null) {
                     return new Invalid(reading.problems());
                 }
+                Outline main = Outline.of(content.array(), content.limit(), reading);
+                // A reload needs the digest, which takes longer in pieces. A start may never need it.
+                String sha256 = pass.isFirst() ? null : Sha256.hex(content.array(), content.limit());
                 Result result = read(
-                        main.outline(),
+                        main,
                         keptOrNull,
                         reading,
-                        document -> new ConfigText(
-                                fileName, main.outline().text(), main.sha256(), document, environment, sections));
+                        document -> new ConfigText(fileName, main.text(), sha256, document, environment, sections));
                 if (result instanceof Valid) {
                     pass.commit();
                 }
@@ -148,14 +152,6 @@ public final class ConfigReader {
                 return new Invalid(List.of(new ConfigProblem(fileName, 0, 0, "", full.getMessage())));
             }
         });
-    }
-
-    /** All that is needed of the file's bytes, which a collection during the reading would move to the old generation. */
-    private record MainFile(Outline outline, String sha256) {
-        /** A reload needs the digest, and it takes longer in pieces. A start may never need it. */
-        static MainFile ofOrNull(byte[] bytes, boolean first, Reading reading) {
-            return bytes == null ? null : new MainFile(Outline.of(bytes, reading), first ? null : Sha256.hex(bytes));
-        }
     }
 
     static Result read(

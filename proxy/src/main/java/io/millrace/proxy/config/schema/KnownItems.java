@@ -24,15 +24,15 @@ final class KnownItems {
         this.reading = reading;
     }
 
-    /** The item that followed the last one, if the bytes at {@code start} begin with its text. */
+    /** The item that followed the last one, if these bytes begin with its text. */
     @Nullable
-    ListItem nextOrNull(byte[] bytes, int start) {
+    ListItem nextOrNull(byte[] bytes, int start, int end) {
         while (next < pieces.length && !(pieces[next] instanceof ListItem)) {
             next++;
         }
         return next < pieces.length
                         && pieces[next] instanceof ListItem item
-                        && isFree(item, bytes, start, Math.min(bytes.length, start + item.text.length))
+                        && isFree(item, bytes, start, Math.min(end, start + item.text.length))
                 ? item
                 : null;
     }

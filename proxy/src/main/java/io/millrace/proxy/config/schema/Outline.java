@@ -65,14 +65,20 @@ public final class Outline {
 
     /** Splits the reading's current file. A reading without a cache leaves all of it to the library. */
     public static Outline of(byte[] bytes, Reading reading) {
-        SectionCache.Pass cache = reading.cacheOrNull();
-        return cache == null || bytes.length > FileLimits.bytes()
-                ? whole(bytes)
-                : new Splitter(bytes, reading, cache).split();
+        return of(bytes, bytes.length, reading);
     }
 
-    private static Outline whole(byte[] bytes) {
-        return new Outline(new FileText(List.<Object>of(bytes), bytes.length), bytes, List.of());
+    /** The same for the start of an array. The outline does not keep the array. */
+    public static Outline of(byte[] bytes, int length, Reading reading) {
+        SectionCache.Pass cache = reading.cacheOrNull();
+        return cache == null || length > FileLimits.bytes()
+                ? whole(bytes, length)
+                : new Splitter(bytes, length, reading, cache).split();
+    }
+
+    private static Outline whole(byte[] bytes, int length) {
+        byte[] copy = Arrays.copyOf(bytes, length);
+        return new Outline(new FileText(List.<Object>of(copy), length), copy, List.of());
     }
 
     public FileText text() {
@@ -89,6 +95,7 @@ public final class Outline {
 
     private static final class Splitter {
         private final byte[] bytes;
+        private final int length;
         private final Reading reading;
         private final SectionCache.Pass cache;
         private final String file;
@@ -108,8 +115,9 @@ public final class Outline {
         /** The line that {@link #rest} has reached. */
         private int restLine;
 
-        Splitter(byte[] bytes, Reading reading, SectionCache.Pass cache) {
+        Splitter(byte[] bytes, int length, Reading reading, SectionCache.Pass cache) {
             this.bytes = bytes;
+            this.length = length;
             this.reading = reading;
             this.cache = cache;
             file = reading.currentFile();
@@ -120,7 +128,7 @@ public final class Outline {
 
         Outline split() {
             boolean afterKey = false;
-            while (at < bytes.length) {
+            while (at < length) {
                 int content = skipSpaces(at);
                 if (afterKey && isDash(content)) {
                     takeList(content - at);
@@ -132,16 +140,16 @@ public final class Outline {
                 }
             }
             if (runs.isEmpty()) {
-                return whole(bytes);
+                return whole(bytes, length);
             }
             takeGap();
-            return new Outline(cache.keep(file, new FileText(pieces, bytes.length)), rest.toByteArray(), runs);
+            return new Outline(cache.keep(file, new FileText(pieces, length)), rest.toByteArray(), runs);
         }
 
         private void takeList(int indent) {
             Run run = null;
             while (skipSpaces(at) == at + indent && isDash(at + indent)) {
-                ListItem next = known.nextOrNull(bytes, at);
+                ListItem next = known.nextOrNull(bytes, at, length);
                 int end = endOfItem(next == null ? at : at + next.text.length - 1, indent);
                 ListItem item = end - at > MAX_ITEM_BYTES || !cache.hasRoom() ? null : itemOrNull(next, end);
                 if (item == null) {
@@ -187,7 +195,7 @@ public final class Outline {
         /** A line that begins with a tab stays with the item, so that the library gets to judge both. */
         private int endOfItem(int from, int indent) {
             int end = nextLine(from);
-            while (end < bytes.length) {
+            while (end < length) {
                 int content = skipSpaces(end);
                 if (content - end <= indent && !isEmpty(content) && bytes[content] != '\t') {
                     break;
@@ -211,7 +219,7 @@ public final class Outline {
         private boolean isListKey(int content) {
             int start = isDash(content) ? skipSpaces(content + 1) : content;
             for (byte[] key : KEYS) {
-                int end = Math.min(bytes.length, start + key.length);
+                int end = Math.min(length, start + key.length);
                 if (Arrays.equals(bytes, start, end, key, 0, key.length)) {
                     return isEmpty(skipSpaces(end));
                 }
@@ -220,29 +228,29 @@ public final class Outline {
         }
 
         private boolean isDash(int index) {
-            return index + 1 < bytes.length && bytes[index] == '-' && bytes[index + 1] == ' ';
+            return index + 1 < length && bytes[index] == '-' && bytes[index + 1] == ' ';
         }
 
         /** Whether the line has at most a comment from here on. */
         private boolean isEmpty(int index) {
-            return index == bytes.length || bytes[index] == '\n' || bytes[index] == '\r' || bytes[index] == '#';
+            return index == length || bytes[index] == '\n' || bytes[index] == '\r' || bytes[index] == '#';
         }
 
         private int skipSpaces(int from) {
             int index = from;
-            while (index < bytes.length && bytes[index] == ' ') {
+            while (index < length && bytes[index] == ' ') {
                 index++;
             }
             return index;
         }
 
         private int nextLine(int from) {
-            for (int index = from; index < bytes.length; index++) {
+            for (int index = from; index < length; index++) {
                 if (bytes[index] == '\n') {
                     return index + 1;
                 }
             }
-            return bytes.length;
+            return length;
         }
     }
 }

@@ -25,6 +25,7 @@ public final class SectionCache {
     private Map<Object, Object> built = Map.of();
     private Map<Class<?>, Object> notes = Map.of();
     private String mainFile = "";
+    private byte[] buffer = {};
     private int readings;
 
     /** Runs one reading, which changes what is kept only if it commits. */
@@ -60,6 +61,20 @@ public final class SectionCache {
 
         public boolean isFirst() {
             return number == 1;
+        }
+
+        /**
+         * Room for the main file during this reading. From the second reading on it is one array, since a collection
+         * would otherwise move one copy after another to the old generation.
+         */
+        public byte[] buffer(int length) {
+            if (isFirst()) {
+                return new byte[length];
+            }
+            if (buffer.length < length || buffer.length > 2 * length) {
+                buffer = new byte[length + length / 16];
+            }
+            return buffer;
         }
 
         int number() {

@@ -12,12 +12,16 @@ public final class Sha256 {
 
     /** The digest of the parts, one after the other. */
     public static byte[] of(byte[]... parts) {
+        MessageDigest digest = newDigest();
+        for (byte[] part : parts) {
+            digest.update(part);
+        }
+        return digest.digest();
+    }
+
+    private static MessageDigest newDigest() {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (byte[] part : parts) {
-                digest.update(part);
-            }
-            return digest.digest();
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is part of every JDK", e);
         }
@@ -25,6 +29,13 @@ public final class Sha256 {
 
     /** In lower case. */
     public static String hex(byte[] bytes) {
-        return HexFormat.of().formatHex(of(bytes));
+        return hex(bytes, bytes.length);
+    }
+
+    /** The same for the start of an array. */
+    public static String hex(byte[] bytes, int length) {
+        MessageDigest digest = newDigest();
+        digest.update(bytes, 0, length);
+        return HexFormat.of().formatHex(digest.digest());
     }
 }
