@@ -27,8 +27,8 @@ public final class Outline {
             .map(key -> key.getBytes(StandardCharsets.US_ASCII))
             .toList();
 
-    /** Below {@link FileLimits#MAX_LOOKAHEAD}. */
-    private static final int MAX_ITEM_BYTES = 1 << 20;
+    /** The heap is not measured while an item is parsed. */
+    private static final int MAX_ITEM_BYTES = 64 << 10;
 
     /** Items that follow each other, and where their marker stands. */
     static final class Run {
@@ -188,6 +188,10 @@ public final class Outline {
             if (item == null) {
                 reading.pace();
                 item = ListItem.parseOrNull(file, Arrays.copyOfRange(bytes, at, end), hash);
+                // Its nodes count as they do in the library's parser.
+                for (int node = 0; item != null && node < item.nodes; node++) {
+                    reading.watchHeap();
+                }
             }
             return item;
         }
