@@ -2,12 +2,14 @@ package io.millrace.healthcheck;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.ToIntFunction;
@@ -69,6 +71,25 @@ public final class ListDiff {
         return new ListDiff(kept, before, after);
     }
 
+    /** Whether nothing is added or removed. */
+    public boolean isEmpty() {
+        return sizeBefore == sizeAfter && kept.stream().mapToInt(Run::length).sum() == sizeAfter;
+    }
+
+    /** The indexes of the removed elements in the old list, as a new set. */
+    public BitSet removedIndexes() {
+        BitSet indexes = new BitSet();
+        forEachGap(Run::before, sizeBefore, indexes::set);
+        return indexes;
+    }
+
+    /** The indexes of the added elements in the new list, as a new set. */
+    public BitSet addedIndexes() {
+        BitSet indexes = new BitSet();
+        forEachAdded(indexes::set);
+        return indexes;
+    }
+
     /** The entries of the removed elements, out of a list that is parallel to the old one. */
     public <V> List<V> removed(List<V> parallel) {
         List<V> removed = new ArrayList<>();
@@ -91,6 +112,29 @@ public final class ListDiff {
     @SuppressWarnings("unchecked") // The array holds only values of V, and does not escape.
     public <V> List<V> carry(List<V> parallel, IntFunction<? extends V> compute) {
         return (List<V>) List.of(carry(parallel.toArray(), compute));
+    }
+
+    /** The same within the list, which may hold null. */
+    public <V extends @Nullable Object> void carryInPlace(List<V> parallel, IntFunction<V> compute) {
+        List<V> before = new ArrayList<>(parallel);
+        parallel.clear();
+        for (int at = 0; at <= kept.size(); at++) {
+            Run run = at < kept.size() ? kept.get(at) : new Run(0, sizeAfter, 0);
+            while (parallel.size() < run.after) {
+                parallel.add(compute.apply(parallel.size()));
+            }
+            parallel.addAll(before.subList(run.before, run.before + run.length));
+        }
+    }
+
+    /** The same for a set of indexes. */
+    public BitSet carryBits(BitSet parallel, IntPredicate compute) {
+        BitSet next = new BitSet();
+        for (Run run : kept) {
+            parallel.get(run.before, run.before + run.length).stream().forEach(index -> next.set(run.after + index));
+        }
+        forEachAdded(index -> next.set(index, compute.test(index)));
+        return next;
     }
 
     /** The same for an array. */

@@ -3,6 +3,7 @@ package io.millrace.healthcheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -28,7 +29,20 @@ class ListDiffTest {
             balance.addAll(diff.added(after));
             diff.removed(before).forEach(balance::remove);
             assertThat(balance).containsExactlyInAnyOrderElementsOf(after);
+            assertThat(diff.isEmpty()).isEqualTo(before.equals(after));
+            assertThat(diff.addedIndexes().stream().mapToObj(after::get).toList()).isEqualTo(diff.added(after));
+            assertThat(diff.removedIndexes().stream().mapToObj(before::get).toList()).isEqualTo(diff.removed(before));
+            List<Integer> inPlace = new ArrayList<>(before);
+            diff.carryInPlace(inPlace, after::get);
+            assertThat(inPlace).isEqualTo(after);
+            assertThat(diff.carryBits(odd(before), odd(after)::get)).isEqualTo(odd(after));
         }
+    }
+
+    private static BitSet odd(List<Integer> numbers) {
+        BitSet indexes = new BitSet();
+        IntStream.range(0, numbers.size()).forEach(index -> indexes.set(index, numbers.get(index) % 2 == 1));
+        return indexes;
     }
 
     @Test

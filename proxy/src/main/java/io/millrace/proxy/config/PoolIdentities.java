@@ -1,7 +1,7 @@
 package io.millrace.proxy.config;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.config.value.IpLiteral;
-import io.millrace.proxy.config.value.ListEdit;
 import io.millrace.proxy.config.value.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -56,10 +56,10 @@ public record PoolIdentities(Map<String, String> servers) {
     private PoolIdentities edited(List<PoolConfig> before, Map<String, String> sourcesBefore, Config file) {
         List<PoolConfig> pools = file.pools();
         Map<String, String> sources = sources(file);
-        ListEdit edit = ListEdit.between(sources.equals(sourcesBefore) ? before : List.of(), pools);
+        ListDiff edit = ListDiff.byIdentity(sources.equals(sourcesBefore) ? before : List.of(), pools);
         Map<String, String> changed = new HashMap<>();
-        boolean same = edit.removed().equals(edit.inserted()) && pools.size() == servers.size();
-        for (int position : edit.inserted().stream().toArray()) {
+        boolean same = edit.removedIndexes().equals(edit.addedIndexes()) && pools.size() == servers.size();
+        for (int position : edit.addedIndexes().stream().toArray()) {
             PoolConfig pool = pools.get(position);
             String hashes = hashes(pool, sources.get(pool.name()));
             changed.put(pool.name(), hashes);

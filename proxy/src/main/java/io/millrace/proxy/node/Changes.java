@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
@@ -8,7 +9,6 @@ import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.value.BitRate;
-import io.millrace.proxy.config.value.ListEdit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,10 +32,10 @@ final class Changes {
 
     private static <T> void compare(
             List<String> lines, List<T> before, List<T> after, Function<T, String> name, Function<T, String> describe) {
-        ListEdit edit = ListEdit.between(before, after);
+        ListDiff edit = ListDiff.byIdentity(before, after);
         Map<String, T> gone = new LinkedHashMap<>();
-        edit.removed().stream().mapToObj(before::get).forEach(each -> gone.put(name.apply(each), each));
-        for (T each : edit.inserted().stream().mapToObj(after::get).toList()) {
+        edit.removed(before).forEach(each -> gone.put(name.apply(each), each));
+        for (T each : edit.added(after)) {
             T earlier = gone.remove(name.apply(each));
             if (earlier == null) {
                 lines.add("new " + describe.apply(each));

@@ -1,9 +1,9 @@
 package io.millrace.proxy.node;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.config.value.ListEdit;
 import io.millrace.proxy.traffic.policy.FilePresence;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
@@ -115,13 +115,13 @@ final class CompiledRoutes<T> {
         Set<Group> lostPool = new HashSet<>();
         pools.replaced().forEach(pool -> lostPool.addAll(byPool.getOrDefault(pool.name(), List.of())));
 
-        ListEdit edit = ListEdit.between(routes, listener.routes());
+        ListDiff edit = ListDiff.byIdentity(routes, listener.routes());
         routes = listener.routes();
         Set<Group> touched = new LinkedHashSet<>();
-        edit.removed().stream().mapToObj(owners::get).forEach(touched::add);
-        edit.applyTo(owners, position -> groups.computeIfAbsent(routes.get(position).label(), Group::new));
-        edit.applyTo(entries, position -> null);
-        edit.inserted().stream().mapToObj(owners::get).forEach(touched::add);
+        touched.addAll(edit.removed(owners));
+        edit.carryInPlace(owners, position -> groups.computeIfAbsent(routes.get(position).label(), Group::new));
+        edit.carryInPlace(entries, position -> null);
+        touched.addAll(edit.added(owners));
         touched.addAll(all ? owners : lostPool);
         if (reuse == Reuse.CURRENT) {
             // A condition may ask only about what the new configuration still has.

@@ -1,13 +1,13 @@
 package io.millrace.proxy.node;
 
 import com.google.re2j.Pattern;
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.ListenerLimits;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.Policies;
-import io.millrace.proxy.config.value.ListEdit;
 import io.millrace.proxy.traffic.guard.ConfiguredScope;
 import io.millrace.proxy.traffic.guard.PathGlobs;
 import io.millrace.proxy.traffic.policy.FilePresence;
@@ -198,12 +198,12 @@ public final class RouteTables {
         private int exempt;
 
         RouteTable<T> build(RouteOrder order, List<Entry<T>> next) {
-            ListEdit edit = ListEdit.between(entries, next);
+            ListDiff edit = ListDiff.byIdentity(entries, next);
             if (table != null && edit.isEmpty()) {
                 return table;
             }
-            List<Entry<T>> removed = edit.removed().stream().mapToObj(entries::get).toList();
-            List<Entry<T>> added = edit.inserted().stream().mapToObj(next::get).toList();
+            List<Entry<T>> removed = edit.removed(entries);
+            List<Entry<T>> added = edit.added(next);
             boolean hadScheme = testingScheme > 0;
             added.forEach(entry -> count(entry, 1));
             removed.forEach(entry -> count(entry, -1));
@@ -219,7 +219,7 @@ public final class RouteTables {
             if (previous != null && fileOrder) {
                 // A route that has moved gets another rank.
                 List<Route<T>> gone = ways(removed);
-                table = rankInserted(next, edit.inserted()) ? previous.editedOrNull(gone, ways(added), rules) : null;
+                table = rankInserted(next, edit.addedIndexes()) ? previous.editedOrNull(gone, ways(added), rules) : null;
             } else if (previous != null && hadScheme == (testingScheme > 0)) {
                 Set<String> hosts = new HashSet<>();
                 Stream.concat(ways(removed).stream(), ways(added).stream()).forEach(way -> hosts.add(way.host()));

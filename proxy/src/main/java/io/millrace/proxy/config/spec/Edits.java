@@ -1,10 +1,11 @@
 package io.millrace.proxy.config.spec;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.config.route.ComparisonBudget;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Values;
-import io.millrace.proxy.config.value.ListEdit;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -31,7 +32,7 @@ final class Edits {
 
     private final Note before;
     private final List<Located<Values>> pools;
-    private final ListEdit poolEdit;
+    private final ListDiff poolEdit;
     private final Map<Values, ListenerRoutes> routes = new IdentityHashMap<>();
     private Set<Values> unsettledPools = Set.of();
 
@@ -39,7 +40,7 @@ final class Edits {
         Note note = reading.noteOrNull(Note.class);
         before = note == null || !reading.clean() ? Note.NONE : note;
         pools = CrossChecks.present(root.items(ConfigSpec.POOLS));
-        poolEdit = ListEdit.between(before.pools(), pools);
+        poolEdit = ListDiff.byIdentity(before.pools(), pools);
     }
 
     static Edits of(Values root, Reading reading) {
@@ -47,7 +48,8 @@ final class Edits {
     }
 
     void checkPools(@Nullable String nodeZone, Reading reading) {
-        IntPredicate due = position -> poolEdit.inserted().get(position)
+        BitSet added = poolEdit.addedIndexes();
+        IntPredicate due = position -> added.get(position)
                 || (!before.unsettledPools().isEmpty()
                         && before.unsettledPools().contains(pools.get(position).value()));
         unsettledPools = new PoolChecks(reading).check(pools, nodeZone, due);
@@ -55,9 +57,8 @@ final class Edits {
 
     /** Whether an unchanged route may name a pool that is not among these. */
     boolean losesPool(Set<String> names) {
-        return poolEdit.removed().stream()
-                .anyMatch(position ->
-                        !names.contains(before.pools().get(position).value().of(PoolSpec.NAME)));
+        return poolEdit.removed(before.pools()).stream()
+                .anyMatch(pool -> !names.contains(pool.value().of(PoolSpec.NAME)));
     }
 
     ListenerRoutes routesOf(Values listener) {

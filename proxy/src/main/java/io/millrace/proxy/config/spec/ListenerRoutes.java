@@ -1,5 +1,6 @@
 package io.millrace.proxy.config.spec;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.PathForm;
@@ -8,7 +9,6 @@ import io.millrace.proxy.config.route.RouteWarnings;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Values;
-import io.millrace.proxy.config.value.ListEdit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -54,7 +54,7 @@ final class ListenerRoutes {
     private final RouteOrder order;
     private final Note before;
     private final List<Located<Values>> written;
-    private final ListEdit edit;
+    private final ListDiff edit;
 
     /** Null where a route is new, until it is built. */
     private final List<@Nullable RouteConfig> routes;
@@ -76,14 +76,13 @@ final class ListenerRoutes {
         before = note != null && byHost && note.order() == order && note.form() == form ? note : Note.NONE;
         List<Located<Values>> items = listener.items(ListenerSpec.ROUTES);
         written = before.written().isEmpty() ? CrossChecks.present(items) : items;
-        edit = ListEdit.between(before.written(), written);
+        edit = ListDiff.byIdentity(before.written(), written);
         routes = new ArrayList<>(before.built());
-        edit.applyTo(routes, _ -> null);
-        withPolicies = edit.moved(before.withPolicies());
-        edit.inserted().stream()
-                .filter(position -> !RouteSpec.isPlain(written.get(position).value()))
-                .forEach(withPolicies::set);
-        selected.or(edit.inserted());
+        edit.carryInPlace(routes, _ -> null);
+        withPolicies = edit.carryBits(
+                before.withPolicies(),
+                position -> !RouteSpec.isPlain(written.get(position).value()));
+        selected.or(edit.addedIndexes());
         if (selected.cardinality() < routes.size() && !selectRelated()) {
             selectAll();
         }
@@ -92,15 +91,13 @@ final class ListenerRoutes {
     /** Returns false if it gives up. */
     private boolean selectRelated() {
         Set<String> keys = new HashSet<>();
-        for (int position : edit.inserted().stream().toArray()) {
-            Values route = written.get(position).value();
+        for (Located<Values> added : inserted()) {
+            Values route = added.value();
             List<String> hosts = MatchSpec.build(route.of(RouteSpec.MATCH), listener.of(RouteSpec.PATH_FORM))
                     .hosts();
             addKeys(hosts, route.of(RouteSpec.NAME), keys);
         }
-        edit.removed().stream()
-                .mapToObj(before.built()::get)
-                .forEach(route -> addKeys(route.match().hosts(), route.name(), keys));
+        edit.removed(before.built()).forEach(route -> addKeys(route.match().hosts(), route.name(), keys));
         if (order == RouteOrder.FILE && keys.stream().anyMatch(ListenerRoutes::isGeneral)) {
             return false;
         }
@@ -153,7 +150,7 @@ final class ListenerRoutes {
     }
 
     List<Located<Values>> inserted() {
-        return at(edit.inserted());
+        return edit.added(written);
     }
 
     /** Those with a policy, or with another action than a pool. */
@@ -164,7 +161,7 @@ final class ListenerRoutes {
     /** Those whose own rules must be checked. The check of a policy may look at files. */
     List<Located<Values>> due() {
         BitSet due = (BitSet) withPolicies.clone();
-        due.or(edit.inserted());
+        due.or(edit.addedIndexes());
         return at(due);
     }
 
@@ -182,13 +179,12 @@ final class ListenerRoutes {
 
     /** The number of entries in the route table. */
     long entries() {
-        return before.entries() + entries(written, edit.inserted()) - entries(before.written(), edit.removed());
+        return before.entries() + entries(edit.added(written)) - entries(edit.removed(before.written()));
     }
 
-    private long entries(List<Located<Values>> list, BitSet positions) {
-        return positions.stream()
-                .mapToLong(position ->
-                        MatchSpec.entries(list.get(position).value().of(RouteSpec.MATCH), order))
+    private long entries(List<Located<Values>> list) {
+        return list.stream()
+                .mapToLong(route -> MatchSpec.entries(route.value().of(RouteSpec.MATCH), order))
                 .sum();
     }
 
