@@ -552,7 +552,7 @@ class LauncherIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"run, node", "version, node client", "upgrade, cluster client"})
+    @CsvSource({"run, node", "ha, node", "version, node client", "upgrade, cluster client"})
     void aCommandAlsoBuildsTheArchiveOfTheNodeOnRequest(String command, String kinds) throws Exception {
         Path lib = install();
         environment.put("MILLRACE_ARCHIVE", "now");
