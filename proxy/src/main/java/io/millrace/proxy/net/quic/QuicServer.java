@@ -92,7 +92,7 @@ final class QuicServer {
                 .initialMaxStreamsUnidirectional(UNIDIRECTIONAL_STREAMS)
                 .initialMaxStreamDataUnidirectional(UNIDIRECTIONAL_WINDOW_BYTES)
                 .maxSendUdpPayloadSize(CodecBuffers.PACKET_BYTES)
-                .option(ChannelOption.ALLOCATOR, shared.buffers())
+                .option(ChannelOption.ALLOCATOR, worker.allocator())
                 .streamOption(ChannelOption.ALLOCATOR, worker.allocator())
                 .build();
     }
@@ -180,7 +180,12 @@ final class QuicServer {
     /** The codec holds back its acknowledgements until this, so that they cover all datagrams of the turn. */
     private void onTurnEnd() {
         turnEndDue = false;
-        channel.pipeline().fireChannelReadComplete();
+        shared.acks.completingReads(true);
+        try {
+            channel.pipeline().fireChannelReadComplete();
+        } finally {
+            shared.acks.completingReads(false);
+        }
         worker.memory().enforce();
     }
 

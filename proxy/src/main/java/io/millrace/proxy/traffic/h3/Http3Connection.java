@@ -15,6 +15,7 @@ import io.netty.handler.codec.http3.DefaultHttp3GoAwayFrame;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.netty.handler.codec.http3.Http3;
+import io.netty.handler.codec.http3.Http3ControlStreamFrame;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
@@ -144,17 +145,19 @@ public final class Http3Connection {
     }
 
     private void sendGoAway(long streamId) {
-        QuicStreamChannel control = Http3.getLocalControlStream(quic.channel());
-        if (control != null) {
-            control.writeAndFlush(new DefaultHttp3GoAwayFrame(streamId));
-        }
+        sendControl(new DefaultHttp3GoAwayFrame(streamId));
     }
 
     /** Makes the client send an acknowledgement. */
     public void ping() {
+        sendControl(new DefaultHttp3UnknownFrame(RequestFrames.RESERVED_TYPE, Unpooled.EMPTY_BUFFER));
+    }
+
+    private void sendControl(Http3ControlStreamFrame frame) {
         QuicStreamChannel control = Http3.getLocalControlStream(quic.channel());
         if (control != null) {
-            control.writeAndFlush(new DefaultHttp3UnknownFrame(RequestFrames.RESERVED_TYPE, Unpooled.EMPTY_BUFFER));
+            quic.sendPromptly();
+            control.writeAndFlush(frame);
         }
     }
 
@@ -213,6 +216,16 @@ public final class Http3Connection {
         return quic.channel().isOpen();
     }
 
+    /** A blocked response must continue as soon as the client acknowledges data, so nothing may wait then. */
+    void onSectionRead() {
+        for (Http3Stream stream : streams.values()) {
+            if (stream.blocked()) {
+                return;
+            }
+        }
+        quic.expectResponse();
+    }
+
     void onServed() {
         guard.served();
     }
@@ -269,6 +282,7 @@ public final class Http3Connection {
         @Override
         protected void initChannel(QuicStreamChannel channel) {
             channel.pipeline().addLast(new Errors());
+            quic.sendPromptly();
             channel.shutdown(Http3ErrorCode.H3_REQUEST_REJECTED.code());
             channel.close();
             onReset(true, false);
