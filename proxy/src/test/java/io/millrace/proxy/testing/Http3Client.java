@@ -11,7 +11,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
-import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
 import io.netty.handler.codec.http3.DefaultHttp3Headers;
@@ -62,7 +61,6 @@ public final class Http3Client implements AutoCloseable {
     private final EventLoopGroup loop =
             new QuicTimerLoop(new DefaultThreadFactory("http3-client"), NioIoHandler.newFactory());
     private final CompletableFuture<QuicConnectionCloseEvent> closedByPeer = new CompletableFuture<>();
-    private CompletableFuture<Integer> nextDatagram = new CompletableFuture<>();
     private Channel socket;
     private QuicChannel quic;
 
@@ -113,13 +111,6 @@ public final class Http3Client implements AutoCloseable {
                 .connect(node)
                 .sync()
                 .channel();
-        socket.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
-            @Override
-            public void channelRead(ChannelHandlerContext reading, Object datagram) {
-                nextDatagram.complete(((DatagramPacket) datagram).content().readableBytes());
-                reading.fireChannelRead(datagram);
-            }
-        });
         socket.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void exceptionCaught(ChannelHandlerContext failed, Throwable cause) {
@@ -165,13 +156,6 @@ public final class Http3Client implements AutoCloseable {
 
     public X509Certificate serverCertificate() throws IOException {
         return (X509Certificate) quic.sslEngine().getSession().getPeerCertificates()[0];
-    }
-
-    /** Waits until earlier writes have left. The result is the size of the next datagram that arrives. */
-    public CompletableFuture<Integer> nextDatagramBytes() {
-        CompletableFuture<Integer> next = new CompletableFuture<>();
-        loop.submit(() -> nextDatagram = next).syncUninterruptibly();
-        return next;
     }
 
     /** Waits until the server closes the connection, and returns its error code. */

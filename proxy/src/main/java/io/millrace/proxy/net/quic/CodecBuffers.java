@@ -7,34 +7,30 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The buffers of a worker's QUIC connections. Netty needs a buffer for a moment to send a packet or to read a stream,
+ * The allocator of a worker's QUIC connections. Netty needs a buffer for a moment to send a packet or to read a stream,
  * and gets the same one each time, unless that is still in use.
  *
  * <p>Threading: that worker.
  */
 @NullMarked
-final class CodecBuffers implements AutoCloseable {
+final class CodecBuffers extends AbstractByteBufAllocator implements AutoCloseable {
     /** The size of the packets that are sent, which every path must carry (RFC 9000 section 14). */
     static final int PACKET_BYTES = 1200;
-
-    /** Too small for any packet. Netty itself offers this when nothing may be sent. */
-    private static final int NO_ROOM_BYTES = 8;
 
     private static final int READ_BYTES = 32 * 1024;
     private static final int READS_AT_ONCE = 16;
 
     private final ByteBufAllocator pool;
     private final ByteBuf packet = Unpooled.directBuffer(PACKET_BYTES);
-    private final ByteBuf noRoom = Unpooled.directBuffer(NO_ROOM_BYTES);
     private final ByteBuf input = Unpooled.directBuffer(READ_BYTES);
     private final RecvByteBufAllocator streamReads = new StreamReads();
     private boolean closed;
 
     CodecBuffers(Worker worker) {
+        super(true);
         this.pool = worker.allocator();
     }
 
@@ -46,34 +42,25 @@ final class CodecBuffers implements AutoCloseable {
         return !closed && kept.refCnt() == 1 ? kept.clear().retain() : pool.directBuffer(bytes);
     }
 
-    /** The allocator of one connection. quiche sends a packet only if {@code maySend} allows it. */
-    ByteBufAllocator allocator(BooleanSupplier maySend) {
-        return new AbstractByteBufAllocator(true) {
-            @Override
-            protected ByteBuf newDirectBuffer(int bytes, int maxBytes) {
-                if (bytes != PACKET_BYTES) {
-                    return pool.directBuffer(bytes, maxBytes);
-                }
-                return maySend.getAsBoolean() ? lend(packet, bytes) : lend(noRoom, NO_ROOM_BYTES);
-            }
+    @Override
+    protected ByteBuf newDirectBuffer(int bytes, int maxBytes) {
+        return bytes == PACKET_BYTES ? lend(packet, bytes) : pool.directBuffer(bytes, maxBytes);
+    }
 
-            @Override
-            protected ByteBuf newHeapBuffer(int bytes, int maxBytes) {
-                return pool.heapBuffer(bytes, maxBytes);
-            }
+    @Override
+    protected ByteBuf newHeapBuffer(int bytes, int maxBytes) {
+        return pool.heapBuffer(bytes, maxBytes);
+    }
 
-            @Override
-            public boolean isDirectBufferPooled() {
-                return true;
-            }
-        };
+    @Override
+    public boolean isDirectBufferPooled() {
+        return true;
     }
 
     @Override
     public void close() {
         closed = true;
         packet.release();
-        noRoom.release();
         input.release();
     }
 

@@ -67,7 +67,6 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
     private final InetSocketAddress local;
     private final MovedClients moved;
     private final RecvByteBufAllocator streamReads;
-    private final DelayedAck ack = new DelayedAck();
 
     /** The client's address as quiche first saw it. */
     private final InetSocketAddress first;
@@ -122,7 +121,6 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
     }
 
     void onOpened() {
-        channel.config().setAllocator(shared.buffers().allocator(this::trySend));
         shared.onHandshakeBegun();
         shared.worker.memory().noteGrowth(BASE_BYTES);
         acceptor.onOpened(this);
@@ -155,9 +153,6 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof QuicPathEvent || event instanceof SslHandshakeCompletionEvent) {
-            ack.onUrgent();
-        }
         if (event instanceof SniCompletionEvent sni) {
             handshake.onServerName(sni.hostname());
         } else if (event instanceof SslHandshakeCompletionEvent done) {
@@ -275,29 +270,6 @@ public final class QuicConnection extends ChannelInboundHandlerAdapter implement
     /** Counts stream data that quiche no longer holds. */
     public void noteRead(int bytes) {
         readBytes += bytes;
-        ack.onRead(bytes);
-    }
-
-    /** Lets the acknowledgement of a request wait a moment for the response. Other data must not be waiting. */
-    public void expectResponse() {
-        ack.onRequest();
-    }
-
-    /** Ends that wait. It must precede each write to a stream. */
-    public void sendPromptly() {
-        ack.onUrgent();
-    }
-
-    boolean delaysAck() {
-        return ack.waits() && channel.isOpen();
-    }
-
-    private boolean trySend() {
-        if (delaysAck() && shared.acks.tryDelay(this)) {
-            return false;
-        }
-        ack.onSend();
-        return true;
     }
 
     /**

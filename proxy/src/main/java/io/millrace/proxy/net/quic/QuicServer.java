@@ -92,7 +92,7 @@ final class QuicServer {
                 .initialMaxStreamsUnidirectional(UNIDIRECTIONAL_STREAMS)
                 .initialMaxStreamDataUnidirectional(UNIDIRECTIONAL_WINDOW_BYTES)
                 .maxSendUdpPayloadSize(CodecBuffers.PACKET_BYTES)
-                .option(ChannelOption.ALLOCATOR, worker.allocator())
+                .option(ChannelOption.ALLOCATOR, shared.buffers())
                 .streamOption(ChannelOption.ALLOCATOR, worker.allocator())
                 .build();
     }
@@ -180,12 +180,7 @@ final class QuicServer {
     /** The codec holds back its acknowledgements until this, so that they cover all datagrams of the turn. */
     private void onTurnEnd() {
         turnEndDue = false;
-        shared.acks.completingReads(true);
-        try {
-            channel.pipeline().fireChannelReadComplete();
-        } finally {
-            shared.acks.completingReads(false);
-        }
+        channel.pipeline().fireChannelReadComplete();
         worker.memory().enforce();
     }
 

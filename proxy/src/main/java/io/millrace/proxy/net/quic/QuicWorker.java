@@ -25,7 +25,6 @@ final class QuicWorker {
     private static final int QUEUED_OVERHEAD_BYTES = 256;
 
     final Worker worker;
-    final AckTimer acks;
     final RetryTokens tokens = new RetryTokens(new SecureRandom());
     private final IntObjectHashMap<QuicServer> servers = new IntObjectHashMap<>();
     private final AtomicInteger queuedBytes = new AtomicInteger();
@@ -36,7 +35,6 @@ final class QuicWorker {
 
     QuicWorker(Worker worker) {
         this.worker = worker;
-        this.acks = new AckTimer(worker);
     }
 
     CodecBuffers buffers() {

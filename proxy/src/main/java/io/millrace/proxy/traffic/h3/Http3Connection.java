@@ -15,7 +15,6 @@ import io.netty.handler.codec.http3.DefaultHttp3GoAwayFrame;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.netty.handler.codec.http3.Http3;
-import io.netty.handler.codec.http3.Http3ControlStreamFrame;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
@@ -145,19 +144,17 @@ public final class Http3Connection {
     }
 
     private void sendGoAway(long streamId) {
-        sendControl(new DefaultHttp3GoAwayFrame(streamId));
+        QuicStreamChannel control = Http3.getLocalControlStream(quic.channel());
+        if (control != null) {
+            control.writeAndFlush(new DefaultHttp3GoAwayFrame(streamId));
+        }
     }
 
     /** Makes the client send an acknowledgement. */
     public void ping() {
-        sendControl(new DefaultHttp3UnknownFrame(RequestFrames.RESERVED_TYPE, Unpooled.EMPTY_BUFFER));
-    }
-
-    private void sendControl(Http3ControlStreamFrame frame) {
         QuicStreamChannel control = Http3.getLocalControlStream(quic.channel());
         if (control != null) {
-            quic.sendPromptly();
-            control.writeAndFlush(frame);
+            control.writeAndFlush(new DefaultHttp3UnknownFrame(RequestFrames.RESERVED_TYPE, Unpooled.EMPTY_BUFFER));
         }
     }
 
@@ -216,16 +213,6 @@ public final class Http3Connection {
         return quic.channel().isOpen();
     }
 
-    /** A blocked response must continue as soon as the client acknowledges data, so nothing may wait then. */
-    void onSectionRead() {
-        for (Http3Stream stream : streams.values()) {
-            if (stream.blocked()) {
-                return;
-            }
-        }
-        quic.expectResponse();
-    }
-
     void onServed() {
         guard.served();
     }
@@ -282,7 +269,6 @@ public final class Http3Connection {
         @Override
         protected void initChannel(QuicStreamChannel channel) {
             channel.pipeline().addLast(new Errors());
-            quic.sendPromptly();
             channel.shutdown(Http3ErrorCode.H3_REQUEST_REJECTED.code());
             channel.close();
             onReset(true, false);

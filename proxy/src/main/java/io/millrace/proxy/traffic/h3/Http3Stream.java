@@ -71,7 +71,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         this.worker = worker;
         this.quic = quic;
         this.frames = new RequestFrames(this, connection.limits().maxSectionBytes());
-        this.wire = new StreamWire(channel, quic, worker, this::flush);
+        this.wire = new StreamWire(channel, worker, this::flush);
     }
 
     void begin(RequestListener request) {
@@ -141,7 +141,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         if (section != null && request != null && tryDecode(section, request.fieldReceiver())) {
             headDelivered = true;
             worker.setDeadline(deadline, probeNanos);
-            connection.onSectionRead();
             request.onFields(endStream);
         }
     }
@@ -235,10 +234,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
     }
 
     // ---- output
-
-    boolean blocked() {
-        return wire.blocked();
-    }
 
     @Override
     public void sendHead(int status, ResponseHead head) {
@@ -379,7 +374,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Response
         if (listener == null) {
             return;
         }
-        quic.sendPromptly();
         boolean complete = code == ErrorCode.NO_ERROR && localEnded;
         if (complete) {
             wire.send(true);

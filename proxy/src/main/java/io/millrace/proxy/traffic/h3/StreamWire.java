@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.h3;
 
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
-import io.millrace.proxy.net.quic.QuicConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
@@ -23,7 +22,6 @@ final class StreamWire {
     private static final int EMPTY_DATA_FRAME = 0;
 
     private final QuicStreamChannel channel;
-    private final QuicConnection quic;
     private final Worker worker;
     private final Runnable onProgress;
     private @Nullable ByteBuf gathered;
@@ -35,9 +33,8 @@ final class StreamWire {
     private boolean failed;
 
     /** @param onProgress called when a write that had to wait has ended */
-    StreamWire(QuicStreamChannel channel, QuicConnection quic, Worker worker, Runnable onProgress) {
+    StreamWire(QuicStreamChannel channel, Worker worker, Runnable onProgress) {
         this.channel = channel;
-        this.quic = quic;
         this.worker = worker;
         this.onProgress = onProgress;
     }
@@ -92,7 +89,6 @@ final class StreamWire {
         gathered = null;
         endWritten = end;
         ChannelPromise written = channel.newPromise();
-        quic.sendPromptly();
         channel.unsafe().write(end ? new DefaultQuicStreamFrame(data, true) : data, written);
         if (written.isDone()) {
             failed = !written.isSuccess();
