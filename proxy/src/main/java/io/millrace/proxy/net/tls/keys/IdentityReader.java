@@ -42,19 +42,23 @@ public final class IdentityReader {
     private final long settledNanos;
     private final Map<Long, Boolean> localByDevice = new HashMap<>();
 
-    /** The files of an identity as they were before it was read, and the warnings of that read. */
+    /** The files of an identity as they were when it was read, and the warnings of that read. */
     record Seal(List<SealedFile> files, List<String> warnings) {}
 
-    private record SealedFile(Path path, Inode inode, FileStamp stamp) {}
+    private record SealedFile(Path path, FileStamp stamp, long changedNanos) {
+        boolean isAt(@Nullable Inode inode) {
+            return inode != null && inode.key().equals(stamp.identity()) && inode.changedNanos() == changedNanos;
+        }
+    }
 
-    private record Inode(long device, long number, long changedNanos) {
+    private record Inode(long device, Object key, long changedNanos) {
         static @Nullable Inode of(Path file) {
             try {
-                Map<String, Object> found = Files.readAttributes(file, "unix:dev,ino,ctime");
+                Map<String, Object> found = Files.readAttributes(file, "unix:dev,fileKey,ctime");
                 return found.get("dev") instanceof Long device
-                                && found.get("ino") instanceof Long number
+                                && found.get("fileKey") instanceof Object key
                                 && found.get("ctime") instanceof FileTime changed
-                        ? new Inode(device, number, changed.to(TimeUnit.NANOSECONDS))
+                        ? new Inode(device, key, changed.to(TimeUnit.NANOSECONDS))
                         : null;
             } catch (IOException | UnsupportedOperationException | IllegalArgumentException unknown) {
                 return null;
@@ -78,7 +82,6 @@ public final class IdentityReader {
             seal.warnings().forEach(loading::warn);
             return before;
         }
-        Map<Path, Inode> inodes = seals ? settledInodes(files) : Map.of();
         int faults = loading.faults();
         int warnings = loading.warningCount();
         Identity read = Identity.loadOrNull(files, before, provider, loading);
@@ -86,35 +89,41 @@ public final class IdentityReader {
             return null;
         }
         Identity identity = before != null && read.isSameAs(before) ? before : read;
-        boolean sealed = !inodes.isEmpty() && loading.faults() == faults;
-        identity.seal = sealed ? new Seal(withStamps(inodes), loading.warningsAfter(warnings)) : null;
+        identity.seal = seals && loading.faults() == faults ? sealOrNull(files, loading.warningsAfter(warnings)) : null;
         return identity;
     }
 
     private static boolean isIntact(Seal seal) {
         for (SealedFile file : seal.files()) {
-            if (!file.inode().equals(Inode.of(file.path()))) {
+            if (!file.isAt(Inode.of(file.path()))) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Empty unless every later change of each file will show in its inode. */
-    private Map<Path, Inode> settledInodes(CertificateFiles files) {
-        Map<Path, Inode> inodes = HashMap.newHashMap(2);
+    /**
+     * Null unless every later change of each file will show in its inode. The stamp is from before the read and the inode
+     * from after it, so they differ if a link was switched in between.
+     */
+    private @Nullable Seal sealOrNull(CertificateFiles files, List<String> warnings) {
+        List<SealedFile> sealed = new ArrayList<>();
         for (FileRef file : new FileRef[] {files.chain(), files.key(), files.passwordFile(), files.ocsp()}) {
-            if (file != null && !inodes.containsKey(file.path())) {
-                Inode inode = Inode.of(file.path());
-                if (inode == null
-                        || inode.changedNanos() > settledNanos
-                        || !localByDevice.computeIfAbsent(inode.device(), unknown -> isLocal(file.path()))) {
-                    return Map.of();
-                }
-                inodes.put(file.path(), inode);
+            if (file == null || (!sealed.isEmpty() && file.equals(files.chain()))) {
+                continue;
             }
+            Path path = file.path();
+            FileStamp stamp = Objects.requireNonNull(loading.stampOrNull(path));
+            Inode inode = Inode.of(path);
+            if (inode == null
+                    || !inode.key().equals(stamp.identity())
+                    || inode.changedNanos() > settledNanos
+                    || !localByDevice.computeIfAbsent(inode.device(), unknown -> isLocal(path))) {
+                return null;
+            }
+            sealed.add(new SealedFile(path, stamp, inode.changedNanos()));
         }
-        return inodes;
+        return new Seal(List.copyOf(sealed), warnings);
     }
 
     private static boolean isLocal(Path file) {
@@ -123,12 +132,5 @@ public final class IdentityReader {
         } catch (IOException unknown) {
             return false;
         }
-    }
-
-    private List<SealedFile> withStamps(Map<Path, Inode> inodes) {
-        List<SealedFile> files = new ArrayList<>();
-        inodes.forEach((path, inode) ->
-                files.add(new SealedFile(path, inode, Objects.requireNonNull(loading.stampOrNull(path)))));
-        return List.copyOf(files);
     }
 }

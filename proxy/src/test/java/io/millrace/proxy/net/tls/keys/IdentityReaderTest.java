@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.millrace.proxy.config.schema.Origin;
 import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.value.FileRef;
+import io.millrace.proxy.config.value.FileStamp;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -141,6 +142,20 @@ final class IdentityReaderTest {
         Files.delete(directory.resolve("password"));
         readLater(identity);
         assertThat(loading.problems()).singleElement().asString().contains("no such file");
+    }
+
+    @Test
+    void aFileThatIsSwappedDuringAPassIsReadAgain() throws IOException {
+        Path chain = directory.resolve("a.pem");
+        Path other = Files.copy(chain, directory.resolve("other.pem"));
+        Loading pass = new Loading(Instant.now().plusSeconds(60));
+        pass.note(chain, FileStamp.of(chain));
+        Files.delete(chain);
+        Files.createSymbolicLink(chain, other);
+
+        readLater(new IdentityReader(IdentityReader.MANY, Provider.BORINGSSL, pass).readOrNull(files, null));
+
+        assertThat(loading.stamps()).containsEntry(chain, FileStamp.of(other));
     }
 
     @Test
