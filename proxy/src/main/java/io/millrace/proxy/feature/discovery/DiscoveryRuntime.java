@@ -51,8 +51,8 @@ final class DiscoveryRuntime {
     /** Lets an endpoint that moves between two slices arrive as no change. */
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Even after a single change, it rests this many times as long as it took, within the longest rest. */
-    private static final int REST_FACTOR = 9;
+    /** How many endpoints have changed, and how many their pools have. */
+    private record Batch(int changes, int endpoints) {}
 
     /** A pool's set with its source and its counters, which outlive a change of the source. */
     record Running(DiscoveredSet set, SourceThread thread, LongAdder changes, LongAdder failures) {}
@@ -242,15 +242,13 @@ final class DiscoveryRuntime {
             // Between reloads, the sets are those of the active configuration.
             node.betweenReloads(() -> {
                 long beganNanos = NanoClock.now();
-                int changes = settle(active);
-                if (changes > 0) {
+                Batch batch = settle(active);
+                if (batch.changes() > 0) {
                     node.refreshEndpoints();
                     long tookNanos = NanoClock.now() - beganNanos;
                     applies.increment();
                     applyNanos.add(tookNanos);
-                    restUntilNanos = NanoClock.now()
-                            + Math.clamp(
-                                    REST_FACTOR * tookNanos, UpdateRest.nanos(tookNanos, changes), UpdateRest.LONGEST_NANOS);
+                    restUntilNanos = NanoClock.now() + UpdateRest.nanos(tookNanos, batch.changes(), batch.endpoints());
                 }
                 if (files != null) {
                     files.save(active.sets());
@@ -268,14 +266,14 @@ final class DiscoveryRuntime {
         }
     }
 
-    /** Returns how many endpoints have changed. */
-    private int settle(Active of) {
+    private Batch settle(Active of) {
         int room = ConfigSpec.MAX_ENDPOINTS
                 - of.listed()
                 - of.pools().values().stream()
                         .mapToInt(each -> each.set().endpoints().size())
                         .sum();
         int all = 0;
+        int endpoints = 0;
         for (Running each : of.pools().values()) {
             DiscoveredSet set = each.set();
             room += set.endpoints().size();
@@ -284,8 +282,9 @@ final class DiscoveryRuntime {
             room -= set.endpoints().size();
             each.changes().add(changes);
             all += changes;
+            endpoints += changes > 0 ? set.endpoints().size() : 0;
         }
-        return all;
+        return new Batch(all, endpoints);
     }
 
     /**

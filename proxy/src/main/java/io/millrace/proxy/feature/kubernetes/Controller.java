@@ -105,7 +105,11 @@ final class Controller implements AutoCloseable {
     private volatile boolean complete;
 
     private volatile @Nullable String failure;
-    private volatile long restUntilNanos = NanoClock.now() + SPACING_NANOS;
+    private volatile long lastUpdateNanos = NanoClock.now();
+    private volatile long restNanos = SPACING_NANOS;
+
+    /** The revision of the EndpointSlices when the last update began. */
+    private volatile long sliceRevision;
 
     /** The listeners of Gateways that could not be opened since the last {@link #recheck}. */
     private volatile List<ListenerConfig> unbound = List.of();
@@ -274,12 +278,16 @@ final class Controller implements AutoCloseable {
 
     private void apply(long sinceNanos) {
         boolean held = watches.catchingUp() && NanoClock.now() - sinceNanos < CATCH_UP_NANOS;
-        long waitNanos = held ? SPACING_NANOS : restUntilNanos - NanoClock.now();
+        long slices = store.revision(ObjectKind.ENDPOINT_SLICE);
+        // A changed pod ends a longer rest, because it may be terminating.
+        long dueNanos = lastUpdateNanos + (slices == sliceRevision ? restNanos : SPACING_NANOS);
+        long waitNanos = held ? SPACING_NANOS : Math.min(SPACING_NANOS, dueNanos - NanoClock.now());
         if (waitNanos > 0) {
             var unused = thread.schedule(() -> apply(sinceNanos), waitNanos, TimeUnit.NANOSECONDS);
             return;
         }
         scheduled.set(false);
+        sliceRevision = slices;
         int batch = changes.getAndSet(0);
         long beganNanos = NanoClock.now();
         try {
@@ -291,8 +299,8 @@ final class Controller implements AutoCloseable {
             }
             failure = text;
         }
-        long nowNanos = NanoClock.now();
-        restUntilNanos = nowNanos + Math.max(SPACING_NANOS, UpdateRest.nanos(nowNanos - beganNanos, batch));
+        lastUpdateNanos = NanoClock.now();
+        restNanos = Math.max(SPACING_NANOS, UpdateRest.nanos(lastUpdateNanos - beganNanos, batch));
     }
 
     /** Nothing announces that a port has become free, or that the machine has another address. */
