@@ -75,6 +75,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     /** The route of the current request, once it is found. */
     private Route route;
 
+    /** When the current request came, by the ticker of the loop. */
+    private long requestedNanos;
+
     /** The fields of the request whose answer are events as they come; null for none. */
     private HttpHeaders streaming;
 
@@ -129,6 +132,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         busy = true;
         used = true;
         target = request.uri();
+        requestedNanos = channel.executor().ticker().nanoTime();
         cancelDeadline();
         limit.awaitsNoLonger(channel.channel());
         boolean keepAlive = HttpUtil.isKeepAlive(request);
@@ -267,7 +271,8 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         HttpUtil.setContentLength(head, large.length());
         HttpUtil.setKeepAlive(head, keepAlive);
         channel.write(head);
-        continueAfter(channel, server.send(channel.channel(), route, large), BodyWriter.heldBytes(large), keepAlive);
+        ChannelFuture sent = server.send(channel.channel(), route, large, requestedNanos);
+        continueAfter(channel, sent, BodyWriter.heldBytes(large), keepAlive);
     }
 
     private void continueAfter(ChannelHandlerContext channel, ChannelFuture answered, int size, boolean keepAlive) {

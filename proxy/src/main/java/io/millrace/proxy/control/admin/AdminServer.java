@@ -273,8 +273,8 @@ public final class AdminServer implements AutoCloseable {
         return crew.unsent();
     }
 
-    ChannelFuture send(Channel client, Route route, Answer.Large large) {
-        return BodyWriter.send(client, large, crew.workFor(route), crew.turns());
+    ChannelFuture send(Channel client, Route route, Answer.Large large, long requestedNanos) {
+        return BodyWriter.send(client, large, requestedNanos, crew.workFor(route), crew.turns());
     }
 
     /** Calls {@code then} on the loop: with null for one of the {@link Operators}, else with the refusal. */

@@ -11,34 +11,41 @@ import io.netty.util.concurrent.PromiseNotifier;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Sends a large body block by block, each when the client has taken the one before. While the node has traffic, each block
- * waits for one of the {@link Turns}.
+ * waits for one of the {@link Turns}, but only until {@link #GIVE_WAY_NANOS} after the request.
  *
  * <p>Threading: the loop.
  */
 @NullMarked
 final class BodyWriter {
     static final int BLOCK_BYTES = 128 << 10;
+
+    /** The console gives up after 5 s, and Prometheus after 10 s, however large the body and however many ask. */
+    static final long GIVE_WAY_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private static final int READ_BYTES = 16 << 10;
 
     private final Channel channel;
     private final Work work;
     private final Turns turns;
+    private final long requestedNanos;
     private final InputStream body;
     private final byte[] read = new byte[READ_BYTES];
     private final ByteBuf block;
     private final ChannelPromise sent;
     private long leftBytes;
 
-    private BodyWriter(Channel channel, Answer.Large large, Work work, Turns turns) {
+    private BodyWriter(Channel channel, Answer.Large large, long requestedNanos, Work work, Turns turns) {
         this.channel = channel;
         this.work = work;
         this.turns = turns;
-        body = large.body().get();
+        this.requestedNanos = requestedNanos;
         block = channel.alloc().ioBuffer(blockBytes(large));
+        body = large.body().get();
         sent = channel.newPromise();
         leftBytes = large.length();
     }
@@ -52,9 +59,19 @@ final class BodyWriter {
         return large.heldBytes() + blockBytes(large);
     }
 
-    /** Writes the body after the response's head, and charges {@code work} for it. */
-    static ChannelFuture send(Channel channel, Answer.Large large, Work work, Turns turns) {
-        BodyWriter writer = new BodyWriter(channel, large, work, turns);
+    /**
+     * Writes the body after the response's head, and charges {@code work} for it.
+     *
+     * @param requestedNanos when the request came, by the ticker of the channel's loop
+     */
+    static ChannelFuture send(Channel channel, Answer.Large large, long requestedNanos, Work work, Turns turns) {
+        BodyWriter writer;
+        try {
+            writer = new BodyWriter(channel, large, requestedNanos, work, turns);
+        } catch (OutOfMemoryError noDirectMemory) {
+            // Thrown on, it would leave the work waiting for this response forever.
+            return channel.newFailedFuture(noDirectMemory);
+        }
         writer.writeBlock();
         return writer.sent;
     }
@@ -74,12 +91,16 @@ final class BodyWriter {
                 end(written);
             } else if (leftBytes == 0) {
                 end(channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
-            } else if (work.isNodeIdle()) {
-                channel.eventLoop().execute(this::writeBlock);
-            } else {
+            } else if (givesWay()) {
                 turns.take(this::writeBlock);
+            } else {
+                channel.eventLoop().execute(this::writeBlock);
             }
         });
+    }
+
+    private boolean givesWay() {
+        return channel.eventLoop().ticker().nanoTime() - requestedNanos < GIVE_WAY_NANOS && !work.isNodeIdle();
     }
 
     private void fill() throws IOException {

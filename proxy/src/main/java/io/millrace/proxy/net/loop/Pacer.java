@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * The brake of one long task, such as a scrape, that may share a core with the workers. The task runs it between small
  * steps. After each slice of time, it waits until all workers respond promptly.
  *
- * <p>Threading: the task's thread, which is no worker. Limits: 20 ms of waiting for each slice, and 2 s in all unless the task has another budget.
+ * <p>Threading: the task's thread, which is no worker. Limits: 20 ms of waiting for each slice, and 2 s in all.
  * Why: docs/internals/decisions/0027-traffic-comes-first.md
  */
 @NullMarked
@@ -20,27 +20,22 @@ public final class Pacer implements Runnable {
     static final long PROMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Half of the time after which the admin API refuses a request that waits behind the task. */
+    /** Half of the time after which the admin API refuses a request that waits behind a scrape. */
     static final long BUDGET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final LongSupplier clock;
     private final LongConsumer probe;
     private long sliceBeganNanos;
-    private long leftNanos;
+    private long leftNanos = BUDGET_NANOS;
 
     public Pacer(Workers workers) {
-        this(workers, BUDGET_NANOS);
-    }
-
-    public Pacer(Workers workers, long budgetNanos) {
-        this(NanoClock::now, new Probe(workers.all()), budgetNanos);
+        this(NanoClock::now, new Probe(workers.all()));
     }
 
     /** {@code probe} waits for a round of each worker, for at most the given nanoseconds. */
-    Pacer(LongSupplier clock, LongConsumer probe, long budgetNanos) {
+    Pacer(LongSupplier clock, LongConsumer probe) {
         this.clock = clock;
         this.probe = probe;
-        leftNanos = budgetNanos;
         sliceBeganNanos = clock.getAsLong();
     }
 

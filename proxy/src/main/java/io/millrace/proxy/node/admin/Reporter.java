@@ -49,7 +49,6 @@ import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.control.store.MissingStateDirectory;
 import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.NanoClock;
-import io.millrace.proxy.net.loop.Pacer;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.quic.QuicRouter;
 import io.millrace.proxy.node.Node;
@@ -103,7 +102,8 @@ public final class Reporter {
     record Status(
             @JsonUnwrapped StatusReport core, @JsonAnyGetter Map<String, Object> features) {}
 
-    Status status() {
+    /** {@code pace} runs after each pool. */
+    Status status(Runnable pace) {
         Map<String, Object> members = new LinkedHashMap<>();
         List<ProblemReport> problems = new ArrayList<>();
         StatusMember.all().forEach(member -> add(member, members, problems));
@@ -113,7 +113,7 @@ public final class Reporter {
                     .forEach(missing -> problems.add(ProblemReport.of(ProblemReport.Severity.WARNING, missing.problem())
                             .survivable()));
         }
-        return new Status(core().withProblems(problems, node.problems().problems()), members);
+        return new Status(core(pace).withProblems(problems, node.problems().problems()), members);
     }
 
     private <T> void add(StatusMember<T> member, Map<String, Object> members, List<ProblemReport> problems) {
@@ -124,7 +124,7 @@ public final class Reporter {
         }
     }
 
-    private StatusReport core() {
+    private StatusReport core(Runnable pace) {
         InForce inForce = node.inForce();
         NodeFigures figures = node.figures();
         return new StatusReport(
@@ -134,7 +134,7 @@ public final class Reporter {
                 inForce.listeners().stream()
                         .map(listener -> listener(listener, figures))
                         .toList(),
-                pools(figures, pool -> true),
+                pools(figures, pool -> true, pace),
                 blockedChecks(),
                 BandwidthGroupReport.of(inForce.listeners()),
                 overrides(),
@@ -258,13 +258,12 @@ public final class Reporter {
         };
     }
 
-    /** In the order of the configuration. */
-    public List<PoolReport> pools(Predicate<Pool> wanted) {
-        return pools(node.figures(), wanted);
+    /** In the order of the configuration. {@code pace} runs after each pool. */
+    public List<PoolReport> pools(Predicate<Pool> wanted, Runnable pace) {
+        return pools(node.figures(), wanted, pace);
     }
 
-    private List<PoolReport> pools(NodeFigures figures, Predicate<Pool> wanted) {
-        Pacer pacer = new Pacer(node.context().workers());
+    private List<PoolReport> pools(NodeFigures figures, Predicate<Pool> wanted, Runnable pace) {
         List<PoolReport> pools = new ArrayList<>();
         List<Pool> all = node.inForce().pools().stream().filter(wanted).toList();
         for (int from = 0; from < all.size(); from += POOLS_AT_ONCE) {
@@ -275,7 +274,7 @@ public final class Reporter {
                     .forEach(status -> statuses.put(status.name(), status));
             for (Pool pool : some) {
                 pools.add(pool(pool, statuses.get(pool.name()), figures));
-                pacer.run();
+                pace.run();
             }
         }
         return pools;
@@ -283,7 +282,7 @@ public final class Reporter {
 
     /** Null for one that is not there. */
     public PoolReport poolOrNull(String name) {
-        return pools(pool -> pool.name().equals(name)).stream().findFirst().orElse(null);
+        return pools(pool -> pool.name().equals(name), () -> {}).stream().findFirst().orElse(null);
     }
 
     private PoolReport pool(Pool pool, PoolStatus status, NodeFigures figures) {

@@ -43,7 +43,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** All that may be asked of a node, and what is done then. Threading: one that may wait, but for routes that are for all. */
@@ -52,10 +51,6 @@ public final class Service {
     private static final int MOST_EVENTS = 1000;
     private static final int USUAL_CONNECTIONS = 50;
     private static final int MOST_CONNECTIONS = 1000;
-
-    /** How long a scrape gives way to busy workers. Prometheus gives up after 10 s by default. */
-    private static final long SCRAPE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
-
     private static final String NOTE = "Says that clients which the kernel forwards are left out; may be missing";
 
     private final Node node;
@@ -79,24 +74,31 @@ public final class Service {
         ROUTES
     }
 
-    private Answer large(Object report) {
-        return LargeJson.of(report, new Pacer(node.context().workers()));
+    /** A report that grows with the configuration. */
+    private interface LargeReport {
+        Object read(Runnable pace) throws Problem;
     }
 
-    private Answer status(Call call) throws Problem {
+    /** Reading and writing share one pacer, because an order that waits behind twice its budget is refused. */
+    private Answer large(LargeReport report) throws Problem {
+        Pacer pacer = new Pacer(node.context().workers());
+        return LargeJson.of(report.read(pacer), pacer);
+    }
+
+    private Reporter.Status status(Call call, Runnable pace) throws Problem {
         boolean omitRoutes = call.word("omit", Omission.class, null) != null;
-        Reporter.Status status = reporter.status();
-        return large(omitRoutes ? new Reporter.Status(status.core().withoutRoutes(), status.features()) : status);
+        Reporter.Status status = reporter.status(pace);
+        return omitRoutes ? new Reporter.Status(status.core().withoutRoutes(), status.features()) : status;
     }
 
     private Answer metrics() {
-        PrometheusText text = new PrometheusText(node.meters(), new Pacer(node.context().workers(), SCRAPE_WAIT_NANOS));
+        PrometheusText text = new PrometheusText(node.meters(), new Pacer(node.context().workers()));
         return new Answer.Large(PrometheusText.CONTENT_TYPE, text.length(), text.heldBytes(), text::open);
     }
 
     private Answer activeConfig() throws Problem {
         try {
-            return large(reporter.config());
+            return large(pace -> reporter.config());
         } catch (HeapRoom.FullException full) {
             throw new Problem(HttpResponseStatus.SERVICE_UNAVAILABLE, "showing the configuration " + full.getMessage());
         }
@@ -169,10 +171,18 @@ public final class Service {
                         .openToAll(),
                 Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> metrics())
                         .thatWaits(),
-                Route.get("/status", "Show the whole node status", StatusReport.class, this::status)
+                Route.get(
+                                "/status",
+                                "Show the whole node status",
+                                StatusReport.class,
+                                call -> large(pace -> status(call, pace)))
                         .asking(Map.of("omit", "routes leaves out the routes of the listeners")),
-                Route.get("/pools", "List all pools", Pools.class, call -> large(new Pools(reporter.pools(pool -> true)))),
-                Route.get("/pools/{pool}", "Show one pool", PoolReport.class, call -> large(pool(call))),
+                Route.get(
+                        "/pools",
+                        "List all pools",
+                        Pools.class,
+                        call -> large(pace -> new Pools(reporter.pools(pool -> true, pace)))),
+                Route.get("/pools/{pool}", "Show one pool", PoolReport.class, call -> large(pace -> pool(call))),
                 Route.post(
                         "/pools/{pool}/failback",
                         "Start failback to healthy tiers that are waiting for it",
@@ -217,7 +227,7 @@ public final class Service {
                         "/zones/{zone}",
                         "Show the zones of this name in all pools",
                         ZoneInPools.class,
-                        call -> large(zones(call))),
+                        call -> large(pace -> zones(call, pace))),
                 Route.post(
                         "/zones/{zone}",
                         "Override the state of a zone in all pools",
@@ -328,8 +338,8 @@ public final class Service {
                 .orElseThrow(() -> missing("zone"));
     }
 
-    private ZoneInPools zones(Call call) throws Problem {
-        List<ZoneInPool> found = reporter.pools(pool -> hasZone(pool, call)).stream()
+    private ZoneInPools zones(Call call, Runnable pace) throws Problem {
+        List<ZoneInPool> found = reporter.pools(pool -> hasZone(pool, call), pace).stream()
                 .flatMap(pool -> pool.zones().stream()
                         .filter(zone -> zone.name().equals(call.named("zone")))
                         .map(zone -> new ZoneInPool(pool.name(), zone)))
@@ -366,11 +376,11 @@ public final class Service {
     }
 
     private Answer changeZones(Call call) throws Problem {
-        return change(call, scopeOfZones(call), () -> zones(call));
+        return change(call, scopeOfZones(call), () -> zones(call, () -> {}));
     }
 
     private Answer restoreZones(Call call) throws Problem {
-        return restore(call, scopeOfZones(call), () -> zones(call));
+        return restore(call, scopeOfZones(call), () -> zones(call, () -> {}));
     }
 
     private Scope scopeOfZone(Call call) throws Problem {

@@ -2,6 +2,7 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
@@ -41,7 +42,8 @@ class BodyWriterTest {
     private ChannelFuture send(byte[] body, int length) {
         channel.freezeTime();
         Answer.Large large = new Answer.Large("text/plain", length, 0, () -> new ByteArrayInputStream(body));
-        return BodyWriter.send(channel, large, work, new Turns(channel.eventLoop()));
+        return BodyWriter.send(
+                channel, large, channel.eventLoop().ticker().nanoTime(), work, new Turns(channel.eventLoop()));
     }
 
     private void readOneBlock() {
@@ -78,6 +80,38 @@ class BodyWriterTest {
         readOneBlock();
         readOneBlock();
         assertThat(received.size()).isEqualTo(3 * BodyWriter.BLOCK_BYTES);
+    }
+
+    @Test
+    void aBusyNodeSendsTheRestAtOnceBeforeAClientGivesUp() {
+        idle = false;
+        ChannelFuture sent = send(new byte[5 * BodyWriter.BLOCK_BYTES], 5 * BodyWriter.BLOCK_BYTES);
+        channel.advanceTimeBy(BodyWriter.GIVE_WAY_NANOS, TimeUnit.NANOSECONDS);
+        while (!sent.isDone()) {
+            readOneBlock();
+        }
+        assertThat(received.size()).isEqualTo(5 * BodyWriter.BLOCK_BYTES);
+    }
+
+    @Test
+    void aLackOfMemoryFailsOnlyThisResponse() {
+        channel.config().setAllocator(new AbstractByteBufAllocator() {
+            @Override
+            protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+                throw new OutOfMemoryError("none left");
+            }
+
+            @Override
+            protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+                throw new OutOfMemoryError("none left");
+            }
+
+            @Override
+            public boolean isDirectBufferPooled() {
+                return false;
+            }
+        });
+        assertThat(send(new byte[1], 1).cause()).hasMessage("none left");
     }
 
     @Test

@@ -11,8 +11,7 @@ class PacerTest {
     private int busyRounds;
     private final Pacer pacer = new Pacer(
             () -> nowNanos,
-            timeoutNanos -> nowNanos += Math.min(timeoutNanos, busyRounds-- > 0 ? BUSY_ROUND_NANOS : 1),
-            Pacer.BUDGET_NANOS);
+            timeoutNanos -> nowNanos += Math.min(timeoutNanos, busyRounds-- > 0 ? BUSY_ROUND_NANOS : 1));
 
     private long waitAfter(long workNanos) {
         nowNanos += workNanos;
