@@ -12,10 +12,16 @@ final class CollectionSchedule {
     private static final int SPACING = 200;
 
     private final long minBusyBytes;
+    private final long startBytes;
     private long earliestNanos;
 
-    /** No old generation below {@code minBusyBytes} is collected under traffic. */
-    CollectionSchedule(long minBusyBytes, long nowNanos) {
+    /**
+     * No old generation below {@code minBusyBytes} is collected under traffic.
+     *
+     * @param startBytes stands for the live heap until the first collection, so that a large node does not pause at once
+     */
+    CollectionSchedule(long minBusyBytes, long startBytes, long nowNanos) {
+        this.startBytes = startBytes;
         this.minBusyBytes = minBusyBytes;
         earliestNanos = nowNanos;
     }
@@ -27,9 +33,10 @@ final class CollectionSchedule {
      * @param idle whether the node has no clients and no other work
      */
     boolean isDue(long usedBytes, long liveBytes, boolean idle, long nowNanos) {
+        long baseBytes = liveBytes == 0 ? startBytes : liveBytes;
         return idle
                 ? usedBytes > Math.max(MIN_IDLE_BYTES, liveBytes + liveBytes / 3)
-                : usedBytes > Math.max(minBusyBytes, 2 * liveBytes) && nowNanos - earliestNanos >= 0;
+                : usedBytes > Math.max(minBusyBytes, 2 * baseBytes) && nowNanos - earliestNanos >= 0;
     }
 
     void onCollected(long beganNanos, long endedNanos) {

@@ -25,28 +25,26 @@ final class HeapTrimmer implements AutoCloseable {
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-heap");
     private final CollectionSchedule schedule;
     private final Node node;
-
-    /** Stands for the live heap until a collection has measured it, so that a large node does not pause at once. */
-    private final long startBytes =
-            Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-
     private long lastOutcomes;
     private long lastUsedBytes;
 
     HeapTrimmer(Node node) {
         this.node = node;
         long minBusyMib = Integer.getInteger("millrace.heap.trim", 0);
-        schedule = new CollectionSchedule(minBusyMib << 20, NanoClock.now());
+        schedule = new CollectionSchedule(minBusyMib << 20, heapBytes(), NanoClock.now());
         if (minBusyMib > 0) {
             var unused =
                     thread.scheduleWithFixedDelay(this::check, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
         }
     }
 
+    private static long heapBytes() {
+        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    }
+
     private void check() {
-        Runtime runtime = Runtime.getRuntime();
         // A small node never loads the management classes for this.
-        if (runtime.totalMemory() - runtime.freeMemory() > CollectionSchedule.MIN_IDLE_BYTES) {
+        if (heapBytes() > CollectionSchedule.MIN_IDLE_BYTES) {
             ManagementFactory.getMemoryPoolMXBeans().stream()
                     .filter(pool -> pool.getName().equals("PS Old Gen"))
                     .forEach(this::collectIfDue);
@@ -62,8 +60,7 @@ final class HeapTrimmer implements AutoCloseable {
         lastOutcomes = outcomes;
         lastUsedBytes = usedBytes;
         long beganNanos = NanoClock.now();
-        long liveBytes = old.getCollectionUsage().getUsed();
-        if (schedule.isDue(usedBytes, liveBytes == 0 && !idle ? startBytes : liveBytes, idle, beganNanos)) {
+        if (schedule.isDue(usedBytes, old.getCollectionUsage().getUsed(), idle, beganNanos)) {
             System.gc();
             schedule.onCollected(beganNanos, NanoClock.now());
             LOG.debug(

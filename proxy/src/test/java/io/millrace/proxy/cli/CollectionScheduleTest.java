@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class CollectionScheduleTest {
-    private final CollectionSchedule schedule = new CollectionSchedule(160 << 20, 0);
+    private final CollectionSchedule schedule = new CollectionSchedule(160 << 20, 30 << 20, 0);
 
     @ParameterizedTest
     @CsvSource({
@@ -21,6 +21,14 @@ final class CollectionScheduleTest {
     void trafficPostponesACollection(long usedMib, long liveMib, boolean whenIdle, boolean whenBusy) {
         assertThat(schedule.isDue(usedMib << 20, liveMib << 20, true, 0)).isEqualTo(whenIdle);
         assertThat(schedule.isDue(usedMib << 20, liveMib << 20, false, 0)).isEqualTo(whenBusy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"310, 0, false", "590, 0, false", "610, 0, true", "410, 200, true"})
+    void aLargeNodeUnderTrafficFirstCollectsAtTwiceItsStartHeap(long usedMib, long liveMib, boolean whenBusy) {
+        CollectionSchedule large = new CollectionSchedule(160 << 20, 300 << 20, 0);
+        assertThat(large.isDue(usedMib << 20, liveMib << 20, false, 0)).isEqualTo(whenBusy);
+        assertThat(large.isDue(usedMib << 20, liveMib << 20, true, 0)).isTrue();
     }
 
     @Test
