@@ -55,6 +55,7 @@ final class Watch {
     private List<AdminOverride> givenOverrides = List.of();
     private InjectedFailure drill;
     private Map<String, PoolMemory> inherited = Map.of();
+    private Map<String, PoolMemory> lastMemories = Map.of();
     private boolean returning;
     private boolean hadLinks;
     private List<WatchedPool> applied = List.of();
@@ -189,8 +190,9 @@ final class Watch {
     Map<String, PoolMemory> memories(long nowNanos) {
         Map<String, PoolMemory> memories = HashMap.newHashMap(entries.size());
         entries.forEach((name, entry) -> memories.put(name, entry.pool.memory(nowNanos)));
-        // A rollback keeps it, and this form takes less than half the room.
-        return Map.copyOf(memories);
+        // Each reload keeps it for a rollback, and this form takes less than half the room.
+        lastMemories = memories.equals(lastMemories) ? lastMemories : Map.copyOf(memories);
+        return lastMemories;
     }
 
     private List<PoolPlan> plans() {

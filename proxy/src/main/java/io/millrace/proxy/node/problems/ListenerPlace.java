@@ -31,9 +31,8 @@ final class ListenerPlace extends Place {
     @Nullable
     ListenerConfig config;
 
-    /** A copy of {@link #byLabel}'s values; null after a change. */
-    @Nullable
-    List<RoutePlace> allRoutes;
+    /** A copy of {@link #byLabel}'s values; empty after a change. */
+    final List<RoutePlace> allRoutes = new ArrayList<>();
 
     /** Those that are not at rest. */
     private final List<RoutePlace> routes = new ArrayList<>();
@@ -58,11 +57,13 @@ final class ListenerPlace extends Place {
         OutcomeSnapshot second = advance();
         episode.add(listener.paused() ? second.plus(WAITING) : second);
         refusals.add(second, recent());
-        List<RoutePlace> all = allRoutes == null ? List.copyOf(byLabel.values()) : allRoutes;
-        allRoutes = all;
+        if (allRoutes.isEmpty()) {
+            allRoutes.addAll(byLabel.values());
+            scan.restart();
+        }
         routes.clear();
-        scan.run(all, index -> {
-            RoutePlace route = all.get(index);
+        scan.run(allRoutes, index -> {
+            RoutePlace route = allRoutes.get(index);
             route.sample();
             if (!route.atRest()) {
                 routes.add(route);

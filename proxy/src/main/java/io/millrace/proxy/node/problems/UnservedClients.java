@@ -33,14 +33,14 @@ final class UnservedClients {
     private List<Pool> activePools = List.of();
     private final ActivityScan<PoolPlace> scan = new ActivityScan<>(pool -> pool.counts);
 
-    /** A copy of {@link #pools}' values; null after a change. */
-    private @Nullable List<PoolPlace> allPools;
+    /** A copy of {@link #pools}' values; empty after a change. */
+    private final List<PoolPlace> allPools = new ArrayList<>();
 
     /** Places that stay keep their history, because what is new is counted before what is gone. */
     void configure(InForce active, RouteTallies tallies) {
         ListChange<Pool> change = ListChange.of(activePools, active.pools());
         activePools = active.pools();
-        allPools = null;
+        allPools.clear();
         if (change.added().stream().anyMatch(this::isRenamed)) {
             // Routes name their pools, so they leave the places before those change their names.
             listeners.forEach(place -> configure(place, null, tallies));
@@ -79,7 +79,7 @@ final class UnservedClients {
     private void configure(ListenerPlace place, @Nullable ListenerConfig next, RouteTallies tallies) {
         ListenerConfig before = place.config;
         place.config = next;
-        place.allRoutes = null;
+        place.allRoutes.clear();
         ListChange<RouteConfig> change =
                 ListChange.of(before == null ? List.of() : before.routes(), next == null ? List.of() : next.routes());
         if (next != null) {
@@ -163,14 +163,16 @@ final class UnservedClients {
                             "this node turns clients away: " + why.cause(),
                             why.advice()));
         }
-        List<PoolPlace> listed = allPools == null ? List.copyOf(pools.values()) : allPools;
-        allPools = listed;
-        scan.run(listed, index -> {
-            Finding finding = listed.get(index).sample(nowNanos);
+        if (allPools.isEmpty()) {
+            allPools.addAll(pools.values());
+            scan.restart();
+        }
+        scan.run(allPools, index -> {
+            Finding finding = allPools.get(index).sample(nowNanos);
             if (finding != null) {
                 found.add(finding);
             }
-            return !listed.get(index).atRest();
+            return !allPools.get(index).atRest();
         });
         return found;
     }

@@ -1,5 +1,7 @@
 package io.millrace.proxy.stats.outcome;
 
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -17,14 +19,22 @@ public final class ActivityScan<T> {
     static final int IN_ROTATION = 16;
 
     private final Function<T, OutcomeCounts> countsOf;
-    private List<T> known = List.of();
-    private OutcomeCounts[] counts = {};
-    private @Nullable Object[] versions = {};
-    private boolean[] due = {};
+    private @Nullable List<T> known;
+
+    // These are filled in place, since a new copy for each reload would end up in the old generation.
+    private final List<OutcomeCounts> counts = new ArrayList<>();
+    private final List<@Nullable Object> versions = new ArrayList<>();
+    private final BitSet due = new BitSet();
+
     private int rotation;
 
     public ActivityScan(Function<T, OutcomeCounts> countsOf) {
         this.countsOf = countsOf;
+    }
+
+    /** Call it after a change within the list. The next pass then visits all items. */
+    public void restart() {
+        known = null;
     }
 
     /**
@@ -36,21 +46,25 @@ public final class ActivityScan<T> {
     public void run(List<T> items, IntPredicate visitor) {
         if (items != known) {
             known = items;
-            counts = items.stream().map(countsOf).toArray(OutcomeCounts[]::new);
-            versions = new Object[counts.length];
-            due = new boolean[counts.length];
+            counts.clear();
+            versions.clear();
+            due.clear();
+            for (T item : items) {
+                counts.add(countsOf.apply(item));
+                versions.add(null);
+            }
         }
-        for (int left = Math.min(IN_ROTATION, due.length); left > 0; left--) {
-            rotation = (rotation + 1) % due.length;
-            due[rotation] = true;
+        for (int left = Math.min(IN_ROTATION, counts.size()); left > 0; left--) {
+            rotation = (rotation + 1) % counts.size();
+            due.set(rotation);
         }
-        for (int index = 0; index < counts.length; index++) {
-            Object version = counts[index].version();
-            boolean changed = version != versions[index];
-            if (changed || due[index]) {
+        for (int index = 0; index < counts.size(); index++) {
+            Object version = counts.get(index).version();
+            boolean changed = version != versions.get(index);
+            if (changed || due.get(index)) {
                 // A change gets a second visit, because a worker updates its other counters a moment later.
-                due[index] = visitor.test(index) || changed;
-                versions[index] = version;
+                due.set(index, visitor.test(index) || changed);
+                versions.set(index, version);
             }
         }
     }

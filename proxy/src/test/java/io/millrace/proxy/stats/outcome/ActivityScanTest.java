@@ -57,6 +57,19 @@ class ActivityScanTest {
     }
 
     @Test
+    void aRestartFindsAnItemThatWasReplacedWithinTheList() {
+        items = new ArrayList<>(items);
+        settle();
+        items.set(ITEM, new OutcomeCounts());
+        scan.restart();
+        assertThat(pass(false)).hasSameSizeAs(items);
+        settle();
+
+        items.get(ITEM).touch();
+        assertThat(pass(false)).contains(ITEM);
+    }
+
+    @Test
     void aNewListIsVisitedInFull() {
         items = items.subList(1, ITEM);
         assertThat(pass(false)).hasSameSizeAs(items);
