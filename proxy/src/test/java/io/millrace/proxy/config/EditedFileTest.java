@@ -31,12 +31,14 @@ class EditedFileTest {
     private static final long SEED = Long.getLong("seed", 115);
     private static final int STEPS = Integer.getInteger("steps", 400);
 
+    /** The anchor is on the listener, because a list with an anchor is not split into items. */
     private static final String MAIN = """
             {top}x-shared: &shared { max-body: {size} }
             networks: { office: [ {block} ] }
             include: sites/more.yaml
             listeners:
-              - name: web
+              - &web
+                name: web
                 bind: 127.0.0.1:0
                 protocol: https
                 route-order: {order}
@@ -44,7 +46,7 @@ class EditedFileTest {
                 tls:
                   certificates:
                     - default.pem
-            {certificates}    routes: &routes
+            {certificates}    routes:
                   - { match: { host: fixed.test }, pool: p0 }
             {routes}{second}pools:
               - { name: p0, endpoints: [ 127.0.0.1:1 ] }
@@ -65,7 +67,7 @@ class EditedFileTest {
             "size", List.of("1KiB", "2KiB", "wrong"),
             "block", List.of("10.1.0.0/16", "10.2.0.0/16"),
             "form", List.of("normalized", "raw", "decoded"),
-            "second", List.of("", "  - { name: plain, bind: 127.0.0.1:0, protocol: http, routes: *routes }\n"));
+            "second", List.of("", "  - { <<: *web, name: second }\n"));
 
     private final Random random = new Random(SEED);
 
