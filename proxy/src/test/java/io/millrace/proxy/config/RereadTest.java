@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reading that reuses routes and pools gives what a fresh one gives. */
 class RereadTest {
@@ -139,6 +141,44 @@ class RereadTest {
             assertThat(next.listeners().get(0).routes().get(1))
                     .isSameAs(first.config().listeners().get(0).routes().get(0));
         }
+    }
+
+    private Path listener(String... routes) throws IOException {
+        return write("""
+                pools: [ { name: p, endpoints: [ 127.0.0.1:1 ] } ]
+                listeners:
+                  - name: web
+                    bind: 127.0.0.1:0
+                    protocol: http
+                    routes:
+                      - %s
+                """.formatted(String.join("\n      - ", routes)));
+    }
+
+    @Test
+    void aHostNamedAnyIsNoDuplicateOfARouteForAllHosts() throws IOException {
+        Valid first = (Valid) ConfigReader.readFile(listener("{ pool: p }"));
+        Path file = listener("{ pool: p }", "{ match: { host: any }, pool: p }");
+
+        Result reread = ConfigReader.rereadFile(file, first, () -> {});
+
+        assertThat(reread).isInstanceOf(Valid.class);
+        assertThat(content(reread)).isEqualTo(content(ConfigReader.readFile(file)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ pool: p, auth: { forward: { pool: p, headers: { %s } } } }",
+                "{ pool: p, request-headers: { set: { %s } } }",
+                "{ respond: { headers: { %s } } }"
+            })
+    void anotherOrderOfHeadersIsAnotherConfiguration(String route) throws IOException {
+        Valid first = (Valid) ConfigReader.readFile(listener(route.formatted("X-A: a, X-B: b")));
+
+        Valid next = (Valid) ConfigReader.rereadFile(listener(route.formatted("X-B: b, X-A: a")), first, () -> {});
+
+        assertThat(next.config().listeners()).isNotEqualTo(first.config().listeners());
     }
 
     @Test

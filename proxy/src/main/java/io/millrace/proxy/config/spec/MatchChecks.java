@@ -96,7 +96,9 @@ final class MatchChecks {
 
     /** Equal for a host and path, from {@link #places}, of two matches that take the same requests there. */
     static List<Object> identity(String place, MatchConfig match) {
-        return match.hasConditions() ? List.of(place, RouteConditions.of(match)) : List.of(place);
+        // A host may be named "any".
+        boolean anyHost = match.hosts().isEmpty();
+        return match.hasConditions() ? List.of(place, anyHost, RouteConditions.of(match)) : List.of(place, anyHost);
     }
 
     /** Each host with each path, as a text that is the same for all spellings. */

@@ -6,6 +6,7 @@ import io.millrace.proxy.config.value.ValueTemplate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -45,7 +46,7 @@ sealed interface AuthConfig extends PolicyConfig {
      *
      * @param path of the request to the service, with an optional query and variables
      * @param host of that request; null for the client's
-     * @param headers of that request, in place of the client's
+     * @param headers of that request, in place of the client's and in this order
      * @param copyHeaders from a 2xx response of the service to the client's request
      * @param signIn where the client is redirected after a 401; null to pass the 401 on
      * @param signInParameter the query parameter of that redirect that holds the original URL
@@ -54,7 +55,7 @@ sealed interface AuthConfig extends PolicyConfig {
             String pool,
             String path,
             @Nullable String host,
-            Map<String, ValueTemplate> headers,
+            List<Map.Entry<String, ValueTemplate>> headers,
             boolean listenerEdits,
             List<String> copyHeaders,
             @Nullable String signIn,
@@ -77,7 +78,7 @@ sealed interface AuthConfig extends PolicyConfig {
         @Override
         public Object pageCheck(MatchConfig route) {
             // The same service has admitted the request to the page's usual address.
-            return List.of(pool, path, host == null ? "" : host, headers, listenerEdits);
+            return List.of(pool, path, host == null ? "" : host, Set.copyOf(headers), listenerEdits);
         }
 
         @Override

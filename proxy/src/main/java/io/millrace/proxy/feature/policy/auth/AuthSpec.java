@@ -183,11 +183,12 @@ public final class AuthSpec extends PolicyType<Values, AuthConfig> {
         if (forward == null) {
             return new AuthConfig.Off();
         }
+        Map<String, ValueTemplate> headers = Objects.requireNonNullElse(forward.of(HEADERS), Map.of());
         return new AuthConfig.Forward(
                 forward.of(POOL),
                 forward.of(PATH),
                 forward.of(HOST),
-                Objects.requireNonNullElse(forward.of(HEADERS), Map.of()),
+                List.copyOf(headers.entrySet()),
                 forward.of(LISTENER_EDITS),
                 forward.items(COPY_HEADERS).stream().map(Located::value).toList(),
                 forward.of(SIGN_IN),

@@ -62,13 +62,13 @@ final class ForwardAuth implements RequestFilter {
             Forwarding forwarding = Forwarding.of(RouteTimeouts.INHERITED, priority);
             service.put(priority, new RoutePlan("auth", tally, List.of(), 0, new Forward(pool), forwarding, List.of()));
         }
-        headers = config.headers().entrySet().stream()
+        headers = config.headers().stream()
                 .map(header -> new AuthRequest.Header(
                         HeaderName.of(header.getKey().replace("*", "")),
                         header.getKey().endsWith("*"),
                         Template.of(header.getValue(), listener, Escaping.NONE)))
                 .toList();
-        needsRecord = config.headers().values().stream().anyMatch(Template::needsRecord);
+        needsRecord = config.headers().stream().anyMatch(header -> Template.needsRecord(header.getValue()));
         copied = config.copyHeaders().stream().map(HeaderName::of).toList();
         // The service verifies credentials. It might believe or echo any other copied header.
         hiddenFromService = config.copyHeaders().stream()
