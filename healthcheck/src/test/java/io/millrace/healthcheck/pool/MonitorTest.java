@@ -130,6 +130,36 @@ class MonitorTest {
     }
 
     @Test
+    void amongManyPoolsASlowStartWithoutTrafficTakesItsStepsOnTime() {
+        List<Long> alone = slowStartStepMillis(0);
+
+        assertTrue(alone.size() > 5, "steps: " + alone);
+        assertEquals(alone, slowStartStepMillis(2 * Watch.FEW_POOLS));
+    }
+
+    private static List<Long> slowStartStepMillis(int otherPools) {
+        MonitorRig own = new MonitorRig();
+        for (int i = 0; i < otherPools; i++) {
+            own.others.add(other("idle" + i, null, routing -> {}));
+        }
+        List<MemberPlan> members = List.of(own.member("old", 0, null), own.member("new", 0, null));
+        PoolPlan plan = new PoolPlan("slow", null, MonitorRig.TIERS, Duration.ofSeconds(60), null, members);
+        PoolPlan web = own.twoZones(1, false);
+        own.others.add(new WatchedPool(plan.with(members.subList(0, 1)), routing -> {}, () -> new long[1]));
+        own.apply(web);
+        own.run(Duration.ofSeconds(5));
+
+        long beganNanos = own.nanos;
+        List<Long> steps = new ArrayList<>();
+        own.others.set(
+                otherPools,
+                new WatchedPool(plan, routing -> steps.add((own.nanos - beganNanos) / 1_000_000), () -> new long[1]));
+        own.apply(web);
+        own.run(Duration.ofSeconds(65));
+        return steps;
+    }
+
+    @Test
     void amongManyPoolsTheLastWindowWithTrafficIsEvaluatedWithinFourSeconds() {
         for (int i = 0; i < Watch.FEW_POOLS; i++) {
             rig.others.add(other("idle" + i, null, routing -> {}));

@@ -1,5 +1,6 @@
 package io.millrace.proxy.node;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.config.Balance;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.EndpointConfig;
@@ -7,7 +8,6 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.ZoneConfig;
-import io.millrace.proxy.config.value.ListChange;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -82,19 +82,22 @@ record ConfigSize(int workers) {
                 before.listeners().stream().collect(Collectors.toMap(ListenerConfig::name, ListenerConfig::routes));
         long bytes = 0;
         for (ListenerConfig listener : next.listeners()) {
-            var change = ListChange.of(routes.getOrDefault(listener.name(), List.of()), listener.routes());
+            List<RouteConfig> earlier = routes.getOrDefault(listener.name(), List.of());
+            ListDiff diff = ListDiff.byIdentity(earlier, listener.routes());
             // The other half of a route is its settings.
-            bytes += ofRoutes(different(change)) / 2;
+            bytes += ofRoutes(different(diff.removed(earlier), diff.added(listener.routes()))) / 2;
         }
-        var change = ListChange.of(before.pools(), next.pools());
-        Map<String, PoolConfig> replaced = byName(change.removed());
-        List<PoolConfig> different = different(change);
+        ListDiff diff = ListDiff.byIdentity(before.pools(), next.pools());
+        List<PoolConfig> removed = diff.removed(before.pools());
+        List<PoolConfig> added = diff.added(next.pools());
+        Map<String, PoolConfig> replaced = byName(removed);
+        List<PoolConfig> different = different(removed, added);
         for (PoolConfig pool : different) {
             PoolConfig old = replaced.get(pool.name());
             bytes += old == null ? ofPools(List.of(pool)) : ofReplacing(old, pool);
         }
         boolean resolves = different.stream().anyMatch(ConfigSize::resolves);
-        return bytes + (resolves ? ofResolvedAgain(resolved, replaced, byName(change.added())) : 0);
+        return bytes + (resolves ? ofResolvedAgain(resolved, replaced, byName(added)) : 0);
     }
 
     /** The discovered and resolved endpoints that may return at once as new objects, in this pool or another. */
@@ -134,9 +137,9 @@ record ConfigSize(int workers) {
         return bytes;
     }
 
-    private static <T> List<T> different(ListChange<T> change) {
-        Set<T> removed = new HashSet<>(change.removed());
-        return change.added().stream().filter(each -> !removed.contains(each)).toList();
+    private static <T> List<T> different(List<T> removed, List<T> added) {
+        Set<T> known = new HashSet<>(removed);
+        return added.stream().filter(each -> !known.contains(each)).toList();
     }
 
     private long ofVersion(PoolConfig pool) {

@@ -18,7 +18,6 @@ import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import java.net.InetAddress;
@@ -149,14 +148,14 @@ public final class HostNames implements AutoCloseable {
 
     /** Spares a pass over all pools if only those without names have changed. */
     private synchronized List<PoolConfig> reusedOrNull(List<PoolConfig> written) {
-        ListChange<PoolConfig> change = ListChange.of(last.written(), written);
+        ListDiff diff = ListDiff.byIdentity(last.written(), written);
         if (!complaints.isEmpty()
                 || !last.known().equals(names.known())
-                || change.middle(last.written()).stream().anyMatch(Expansion::hasName)
-                || change.middle(written).stream().anyMatch(Expansion::hasName)) {
+                || diff.removed(last.written()).stream().anyMatch(Expansion::hasName)
+                || diff.added(written).stream().anyMatch(Expansion::hasName)) {
             return null;
         }
-        last = new Expanded(written, last.known(), List.copyOf(change.splice(last.pools(), pool -> pool)));
+        last = new Expanded(written, last.known(), diff.carry(last.pools(), written::get));
         return last.pools();
     }
 

@@ -1,10 +1,10 @@
 package io.millrace.proxy.node.metrics;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.stats.tally.Tally;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,15 +33,16 @@ public final class RouteTallies {
         String withoutRoute;
 
         void update(ListenerConfig listener) {
-            ListChange<RouteConfig> change = ListChange.of(routes, listener.routes());
+            ListDiff diff = ListDiff.byIdentity(routes, listener.routes());
+            List<RouteConfig> removed = diff.removed(routes);
             String before = withoutRoute;
             routes = listener.routes();
             withoutRoute = listener.protocol().speaksHttp()
                     ? UNROUTED
                     : listener.pool() != null && listener.protocol() != Protocol.UDP ? ANY : null;
-            change.added().forEach(route -> count(route.label(), 1));
+            diff.added(routes).forEach(route -> count(route.label(), 1));
             count(withoutRoute, 1);
-            change.removed().forEach(route -> count(route.label(), -1));
+            removed.forEach(route -> count(route.label(), -1));
             count(before, -1);
         }
 

@@ -1,9 +1,9 @@
 package io.millrace.proxy.node.problems;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.InForce.BoundListener;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
@@ -38,15 +38,17 @@ final class UnservedClients {
 
     /** Places that stay keep their history, because what is new is counted before what is gone. */
     void configure(InForce active, RouteTallies tallies) {
-        ListChange<Pool> change = ListChange.of(activePools, active.pools());
+        ListDiff diff = ListDiff.byIdentity(activePools, active.pools());
+        List<Pool> removed = diff.removed(activePools);
+        List<Pool> added = diff.added(active.pools());
         activePools = active.pools();
         allPools.clear();
-        if (change.added().stream().anyMatch(this::isRenamed)) {
+        if (added.stream().anyMatch(this::isRenamed)) {
             // Routes name their pools, so they leave the places before those change their names.
             listeners.forEach(place -> configure(place, null, tallies));
-            change.removed().forEach(pool -> pools.remove(pool.name()));
+            removed.forEach(pool -> pools.remove(pool.name()));
         }
-        change.added().forEach(this::add);
+        added.forEach(this::add);
         List<ListenerPlace> before = listeners;
         listeners = new ArrayList<>();
         for (BoundListener bound : active.listeners()) {
@@ -56,7 +58,7 @@ final class UnservedClients {
             configure(place, bound.config(), tallies);
         }
         before.stream().filter(place -> release(place.counts)).forEach(place -> configure(place, null, tallies));
-        for (Pool pool : change.removed()) {
+        for (Pool pool : removed) {
             PoolPlace place = (PoolPlace) Objects.requireNonNull(place(pool.counters().outcomes()));
             if (release(place.counts)) {
                 place.endpoints().forEach(each -> release(each.counts));
@@ -80,11 +82,11 @@ final class UnservedClients {
         ListenerConfig before = place.config;
         place.config = next;
         place.allRoutes.clear();
-        ListChange<RouteConfig> change =
-                ListChange.of(before == null ? List.of() : before.routes(), next == null ? List.of() : next.routes());
+        ListDiff diff =
+                ListDiff.byIdentity(before == null ? List.of() : before.routes(), next == null ? List.of() : next.routes());
         if (next != null) {
             use(next.pool(), next, null, 1);
-            for (RouteConfig route : change.added()) {
+            for (RouteConfig route : diff.added(next.routes())) {
                 RoutePlace part = place.byLabel.computeIfAbsent(
                         route.label(),
                         label -> new RoutePlace(label, tallies.of(next, label).outcomes()));
@@ -95,7 +97,7 @@ final class UnservedClients {
         }
         if (before != null) {
             use(before.pool(), before, null, -1);
-            for (RouteConfig route : change.removed()) {
+            for (RouteConfig route : diff.removed(before.routes())) {
                 RoutePlace part = Objects.requireNonNull(place.byLabel.get(route.label()));
                 route.action().pools().forEach(pool -> use(pool, before, part, -1));
                 if (--part.uses == 0) {

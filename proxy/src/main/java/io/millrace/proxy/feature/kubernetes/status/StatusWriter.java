@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.kubernetes.status;
 
+import io.millrace.healthcheck.ListDiff;
 import io.millrace.healthcheck.thread.OnDemandThread;
-import io.millrace.proxy.config.value.ListChange;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.api.ObjectStore;
 import io.millrace.proxy.feature.kubernetes.model.Contribution;
@@ -135,10 +135,11 @@ public final class StatusWriter implements AutoCloseable {
 
     /** The reports that have changed, or whose objects have, and those left from earlier passes. */
     private List<Contribution> findDue() {
-        ListChange<Contribution> change = ListChange.of(known, wanted);
-        known = change.after();
-        change.removed().forEach(each -> byObject.remove(each.object().key()));
-        for (Contribution each : change.added()) {
+        List<Contribution> before = known;
+        known = wanted;
+        ListDiff diff = ListDiff.byIdentity(before, known);
+        diff.removed(before).forEach(each -> byObject.remove(each.object().key()));
+        for (Contribution each : diff.added(known)) {
             byObject.put(each.object().key(), each);
             due.add(each.object().key());
         }
