@@ -56,17 +56,17 @@ final class HeapTrimmer implements AutoCloseable {
         long outcomes = node.inForce().listeners().stream()
                 .mapToLong(bound -> bound.listener().outcomes().total())
                 .sum();
-        boolean idle = node.admission().open() == 0 && outcomes == lastOutcomes && usedBytes == lastUsedBytes;
+        boolean idle = node.admission().open() == 0
+                && outcomes == lastOutcomes
+                && CollectionSchedule.isQuiet(lastUsedBytes, usedBytes);
         lastOutcomes = outcomes;
         lastUsedBytes = usedBytes;
         long beganNanos = NanoClock.now();
         if (schedule.isDue(usedBytes, old.getCollectionUsage().getUsed(), idle, beganNanos)) {
             System.gc();
-            schedule.onCollected(beganNanos, NanoClock.now());
-            LOG.debug(
-                    "full collection: {} MiB before, {} MiB after",
-                    usedBytes >> 20,
-                    old.getUsage().getUsed() >> 20);
+            lastUsedBytes = old.getUsage().getUsed();
+            schedule.onCollected(lastUsedBytes, idle, beganNanos, NanoClock.now());
+            LOG.debug("full collection: {} MiB before, {} MiB after", usedBytes >> 20, lastUsedBytes >> 20);
         }
     }
 

@@ -19,6 +19,7 @@ final class CollectionScheduleTest {
         "250, 200, false, false"
     })
     void trafficPostponesACollection(long usedMib, long liveMib, boolean whenIdle, boolean whenBusy) {
+        schedule.onCollected(liveMib << 20, true, 0, 0);
         assertThat(schedule.isDue(usedMib << 20, liveMib << 20, true, 0)).isEqualTo(whenIdle);
         assertThat(schedule.isDue(usedMib << 20, liveMib << 20, false, 0)).isEqualTo(whenBusy);
     }
@@ -32,8 +33,23 @@ final class CollectionScheduleTest {
     }
 
     @Test
+    void aCollectionDuringWorkDoesNotHideThatWorksGarbage() {
+        schedule.onCollected(300 << 20, true, 0, 0);
+        schedule.onCollected(700 << 20, false, 0, 0);
+        assertThat(schedule.isDue(800 << 20, 700 << 20, true, 0)).isTrue();
+        schedule.onCollected(700 << 20, true, 0, 0);
+        assertThat(schedule.isDue(800 << 20, 700 << 20, true, 0)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 1000, true", "1000, 1009, true", "1000, 1080, false", "0, 100, false"})
+    void aTrickleOfPromotionsIsNoWork(long earlierMib, long usedMib, boolean quiet) {
+        assertThat(CollectionSchedule.isQuiet(earlierMib << 20, usedMib << 20)).isEqualTo(quiet);
+    }
+
+    @Test
     void pausesUnderTrafficTakeAtMostHalfAPercent() {
-        schedule.onCollected(0, 5);
+        schedule.onCollected(0, false, 0, 5);
         assertThat(schedule.isDue(1L << 30, 0, false, 999)).isFalse();
         assertThat(schedule.isDue(1L << 30, 0, false, 1000)).isTrue();
     }
