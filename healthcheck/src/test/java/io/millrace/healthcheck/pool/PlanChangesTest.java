@@ -33,7 +33,7 @@ class PlanChangesTest {
     private record Listed(String name, int tier, int weight, AdminState state, int target) {
 
         static Listed random(String name, Random random) {
-            AdminState state = AdminState.values()[random.nextInt(4) == 0 ? random.nextInt(3) : 0];
+            AdminState state = List.of(AdminState.values()).get(random.nextInt(4) == 0 ? random.nextInt(3) : 0);
             return new Listed(name, random.nextInt(2), random.nextInt(4), state, random.nextInt(-1, 8));
         }
 
