@@ -101,7 +101,7 @@ public final class CleanState implements ExecutionCondition, BeforeAllCallback, 
                 .map(Thread::getName)
                 .filter(
                         name -> name.matches(
-                                "(worker|millrace-health|millrace-admin)-[0-9]+-[0-9]+|millrace-names|millrace-reload|millrace-certificates|millrace-admin-(work|waiting|users)"))
+                                "(worker|millrace-health|millrace-admin)-[0-9]+-[0-9]+|millrace-names|millrace-reload|millrace-certificates|millrace-admin-(work|waiting|scrape|users)"))
                 .sorted()
                 .toList();
     }

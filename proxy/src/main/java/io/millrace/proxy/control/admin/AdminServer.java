@@ -80,6 +80,7 @@ public final class AdminServer implements AutoCloseable {
      * Who works for the admin listener, from the start of the node to its end.
      *
      * @param waiting for questions that wait for others, lest all the rest wait as well
+     * @param scraping for scrapes, which take seconds on a large, busy node
      * @param reloading for the order that waits, a reload: its thread keeps its priority, see {@code Admin.THREAD_PREFIX}
      * @param users for finding the user of a connection, which may take a pass over all sockets
      */
@@ -88,16 +89,18 @@ public final class AdminServer implements AutoCloseable {
             Turns turns,
             Work work,
             Work waiting,
+            Work scraping,
             Work reloading,
             Work users,
             EventClients events,
             Unsent unsent) {
 
         private Work workFor(Route route) {
-            if (!route.waits()) {
-                return work;
-            }
-            return route.isOrder() ? reloading : waiting;
+            return switch (route.delay()) {
+                case NONE -> work;
+                case WAITS -> route.isOrder() ? reloading : waiting;
+                case SCRAPES -> scraping;
+            };
         }
     }
 
@@ -301,7 +304,8 @@ public final class AdminServer implements AutoCloseable {
             then.accept(answer(route, call));
         } else if (route.isOrder()) {
             Supplier<Answer> order = () -> answer(route, call);
-            work.order(() -> route.waits() ? orders.runLockedOut(order) : orders.run(order), answer -> {
+            boolean waits = route.delay() == Route.Delay.WAITS;
+            work.order(() -> waits ? orders.runLockedOut(order) : orders.run(order), answer -> {
                 if (answer instanceof Answer.Deferred deferred) {
                     deferred.response()
                             .exceptionally(AdminServer::internalError)

@@ -17,7 +17,7 @@ import java.util.Map;
  * @param otherwise the status that the same answer has when it is bad news; null for none
  * @param streams whether those who ask for {@code text/event-stream} are told as things happen
  * @param forAll whether nobody has to show who he is. It is answered at once, so it must not wait for anybody
- * @param waits whether it may take seconds, since others have to do their part first: workers, name servers
+ * @param delay why it may take seconds, which decides its thread
  * @param privileged whether it changes something or may show secrets, and so is closed to other local users
  */
 public record Route(
@@ -30,9 +30,18 @@ public record Route(
         HttpResponseStatus otherwise,
         boolean streams,
         boolean forAll,
-        boolean waits,
+        Delay delay,
         boolean privileged,
         Action action) {
+
+    /** Why a request may take seconds. */
+    public enum Delay {
+        NONE,
+        /** Others have to do their part first: workers, name servers. */
+        WAITS,
+        /** It reads all metrics, and gives way to traffic meanwhile. */
+        SCRAPES
+    }
 
     /** What is done. */
     @FunctionalInterface
@@ -52,7 +61,7 @@ public record Route(
                 null,
                 false,
                 false,
-                false,
+                Delay.NONE,
                 false,
                 action);
     }
@@ -69,40 +78,48 @@ public record Route(
                 null,
                 false,
                 false,
-                false,
+                Delay.NONE,
                 true,
                 action);
     }
 
     public Route openToAll() {
         return new Route(
-                method, path, summary, query, takes, gives, otherwise, streams, true, waits, privileged, action);
+                method, path, summary, query, takes, gives, otherwise, streams, true, delay, privileged, action);
     }
 
     /** The same with names that may stand in the query. */
     public Route asking(Map<String, String> names) {
         return new Route(
-                method, path, summary, names, takes, gives, otherwise, streams, forAll, waits, privileged, action);
+                method, path, summary, names, takes, gives, otherwise, streams, forAll, delay, privileged, action);
     }
 
     public Route thatWaits() {
+        return with(Delay.WAITS);
+    }
+
+    public Route thatScrapes() {
+        return with(Delay.SCRAPES);
+    }
+
+    private Route with(Delay reason) {
         return new Route(
-                method, path, summary, query, takes, gives, otherwise, streams, forAll, true, privileged, action);
+                method, path, summary, query, takes, gives, otherwise, streams, forAll, reason, privileged, action);
     }
 
     /** The same, whose answer may also be bad news, with this status. */
     public Route or(HttpResponseStatus badNews) {
         return new Route(
-                method, path, summary, query, takes, gives, badNews, streams, forAll, waits, privileged, action);
+                method, path, summary, query, takes, gives, badNews, streams, forAll, delay, privileged, action);
     }
 
     public Route thatIsPrivileged() {
-        return new Route(method, path, summary, query, takes, gives, otherwise, streams, forAll, waits, true, action);
+        return new Route(method, path, summary, query, takes, gives, otherwise, streams, forAll, delay, true, action);
     }
 
     public Route thatStreams() {
         return new Route(
-                method, path, summary, query, takes, gives, otherwise, true, forAll, waits, privileged, action);
+                method, path, summary, query, takes, gives, otherwise, true, forAll, delay, privileged, action);
     }
 
     /** Whether something is to be done, and not only to be seen. */

@@ -186,6 +186,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
                 turns,
                 new Work(THREAD_PREFIX + "-work", loop.loop(), NanoClock::now, idle),
                 new Work(THREAD_PREFIX + "-waiting", loop.loop(), NanoClock::now, idle),
+                new Work(THREAD_PREFIX + "-scrape", loop.loop(), NanoClock::now, idle),
                 new Work("millrace-reload", loop.loop(), NanoClock::now, idle),
                 new Work(THREAD_PREFIX + "-users", loop.loop(), NanoClock::now, idle),
                 new EventClients(loop.loop(), turns, node.health().journal(), unsent),
@@ -319,6 +320,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
             loop.close();
             crew.work().close();
             crew.waiting().close();
+            crew.scraping().close();
             crew.reloading().close();
             crew.users().close();
         }

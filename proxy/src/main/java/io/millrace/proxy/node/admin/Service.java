@@ -170,7 +170,7 @@ public final class Service {
                         .or(HttpResponseStatus.SERVICE_UNAVAILABLE)
                         .openToAll(),
                 Route.get("/metrics", "Metrics in the Prometheus text format", String.class, call -> metrics())
-                        .thatWaits(),
+                        .thatScrapes(),
                 Route.get(
                                 "/status",
                                 "Show the whole node status",

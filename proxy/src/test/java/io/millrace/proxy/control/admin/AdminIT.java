@@ -2,6 +2,7 @@ package io.millrace.proxy.control.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Gauge;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
@@ -12,6 +13,7 @@ import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,6 +62,28 @@ class AdminIT {
     @Test
     void tellsWhatIsCounted() throws Exception {
         assertThat(node.get("/metrics").text()).contains("\nmillrace_");
+    }
+
+    @Test
+    void aSlowScrapeDelaysNoOtherRequest() throws Exception {
+        CompletableFuture<Void> reading = new CompletableFuture<>();
+        CompletableFuture<Integer> value = new CompletableFuture<>();
+        Gauge slow = Gauge.builder("slow", () -> {
+                    reading.complete(null);
+                    return value.join();
+                })
+                .register(node.node().meters());
+        try (RawClient scraper = node.connect()) {
+            scraper.send("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n");
+            Await.until("the scrape has begun", reading::isDone);
+            assertThat(node.get("/connections").status()).isEqualTo(200);
+            assertThat(node.get("/status").status()).isEqualTo(200);
+            value.complete(7);
+            assertThat(scraper.response().text()).contains("\nslow 7\n");
+        } finally {
+            value.complete(7);
+            node.node().meters().remove(slow);
+        }
     }
 
     @Test

@@ -25,7 +25,7 @@ class UnsentTest {
 
     private final Unsent unsent = new Unsent();
     private final AdminServer server = new AdminServer(
-            new Crew(null, null, null, null, null, null, null, unsent),
+            new Crew(null, null, null, null, null, null, null, null, unsent),
             List.of(Route.get(SMALL, "", String.class, call -> Answer.json("up"))
                     .openToAll()),
             new Access(new AdminConfig(new InetSocketAddress("127.0.0.1", 9900), null, null), null, null));
