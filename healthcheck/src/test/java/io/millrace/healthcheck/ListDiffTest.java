@@ -30,8 +30,10 @@ class ListDiffTest {
             diff.removed(before).forEach(balance::remove);
             assertThat(balance).containsExactlyInAnyOrderElementsOf(after);
             assertThat(diff.isEmpty()).isEqualTo(before.equals(after));
-            assertThat(diff.addedIndexes().stream().mapToObj(after::get).toList()).isEqualTo(diff.added(after));
-            assertThat(diff.removedIndexes().stream().mapToObj(before::get).toList()).isEqualTo(diff.removed(before));
+            assertThat(diff.addedIndexes().stream().mapToObj(after::get).toList())
+                    .isEqualTo(diff.added(after));
+            assertThat(diff.removedIndexes().stream().mapToObj(before::get).toList())
+                    .isEqualTo(diff.removed(before));
             List<Integer> inPlace = new ArrayList<>(before);
             diff.carryInPlace(inPlace, after::get);
             assertThat(inPlace).isEqualTo(after);

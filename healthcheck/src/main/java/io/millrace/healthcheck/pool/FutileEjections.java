@@ -35,9 +35,8 @@ final class FutileEjections {
     /** Call it before each selection. */
     void onDecision(List<Member> members, boolean anyEjected, TierSelection shares, long nowNanos) {
         long before = ejected;
-        ejected = anyEjected
-                ? members.stream().filter(FutileEjections::isEjected).count()
-                : 0;
+        ejected =
+                anyEjected ? members.stream().filter(FutileEjections::isEjected).count() : 0;
         if (ejected > before) {
             if (!watching()) {
                 watched = members;

@@ -62,7 +62,8 @@ record Members(List<Member> all, List<List<Member>> tiers) {
         diff.added(all).forEach(member -> planned[member.plan().tier()]++);
         // A tier with an unchanged member has kept a server, which spares the hashing.
         return IntStream.range(0, Math.min(tiers.size(), before.tiers.size()))
-                .filter(tier -> planned[tier] > 0 && planned[tier] == tiers.get(tier).size())
+                .filter(tier ->
+                        planned[tier] > 0 && planned[tier] == tiers.get(tier).size())
                 .filter(tier -> {
                     Set<String> now = TierHolds.servers(tiers.get(tier));
                     return Collections.disjoint(now, TierHolds.servers(before.tiers.get(tier)))

@@ -64,7 +64,8 @@ final class Outliers {
      * @param policy null for no ejections
      */
     void apply(OutlierPolicy policy, Members next, ListDiff diff, long nowNanos) {
-        List<Decision> decisions = detector.apply(policy, diff, index -> toMember(next.all().get(index)), nowNanos);
+        List<Decision> decisions =
+                detector.apply(policy, diff, index -> toMember(next.all().get(index)), nowNanos);
         // These are about those who were members until now, some of whom may be gone.
         decisions.forEach(decision -> tell(decision, nowNanos));
         members = next.all();

@@ -131,7 +131,9 @@ final class Overrides {
         return words.isEmpty()
                 ? next
                 : next.with(before.changeTo(next)
-                        .carry(planned.members(), index -> planned(next.name(), next.members().get(index))));
+                        .carry(
+                                planned.members(),
+                                index -> planned(next.name(), next.members().get(index))));
     }
 
     private MemberPlan planned(String pool, MemberPlan member) {

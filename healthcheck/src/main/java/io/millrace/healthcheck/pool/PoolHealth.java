@@ -370,9 +370,11 @@ public final class PoolHealth {
             return timeless;
         }
         Map<String, PoolMemory.KnownMember> known = new HashMap<>();
-        members.all().forEach(member -> known.put(
-                member.plan().name(),
-                new PoolMemory.KnownMember(member.health(), member.plan().tier(), member.wrongIdentity())));
+        members.all()
+                .forEach(member -> known.put(
+                        member.plan().name(),
+                        new PoolMemory.KnownMember(
+                                member.health(), member.plan().tier(), member.wrongIdentity())));
         List<OngoingEjection> ejections = new ArrayList<>(outliers.ongoing());
         if (slow != null) {
             ejections.addAll(slow.detector.ongoing());
@@ -640,7 +642,8 @@ public final class PoolHealth {
                 : lastResort.apply(plan.tiers().lastResort(), selected, usable, nowNanos);
         long nextShareInNanos = tierSelection.nextChangeInNanos(nowNanos);
         // The weight of a single member moves no traffic.
-        long nextWeightInNanos = members.all().size() == 1 && combined.warm() ? SlowStart.NEVER : combined.changeInNanos();
+        long nextWeightInNanos =
+                members.all().size() == 1 && combined.warm() ? SlowStart.NEVER : combined.changeInNanos();
         wakeIn(Math.min(nextShareInNanos, Math.max(nextWeightInNanos, SLOW_START_PACE_NANOS)), nowNanos);
         boolean settled = nextShareInNanos == TierSelection.NEVER && combined.warm();
         // Waiting moves no traffic, so it is no shift. The first decision is only the baseline for later ones.

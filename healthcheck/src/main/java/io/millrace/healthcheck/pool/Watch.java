@@ -422,7 +422,8 @@ final class Watch {
             diff.removed(entry.refs).forEach(ref -> unindex(ref, work));
             entry.pool.apply(plan, why, nowNanos);
         }
-        entry.refs = diff.carry(entry.refs, index -> new Ref(entry.pool, entry.pool.members().get(index)));
+        entry.refs = diff.carry(
+                entry.refs, index -> new Ref(entry.pool, entry.pool.members().get(index)));
         work.planned.addAll(diff.added(entry.refs));
         entry.pool.sample(watched.sampler(), nowNanos);
         if (inherited.containsKey(plan.name())) {

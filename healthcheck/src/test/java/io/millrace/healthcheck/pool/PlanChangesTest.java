@@ -76,7 +76,8 @@ class PlanChangesTest {
             rig.monitor.setOverrides(
                     List.of(
                             new AdminOverride(Scope.ofMember("web", "m1"), AdminState.DRAINING, null, origin, null),
-                            new AdminOverride(Scope.ofMember("web", "m2"), null, 7, origin, null)), "a test");
+                            new AdminOverride(Scope.ofMember("web", "m2"), null, 7, origin, null)),
+                    "a test");
         }
         return rig;
     }

@@ -61,7 +61,8 @@ final class PemTest {
                 return refusal(label, end == null ? "has no end" : "ends as " + end);
             }
             try {
-                blocks.add(describe(label, Base64.getDecoder().decode(found.group(2).replaceAll("\\s", ""))));
+                blocks.add(describe(
+                        label, Base64.getDecoder().decode(found.group(2).replaceAll("\\s", ""))));
             } catch (IllegalArgumentException e) {
                 return refusal(label, "is not base64");
             }

@@ -44,7 +44,15 @@ public final class Commands implements Runnable {
     private static CommandLine commandLine(Predicate<String> wanted) {
         List<Feature> features = Extensions.of(Feature.class);
         CommandLine root = new CommandLine(new Commands());
-        add(root, wanted, List.of(new DemoCommand(), new ProxyCommand(), new RunCommand(), new CheckCommand(), new UpgradeCommand()));
+        add(
+                root,
+                wanted,
+                List.of(
+                        new DemoCommand(),
+                        new ProxyCommand(),
+                        new RunCommand(),
+                        new CheckCommand(),
+                        new UpgradeCommand()));
         if (wanted.test("ctl")) {
             CommandLine ctl = new CommandLine(new CtlCommand());
             add(ctl, wanted, CommandLine.getCommandMethods(CtlCommand.class, null));
@@ -59,7 +67,9 @@ public final class Commands implements Runnable {
 
     private static void add(CommandLine parent, Predicate<String> wanted, List<?> commands) {
         for (Object command : commands) {
-            String name = command instanceof Method method ? nameOf(method) : command.getClass().getAnnotation(Command.class).name();
+            String name = command instanceof Method method
+                    ? nameOf(method)
+                    : command.getClass().getAnnotation(Command.class).name();
             if (wanted.test(name)) {
                 parent.addSubcommand(name, command);
             }
@@ -79,7 +89,8 @@ public final class Commands implements Runnable {
         CommandLine named = commandLine(List.of(args)::contains).setExpandAtFiles(false);
         try {
             List<CommandLine> path = named.parseArgs(args).asCommandLineList();
-            boolean listsCommands = path.stream().anyMatch(each -> isGroup(each) && (each.isUsageHelpRequested() || each == path.getLast()));
+            boolean listsCommands = path.stream()
+                    .anyMatch(each -> isGroup(each) && (each.isUsageHelpRequested() || each == path.getLast()));
             return listsCommands ? commandLine() : named;
         } catch (ParameterException wrong) {
             return commandLine();

@@ -163,7 +163,9 @@ final class CtlCommand extends Ctl {
                 .collect(Collectors.toSet());
         List<String> near = Target.suggestions(pool, names);
         throw CommandFailure.misused("no pool is called " + pool
-                + (near.isEmpty() ? " (`ctl pools` lists them)" : " (did you mean " + String.join(" or ", near) + "?)"));
+                + (near.isEmpty()
+                        ? " (`ctl pools` lists them)"
+                        : " (did you mean " + String.join(" or ", near) + "?)"));
     }
 
     @Command(description = "List recent events and their causes, oldest first.")

@@ -109,8 +109,7 @@ record Target(Kind kind, String pool, List<String> segments, Drainable other) {
     }
 
     private static void add(Map<String, Set<Target>> known, String name, Kind kind, String pool, String... path) {
-        known.computeIfAbsent(name, unused -> new LinkedHashSet<>())
-                .add(new Target(kind, pool, List.of(path), null));
+        known.computeIfAbsent(name, unused -> new LinkedHashSet<>()).add(new Target(kind, pool, List.of(path), null));
     }
 
     /** Names that have the words in them, as those of a pool have its name; else the one that is spelled most alike. */

@@ -56,8 +56,7 @@ final class TopCommand implements Callable<Integer> {
         StatusReport first = NodeStatus.core(client.statusWithoutRoutes());
         if (once || !Screen.isTerminal()) {
             isOverInASecond();
-            Screen.print(
-                    new TopPicture(first, NodeStatus.core(client.statusWithoutRoutes())).lines(ALL_LINES), out);
+            Screen.print(new TopPicture(first, NodeStatus.core(client.statusWithoutRoutes())).lines(ALL_LINES), out);
             return ExitCode.FINE;
         }
         try (Terminal terminal = new Terminal(out, quit)) {

@@ -109,7 +109,7 @@ public record PoolIdentities(Map<String, String> servers) {
     public Map<String, String> successorsIn(PoolIdentities next) {
         if (names().equals(next.names())) {
             // No name comes or goes.
-            return Map.of();
+            return new HashMap<>();
         }
         Map<String, Queue<String>> gained = new HashMap<>();
         next.servers.forEach((name, hash) -> {

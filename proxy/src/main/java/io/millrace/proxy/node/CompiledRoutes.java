@@ -119,7 +119,8 @@ final class CompiledRoutes<T> {
         routes = listener.routes();
         Set<Group> touched = new LinkedHashSet<>();
         touched.addAll(edit.removed(owners));
-        edit.carryInPlace(owners, position -> groups.computeIfAbsent(routes.get(position).label(), Group::new));
+        edit.carryInPlace(
+                owners, position -> groups.computeIfAbsent(routes.get(position).label(), Group::new));
         edit.carryInPlace(entries, position -> null);
         touched.addAll(edit.added(owners));
         touched.addAll(all ? owners : lostPool);

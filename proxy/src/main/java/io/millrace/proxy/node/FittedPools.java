@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 record FittedPools(
         List<PoolConfig> pools, long configBytes, @Nullable String problem, Sums sums) {
 
-    static final FittedPools NONE = new FittedPools(List.of(), 0, null, new Sums(Sum.none(), Sum.none(), Sum.none(), Sum.none(), Sum.none()));
+    static final FittedPools NONE =
+            new FittedPools(List.of(), 0, null, new Sums(Sum.none(), Sum.none(), Sum.none(), Sum.none(), Sum.none()));
 
     /** The estimates for the whole lists, so that the next change need measure only what differs. */
     private record Sums(

@@ -219,7 +219,9 @@ public final class RouteTables {
             if (previous != null && fileOrder) {
                 // A route that has moved gets another rank.
                 List<Route<T>> gone = ways(removed);
-                table = rankInserted(next, edit.addedIndexes()) ? previous.editedOrNull(gone, ways(added), rules) : null;
+                table = rankInserted(next, edit.addedIndexes())
+                        ? previous.editedOrNull(gone, ways(added), rules)
+                        : null;
             } else if (previous != null && hadScheme == (testingScheme > 0)) {
                 Set<String> hosts = new HashSet<>();
                 Stream.concat(ways(removed).stream(), ways(added).stream()).forEach(way -> hosts.add(way.host()));
@@ -285,7 +287,9 @@ public final class RouteTables {
             List<Route<T>> ways = new ArrayList<>();
             for (Entry<T> entry : of) {
                 if ((entry.hostBits & bits) != 0) {
-                    entry.ways.stream().filter(way -> hosts.contains(way.host())).forEach(ways::add);
+                    entry.ways.stream()
+                            .filter(way -> hosts.contains(way.host()))
+                            .forEach(ways::add);
                 }
             }
             return ways;

@@ -356,7 +356,9 @@ class CtlIT {
         });
         older.start();
         try {
-            assertThat(at("http://127.0.0.1:" + older.getAddress().getPort(), "ctl", "pools")).as(err.toString()).isZero();
+            assertThat(at("http://127.0.0.1:" + older.getAddress().getPort(), "ctl", "pools"))
+                    .as(err.toString())
+                    .isZero();
             assertThat(out.toString()).contains("shop");
         } finally {
             older.stop(0);

@@ -541,11 +541,15 @@ class LauncherIT {
     @Test
     void aClientHasItsOwnArchiveAndOnlyASuccessorUsesProfiles() throws Exception {
         install();
-        List<String> archives = run(launcher, "archive").lines().stream().map(each -> "[-XX:AOTCache=" + each + "]").toList();
+        List<String> archives = run(launcher, "archive").lines().stream()
+                .map(each -> "[-XX:AOTCache=" + each + "]")
+                .toList();
         String fixedAddress = "[-XX:ArchiveRelocationMode=0]";
         String noProfiles = "[-XX:-AOTReplayTraining]";
 
-        assertThat(run(launcher, "run").lines()).contains(archives.get(0), noProfiles).doesNotContain(fixedAddress);
+        assertThat(run(launcher, "run").lines())
+                .contains(archives.get(0), noProfiles)
+                .doesNotContain(fixedAddress);
         assertThat(run(launcher, "ctl", "status").lines()).contains(archives.get(1), fixedAddress);
         environment.put("MILLRACE_PREDECESSOR", "socket");
         assertThat(run(launcher, "run").lines()).contains(archives.get(2)).doesNotContain(noProfiles, fixedAddress);

@@ -84,8 +84,17 @@ class EditedFileTest {
                         random.nextInt(4) > 0
                                 ? "h" + random.nextInt(8)
                                 : pick("'*.test'", "'*'", "a.test", "off", "[ h1, h2 ]", "[ h2, h3 ]", "[ h4, '*.b' ]"),
-                        pick("", "path: /", "path: /x", "path: /x/", "path: /x/*", "path: /x/y", "path: /a*b", "path: /%20",
-                                "path-regex: ^/x", "path-regex: ."),
+                        pick(
+                                "",
+                                "path: /",
+                                "path: /x",
+                                "path: /x/",
+                                "path: /x/*",
+                                "path: /x/y",
+                                "path: /a*b",
+                                "path: /%20",
+                                "path-regex: ^/x",
+                                "path-regex: ."),
                         pick("", "", "", ", method: GET", ", scheme: https"))
                 .replace(", ,", ",");
         String more = random.nextBoolean()
@@ -116,7 +125,8 @@ class EditedFileTest {
                                 ", tls: { server-name: a.test, ca: ca.pem }",
                                 ", failover: { prefer-local: true }",
                                 ", overload: on",
-                                ", health-check: { type: command, command: [ '" + directory.resolve("check") + "' ] }"));
+                                ", health-check: { type: command, command: [ '" + directory.resolve("check")
+                                        + "' ] }"));
     }
 
     private void edit(List<String> lines, int most, Supplier<String> line) {
@@ -137,8 +147,11 @@ class EditedFileTest {
                     String name = pick("top", "size", "block", "form", "second");
                     next.put(name, List.of(pick(SETTINGS.get(name).toArray(String[]::new))));
                 }
-                case 1 -> edit(next.get("certificates"), 5, () -> "        - %sc%d.pem\n"
-                        .formatted(pick("", "certificate: "), random.nextInt(6)));
+                case 1 ->
+                    edit(
+                            next.get("certificates"),
+                            5,
+                            () -> "        - %sc%d.pem\n".formatted(pick("", "certificate: "), random.nextInt(6)));
                 case 2, 3 -> edit(next.get("pools"), 5, this::pool);
                 case 4 -> edit(next.get("more"), 6, this::route);
                 default -> edit(next.get("routes"), 30, this::route);
@@ -209,7 +222,8 @@ class EditedFileTest {
                 whole,
                 null,
                 reading,
-                document -> new ConfigText(file.toString(), whole.text(), null, document, Map.of(), new SectionCache()));
+                document ->
+                        new ConfigText(file.toString(), whole.text(), null, document, Map.of(), new SectionCache()));
     }
 
     /** Origins are all equal, so their positions are compared apart. */
@@ -227,9 +241,7 @@ class EditedFileTest {
     }
 
     private Path sites(int count, String top, String order) throws IOException {
-        return Files.writeString(
-                directory.resolve("main.yaml"),
-                """
+        return Files.writeString(directory.resolve("main.yaml"), """
                 x-shared: &shared { close-on-down: true }
                 networks: { office: [ 10.1.0.0/16 ] }
                 listeners:
@@ -244,14 +256,11 @@ class EditedFileTest {
                 %s
                 pools:
                 %s""".formatted(
-                                order,
-                                top,
-                                each(count, "        - s%d.pem\n"::formatted),
-                                each(count, "      - { match: { host: s%d, path: /a/* }, pool: s%<d }\n"::formatted),
-                                each(
-                                        count,
-                                        "  - { name: s%d, <<: *shared, endpoints: [ 'http://10.0.0.1' ] }\n"
-                                                ::formatted)));
+                        order,
+                        top,
+                        each(count, "        - s%d.pem\n"::formatted),
+                        each(count, "      - { match: { host: s%d, path: /a/* }, pool: s%<d }\n"::formatted),
+                        each(count, "  - { name: s%d, <<: *shared, endpoints: [ 'http://10.0.0.1' ] }\n"::formatted)));
     }
 
     private static String each(int count, IntFunction<String> line) {
@@ -292,7 +301,8 @@ class EditedFileTest {
                     routes:
                 %s      - { match: { host: b }, respond: { status: 200 } }
                       - { match: { host: b }, respond: { status: 201 } }
-                """.formatted(each(count, "      - { match: { host: a, path: /%d }, respond: { status: 200 } }\n"::formatted));
+                """.formatted(each(
+                count, "      - { match: { host: a, path: /%d }, respond: { status: 200 } }\n"::formatted));
         Path file = Files.writeString(directory.resolve("main.yaml"), text.apply(1));
         Valid running = (Valid) ConfigReader.readFile(file);
         List<Integer> warnings = new ArrayList<>();

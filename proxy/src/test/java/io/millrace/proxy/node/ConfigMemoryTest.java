@@ -65,8 +65,10 @@ final class ConfigMemoryTest {
         Config before = pools(1, 400, "");
         long whole = size.of(before);
 
-        assertThat(size.ofSwitch(before, before.pools().stream(), pools(1, 400, ""))).isZero();
-        assertThat(size.ofSwitch(before, before.pools().stream(), pools(1, 401, ""))).isBetween(1L, whole / 10);
+        assertThat(size.ofSwitch(before, before.pools().stream(), pools(1, 400, "")))
+                .isZero();
+        assertThat(size.ofSwitch(before, before.pools().stream(), pools(1, 401, "")))
+                .isBetween(1L, whole / 10);
         assertThat(size.ofSwitch(before, before.pools().stream(), pools(1, 400, "tls: {},")))
                 .isGreaterThan(whole * 9 / 10);
     }
@@ -77,7 +79,8 @@ final class ConfigMemoryTest {
         Config before = read(named.replace("KEYS", ""));
         List<PoolConfig> resolved = pools(1, 400, "").pools();
 
-        assertThat(memory.size().ofSwitch(before, resolved.stream(), read(named.replace("KEYS", "balance: least-request"))))
+        assertThat(memory.size()
+                        .ofSwitch(before, resolved.stream(), read(named.replace("KEYS", "balance: least-request"))))
                 .isLessThan(MIB);
         assertThat(memory.size().ofSwitch(before, resolved.stream(), read(named.replace("KEYS", "tls: {}"))))
                 .isGreaterThan(MIB);

@@ -24,7 +24,8 @@ record MillraceSubject(Rig rig, Path tree, boolean standby) implements Subject {
         String program = tree + "/bin/millrace";
         String archive = "MILLRACE_ARCHIVE=" + System.getenv().getOrDefault("MILLRACE_ARCHIVE", "now");
         for (String command : List.of("run", "upgrade")) {
-            Commands.output(Rig.PATIENCE_SECONDS, List.of("env", "MILLRACE_JVM_OPTS=", archive, program, command, "--help"));
+            Commands.output(
+                    Rig.PATIENCE_SECONDS, List.of("env", "MILLRACE_JVM_OPTS=", archive, program, command, "--help"));
         }
         return new MillraceSubject(rig, tree, standby);
     }

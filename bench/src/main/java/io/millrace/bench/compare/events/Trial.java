@@ -172,7 +172,11 @@ final class Trial implements AutoCloseable {
         if (times > MAX_LISTED) {
             seconds.sort(null);
             return String.format(
-                    Locale.ROOT, "%d took a median of %.2f s, at most %.2f s", times, seconds.get(times / 2), seconds.getLast());
+                    Locale.ROOT,
+                    "%d took a median of %.2f s, at most %.2f s",
+                    times,
+                    seconds.get(times / 2),
+                    seconds.getLast());
         }
         return seconds.stream()
                 .map(each -> String.format(Locale.ROOT, "%.1f", each))

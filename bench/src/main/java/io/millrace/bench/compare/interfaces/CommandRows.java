@@ -53,11 +53,16 @@ final class CommandRows {
         this.timings = timings;
         Path plan = Files.writeString(node.file("plan.yaml"), SitesNode.DRILL_PLAN);
         arguments = Map.of(
-                "FILE", node.configuration().toString(),
-                "PLAN", plan.toString(),
-                "POOL", SitesNode.POOL,
-                "ZONE", SitesNode.ZONE,
-                "POOL/ENDPOINT", SitesNode.POOL + "/" + SitesNode.ENDPOINT);
+                "FILE",
+                node.configuration().toString(),
+                "PLAN",
+                plan.toString(),
+                "POOL",
+                SitesNode.POOL,
+                "ZONE",
+                SitesNode.ZONE,
+                "POOL/ENDPOINT",
+                SitesNode.POOL + "/" + SitesNode.ENDPOINT);
     }
 
     void measure(int runs) throws IOException, InterruptedException {

@@ -87,7 +87,8 @@ final class ConsoleRows {
 
     /** Returns the milliseconds from {@code began}, which the script may set, to the frame after the script. */
     private double time(String script) throws IOException, InterruptedException {
-        String timed = "return (async () => {" + HELPERS + script + "await drawn(); return performance.now() - began;})()";
+        String timed =
+                "return (async () => {" + HELPERS + script + "await drawn(); return performance.now() - began;})()";
         return post(session + "/execute/sync", Map.of("script", timed, "args", List.of()))
                 .asDouble();
     }
@@ -100,7 +101,8 @@ final class ConsoleRows {
     }
 
     private JsonNode post(String url, Map<String, ?> body) throws IOException, InterruptedException {
-        return send(HttpRequest.newBuilder(URI.create(url)).POST(BodyPublishers.ofString(JSON.writeValueAsString(body))));
+        return send(
+                HttpRequest.newBuilder(URI.create(url)).POST(BodyPublishers.ofString(JSON.writeValueAsString(body))));
     }
 
     private JsonNode send(HttpRequest.Builder request) throws IOException, InterruptedException {

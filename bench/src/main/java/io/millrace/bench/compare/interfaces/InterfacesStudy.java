@@ -31,9 +31,11 @@ public final class InterfacesStudy implements Callable<Integer> {
     private List<Integer> sizes = List.of(10, 1000, MAX_SITES);
 
     @Option(names = "--rows", paramLabel = "REGEX", description = "Only the rows whose name contains a match.")
-    private Pattern rows = Pattern.compile(".");
+    private Pattern rows = Pattern.compile(".*");
 
-    @Option(names = "--calls", description = "Calls for each figure, which is their median. Fewer if they take over 2 s.")
+    @Option(
+            names = "--calls",
+            description = "Calls for each figure, which is their median. Fewer if they take over 2 s.")
     private int calls = 3;
 
     @Option(names = "--runs", description = "The same for commands, each of which starts a JVM.")
@@ -54,7 +56,8 @@ public final class InterfacesStudy implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (calls < 1 || runs < 1 || sizes.stream().anyMatch(sites -> sites < 1 || sites > MAX_SITES)) {
-            throw new CannotCompare("expected: --sites from 1 to " + MAX_SITES + ", and --calls and --runs of at least 1");
+            throw new CannotCompare(
+                    "expected: --sites from 1 to " + MAX_SITES + ", and --calls and --runs of at least 1");
         }
         if (!OwnNetwork.isEntered()) {
             return OwnNetwork.rerun(spec, "-Xmx256m", "-Djdk.httpclient.allowRestrictedHeaders=host");

@@ -31,7 +31,8 @@ final class SitesNode implements AutoCloseable {
     static final String POOL = "site0";
     static final String ZONE = "default";
     static final String ENDPOINT = "127.1.0.1:8001";
-    static final String DRILL_PLAN = "fail: [ { pool: %s, endpoint: '%s' } ]\nduration: 10s\n".formatted(POOL, ENDPOINT);
+    static final String DRILL_PLAN =
+            "fail: [ { pool: %s, endpoint: '%s' } ]\nduration: 10s\n".formatted(POOL, ENDPOINT);
 
     private static final Duration IDLE = Duration.ofSeconds(7);
 

@@ -77,6 +77,7 @@ public final class NodeHealth implements AutoCloseable {
     private List<WatchedPool> watched = List.of();
     /** Null for none. */
     private volatile Standing shown;
+
     private BiConsumer<Collection<Pool>, List<WatchedPool>> applying;
     private boolean alarmsStopped;
     private volatile boolean alarmsHeld;
@@ -411,9 +412,7 @@ public final class NodeHealth implements AutoCloseable {
 
     private Standing freshOrNull(String pool) {
         Standing standing = shown;
-        return standing != null
-                        && standing.covers().test(pool)
-                        && NanoClock.now() - standing.readNanos() < SHOWN_NANOS
+        return standing != null && standing.covers().test(pool) && NanoClock.now() - standing.readNanos() < SHOWN_NANOS
                 ? standing
                 : null;
     }

@@ -9,7 +9,11 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** How the pools that it {@code covers} and their members stood at an instant, by name. Threading: immutable. */
-record Standing(long readNanos, Predicate<String> covers, Map<String, PoolStatus> pools, Map<String, Map<String, MemberStatus>> members) {
+record Standing(
+        long readNanos,
+        Predicate<String> covers,
+        Map<String, PoolStatus> pools,
+        Map<String, Map<String, MemberStatus>> members) {
 
     static Standing of(List<PoolStatus> statuses, Predicate<String> covers, long nowNanos) {
         Map<String, PoolStatus> pools = new HashMap<>();

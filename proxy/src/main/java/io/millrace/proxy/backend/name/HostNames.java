@@ -258,8 +258,9 @@ public final class HostNames implements AutoCloseable {
     /** The pools with the addresses that are known now. */
     private synchronized List<PoolConfig> expanded(List<PoolConfig> pools) {
         Map<String, KnownName> known = names.known();
-        Expansion expansion =
-                poolsByName.isEmpty() ? new Expansion(pools, List.of(), Map.of()) : Expansion.of(pools, known, fallbacks);
+        Expansion expansion = poolsByName.isEmpty()
+                ? new Expansion(pools, List.of(), Map.of())
+                : Expansion.of(pools, known, fallbacks);
         fallbacks = expansion.fallbacks();
         last = poolsByName.isEmpty() ? Expanded.NONE : new Expanded(pools, known, expansion.pools());
         expansion.complaints().stream()

@@ -89,7 +89,8 @@ public final class Pool {
         this.endpoints = table.endpoints;
         this.tiers = table.tiers;
         this.connectNanos = config.timeouts().connect().toNanos();
-        this.algorithm = new Algorithm(config.balance(), config.hash(), members, before == null ? null : before.algorithm);
+        this.algorithm =
+                new Algorithm(config.balance(), config.hash(), members, before == null ? null : before.algorithm);
         this.keyRule = config.hash() == null ? null : KeyRule.of(config.hash());
         this.affinity = affinity;
         this.seed = seed;

@@ -45,17 +45,22 @@ record PoolMembers(ListDiff diff, EndpointTable table, PoolPlan plan) {
 
     /** The members of {@code config}, with the endpoints of the previous version where they are the same. */
     static PoolMembers of(
-            @Nullable Pool before, PoolConfig config, @Nullable String localZone, @Nullable ClientTls tls, int workers) {
+            @Nullable Pool before,
+            PoolConfig config,
+            @Nullable String localZone,
+            @Nullable ClientTls tls,
+            int workers) {
         EndpointTable earlier = before == null ? EndpointTable.NONE : before.table();
         List<MemberPlan> earlierPlans =
                 before == null ? List.of() : before.plan().members();
-        ListDiff diff = before != null && Objects.equals(before.tlsOrNull(), tls) && sameSettings(before.config(), config)
-                ? diff(before.config().zones(), config.zones())
-                : ListDiff.whole(
-                        earlierPlans.size(),
-                        config.zones().stream()
-                                .mapToInt(zone -> zone.endpoints().size())
-                                .sum());
+        ListDiff diff =
+                before != null && Objects.equals(before.tlsOrNull(), tls) && sameSettings(before.config(), config)
+                        ? diff(before.config().zones(), config.zones())
+                        : ListDiff.whole(
+                                earlierPlans.size(),
+                                config.zones().stream()
+                                        .mapToInt(zone -> zone.endpoints().size())
+                                        .sum());
         Map<Endpoint.Identity, Endpoint> known = new HashMap<>();
         diff.removed(earlier.inOrder).forEach(endpoint -> known.put(endpoint.moveTo(config.name()), endpoint));
         Map<String, Endpoint> byName = new HashMap<>();

@@ -143,7 +143,8 @@ public final class Pools {
                 nextCookies,
                 nextSessions,
                 Map.of(),
-                (before, config) -> before.isMadeOf(config.with(before.config().zones()), localZone, tls.get(config.name())));
+                (before, config) ->
+                        before.isMadeOf(config.with(before.config().zones()), localZone, tls.get(config.name())));
     }
 
     /** The same pools with other endpoints or cookie secrets. Routes reach each new version once it has a routing. */

@@ -74,7 +74,12 @@ public final class TableAffinity implements Affinity {
      * @param earlier knows the endpoints that {@code diff} keeps; null if it keeps none
      */
     static TableAffinity ofOrNull(
-            PoolConfig pool, Sessions sessions, List<Endpoint> endpoints, TableAffinity earlier, ListDiff diff, int workers) {
+            PoolConfig pool,
+            Sessions sessions,
+            List<Endpoint> endpoints,
+            TableAffinity earlier,
+            ListDiff diff,
+            int workers) {
         SessionSeat[] seats = new SessionSeat[workers];
         for (int worker = 0; worker < workers; worker++) {
             seats[worker] = sessions.seatOrNull(pool.name(), worker);
@@ -84,7 +89,8 @@ public final class TableAffinity implements Affinity {
         }
         long[] names = diff.carryLongs(
                 earlier == null ? new long[0] : earlier.names,
-                place -> Mix.endpoint(pool.name(), endpoints.get(place).identity().hostAndPort()));
+                place -> Mix.endpoint(
+                        pool.name(), endpoints.get(place).identity().hostAndPort()));
         return new TableAffinity(pool.affinity(), seats, endpoints, names);
     }
 

@@ -38,7 +38,8 @@ final class CompilerPriority {
         }
         int nice = Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[NICE_FIELD]);
         // BusyBox reads a negative value as a difference.
-        List<String> command = new ArrayList<>(List.of("renice", String.valueOf(Math.clamp(nice + NICE_STEPS, 0, 19)), "-p"));
+        List<String> command =
+                new ArrayList<>(List.of("renice", String.valueOf(Math.clamp(nice + NICE_STEPS, 0, 19)), "-p"));
         compilers.forEach(thread -> command.add(String.valueOf(thread.getFileName())));
         try {
             Process renice = new ProcessBuilder(command)

@@ -42,7 +42,11 @@ class CompactComposer extends Composer {
         Node node = super.composeScalarNode(anchor, comments);
         return anchor.isEmpty() && node instanceof ScalarNode scalar
                 ? new Scalar(
-                        scalar.getTag(), Words.shared(scalar.getValue()), scalar.getScalarStyle(), file, positionOf(scalar))
+                        scalar.getTag(),
+                        Words.shared(scalar.getValue()),
+                        scalar.getScalarStyle(),
+                        file,
+                        positionOf(scalar))
                 : node;
     }
 

@@ -39,7 +39,9 @@ public final class ConfigFile {
     }
 
     private static byte[] exactly(ByteBuffer content) {
-        return content.limit() == content.capacity() ? content.array() : Arrays.copyOf(content.array(), content.limit());
+        return content.limit() == content.capacity()
+                ? content.array()
+                : Arrays.copyOf(content.array(), content.limit());
     }
 
     private static ByteBuffer readOrNull(Path file, String expected, Reading reading, IntFunction<byte[]> arrays) {

@@ -253,8 +253,9 @@ final class ItemParser {
     private ScalarNode scalar(boolean inFlow) {
         nodes++;
         Optional<Mark> start = mark();
-        ScalarStyle style =
-                peek() == '"' ? ScalarStyle.DOUBLE_QUOTED : peek() == '\'' ? ScalarStyle.SINGLE_QUOTED : ScalarStyle.PLAIN;
+        ScalarStyle style = peek() == '"'
+                ? ScalarStyle.DOUBLE_QUOTED
+                : peek() == '\'' ? ScalarStyle.SINGLE_QUOTED : ScalarStyle.PLAIN;
         boolean plain = style == ScalarStyle.PLAIN;
         String value = plain ? plain(inFlow) : quoted();
         return new ScalarNode(TAGS.resolve(value, plain), true, value, style, start, Optional.empty());

@@ -88,7 +88,8 @@ public final class YamlTree {
         if (root != null) {
             return root;
         }
-        String text = YamlEncoding.decode(whole ? outline.rest() : outline.text().bytes(), reading);
+        String text =
+                YamlEncoding.decode(whole ? outline.rest() : outline.text().bytes(), reading);
         return text == null ? null : parseOrNull(text, expected, reading);
     }
 

@@ -128,7 +128,8 @@ final class ListenerRoutes {
 
     /** In file order, a route for many hosts can take the requests of a route for one. */
     private boolean isRelated(RouteConfig route, Set<String> keys) {
-        List<String> hosts = route.match().hosts().isEmpty() ? ANY_HOST : route.match().hosts();
+        List<String> hosts =
+                route.match().hosts().isEmpty() ? ANY_HOST : route.match().hosts();
         for (int i = 0; i < hosts.size(); i++) {
             if (keys.contains(hosts.get(i)) || (order == RouteOrder.FILE && isGeneral(hosts.get(i)))) {
                 return true;

@@ -68,7 +68,8 @@ public final class OverloadSpec {
                 warnOfSpill(pool, reading);
             }
         }
-        root.items(ConfigSpec.LISTENERS).forEach(listener -> warnOfPriorities(root, listener.value(), controlled, reading));
+        root.items(ConfigSpec.LISTENERS)
+                .forEach(listener -> warnOfPriorities(root, listener.value(), controlled, reading));
     }
 
     private static void warnOfSpill(Values pool, Reading reading) {

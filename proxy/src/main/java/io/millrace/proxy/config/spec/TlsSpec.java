@@ -46,9 +46,10 @@ public final class TlsSpec {
         REQUIRED
     }
 
-    static final Key<FileRef> CERTIFICATE =
-            Key.required("certificate", new FileType().unread(), "Certificate and chain, in any order, as PEM or PKCS#12");
-    static final Key<FileRef> OCSP = Key.optional("ocsp", new FileType().unread(), "none", "OCSP response to staple, as DER");
+    static final Key<FileRef> CERTIFICATE = Key.required(
+            "certificate", new FileType().unread(), "Certificate and chain, in any order, as PEM or PKCS#12");
+    static final Key<FileRef> OCSP =
+            Key.optional("ocsp", new FileType().unread(), "none", "OCSP response to staple, as DER");
     private static final Section CERTIFICATE_FILES =
             new Section(List.of(CERTIFICATE, CertificateKeys.KEY, CertificateKeys.PASSWORD_FILE, OCSP)).cached();
 
@@ -232,7 +233,9 @@ public final class TlsSpec {
 
     private static CertificateFiles certificate(Values files) {
         return files.built(
-                CertificateFiles.class, CERTIFICATE.name(), () -> CertificateKeys.files(files, CERTIFICATE, files.of(OCSP)));
+                CertificateFiles.class,
+                CERTIFICATE.name(),
+                () -> CertificateKeys.files(files, CERTIFICATE, files.of(OCSP)));
     }
 
     private static TicketConfig ticketsOrNull(Values tickets) {

@@ -35,8 +35,8 @@ final class UpstreamSpec {
             ProbeTypes.hostName(),
             "the endpoint's host name, or its address",
             "Name sent as SNI and verified against the certificate");
-    static final Key<FileRef> CERTIFICATE =
-            Key.optional("certificate", new FileType().unread(), "none", "Client certificate for mTLS, as PEM or PKCS#12");
+    static final Key<FileRef> CERTIFICATE = Key.optional(
+            "certificate", new FileType().unread(), "none", "Client certificate for mTLS, as PEM or PKCS#12");
     private static final Key<List<Located<String>>> ALPN = Key.optional(
             "alpn",
             TlsSpec.PROTOCOLS,

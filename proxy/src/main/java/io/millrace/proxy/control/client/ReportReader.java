@@ -35,7 +35,9 @@ public final class ReportReader {
             .withConfigOverride(
                     List.class, list -> list.setNullHandling(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
             .enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
-            .addModule(new SimpleModule().setDeserializerModifier(new Constants()).setValueInstantiators(new RecordConstructors()))
+            .addModule(new SimpleModule()
+                    .setDeserializerModifier(new Constants())
+                    .setValueInstantiators(new RecordConstructors()))
             .build();
 
     private ReportReader() {}
@@ -83,7 +85,10 @@ public final class ReportReader {
     private static final class Constants extends ValueDeserializerModifier {
         @Override
         public ValueDeserializer<?> modifyEnumDeserializer(
-                DeserializationConfig config, JavaType type, BeanDescription.Supplier bean, ValueDeserializer<?> usual) {
+                DeserializationConfig config,
+                JavaType type,
+                BeanDescription.Supplier bean,
+                ValueDeserializer<?> usual) {
             Map<String, Object> byWord = new HashMap<>();
             for (Object constant : type.getRawClass().getEnumConstants()) {
                 byWord.put(Words.word((Enum<?>) constant), constant);

@@ -19,7 +19,8 @@ public final class Screen {
     public static void print(List<Line> lines, PrintWriter out) {
         boolean coloured = isColoured();
         // Not println, which flushes each line.
-        lines.forEach(line -> out.append(line.shown(Integer.MAX_VALUE, coloured)).append(System.lineSeparator()));
+        lines.forEach(
+                line -> out.append(line.shown(Integer.MAX_VALUE, coloured)).append(System.lineSeparator()));
         out.flush();
     }
 }

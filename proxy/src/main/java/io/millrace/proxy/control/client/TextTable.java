@@ -48,9 +48,6 @@ public final class TextTable {
     }
 
     private boolean isNumeric(int column) {
-        return rows.stream()
-                .map(row -> row.cells().get(column))
-                .distinct()
-                .allMatch(NUMBER.asMatchPredicate());
+        return rows.stream().map(row -> row.cells().get(column)).distinct().allMatch(NUMBER.asMatchPredicate());
     }
 }

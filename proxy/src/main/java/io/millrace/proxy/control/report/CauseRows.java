@@ -64,9 +64,10 @@ final class CauseRows {
     /** Whether a problem might leave the clients of a listener unserved. */
     boolean threatens(ListenerReport listener) {
         // The first test spares a healthy node the pass over its routes.
-        return explained.keySet().stream().anyMatch(topic -> topic.kind() == Kind.CLIENTS_LOST) && listener.routes().stream()
-                .flatMap(route -> route.pools().stream())
-                .anyMatch(pool -> explained.containsKey(Kind.CLIENTS_LOST.of(pool)));
+        return explained.keySet().stream().anyMatch(topic -> topic.kind() == Kind.CLIENTS_LOST)
+                && listener.routes().stream()
+                        .flatMap(route -> route.pools().stream())
+                        .anyMatch(pool -> explained.containsKey(Kind.CLIENTS_LOST.of(pool)));
     }
 
     /** Worst first. */

@@ -35,7 +35,9 @@ public final class Words {
     /** As {@code %.Nf}, which is too slow for tables of thousands of rows. */
     static String decimal(double value, int decimals) {
         return Double.isFinite(value)
-                ? BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP).toPlainString()
+                ? BigDecimal.valueOf(value)
+                        .setScale(decimals, RoundingMode.HALF_UP)
+                        .toPlainString()
                 : Double.toString(value);
     }
 

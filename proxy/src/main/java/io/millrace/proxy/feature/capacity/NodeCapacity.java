@@ -264,7 +264,8 @@ public final class NodeCapacity implements FeaturePart, OverrideReview, UpgradeP
                 .filter(pool -> name == null || pool.name().equals(name))
                 .toList();
         Map<String, PoolStatus> statuses = new HashMap<>();
-        List<PoolStatus> read = name == null ? node.health().pools() : node.health().pools(List.of(name));
+        List<PoolStatus> read =
+                name == null ? node.health().pools() : node.health().pools(List.of(name));
         read.forEach(status -> statuses.put(status.name(), status));
         List<PoolState> pools = new ArrayList<>();
         for (Pool pool : running) {

@@ -32,7 +32,8 @@ public final class IdleWorkers {
 
     private static LongSupplier averageCpuTime(Workers workers) {
         long[] threads = new long[workers.count()];
-        workers.onEach(worker -> threads[worker.index()] = Thread.currentThread().threadId());
+        workers.onEach(
+                worker -> threads[worker.index()] = Thread.currentThread().threadId());
         return () -> {
             long sum = 0;
             for (long thread : threads) {

@@ -71,7 +71,8 @@ record ClientMaterial(
     }
 
     private boolean isMadeOf(Identity identity, Trust trust) {
-        return (identity == null || identity.isSameAs(identityOrNull)) && (trust == null || trust.isSameAs(trustOrNull));
+        return (identity == null || identity.isSameAs(identityOrNull))
+                && (trust == null || trust.isSameAs(trustOrNull));
     }
 
     private static Trust trustOrNull(PoolTlsConfig config, ClientMaterial beforeOrNull, Loading loading) {

@@ -20,7 +20,8 @@ import java.util.Map;
 final class ExpiryWarnings {
 
     /** A shortcut that allocates nothing, because each certificate is looked at every second. */
-    private static final long FAR_SECONDS = Duration.ofDays(Stage.MONTH.days + 1).toSeconds();
+    private static final long FAR_SECONDS =
+            Duration.ofDays(Stage.MONTH.days + 1).toSeconds();
 
     private final Map<Key, Stage> told = new HashMap<>();
 

@@ -122,7 +122,12 @@ final class ServerMaterial {
             return earlierOrNull;
         }
         return new ServerMaterial(
-                listener, files, contexts, trust, lifetimes(plan.config().clientAuth(), contexts, trust), loading.stamps());
+                listener,
+                files,
+                contexts,
+                trust,
+                lifetimes(plan.config().clientAuth(), contexts, trust),
+                loading.stamps());
     }
 
     /** Its context for each of these files, or null. */

@@ -282,7 +282,9 @@ public final class Reporter {
 
     /** Null for one that is not there. */
     public PoolReport poolOrNull(String name) {
-        return pools(pool -> pool.name().equals(name), () -> {}).stream().findFirst().orElse(null);
+        return pools(pool -> pool.name().equals(name), () -> {}).stream()
+                .findFirst()
+                .orElse(null);
     }
 
     private PoolReport pool(Pool pool, PoolStatus status, NodeFigures figures) {

@@ -92,7 +92,8 @@ public final class Service {
     }
 
     private Answer metrics() {
-        PrometheusText text = new PrometheusText(node.meters(), new Pacer(node.context().workers()));
+        PrometheusText text =
+                new PrometheusText(node.meters(), new Pacer(node.context().workers()));
         return new Answer.Large(PrometheusText.CONTENT_TYPE, text.length(), text.heldBytes(), text::open);
     }
 

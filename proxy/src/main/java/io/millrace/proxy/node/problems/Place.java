@@ -26,7 +26,7 @@ class Place {
     int uses;
 
     final OutcomeCounts counts;
-    
+
     /** Immutable while the place is idle, as most of a large node's are. */
     private List<OutcomeSnapshot> seconds = List.of();
 

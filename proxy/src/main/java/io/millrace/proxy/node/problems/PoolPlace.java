@@ -43,7 +43,8 @@ final class PoolPlace extends Place {
         ListDiff diff = ListDiff.of(endpoints.isEmpty() ? List.of() : pool.endpoints(), next.endpoints());
         List<EndpointPlace> removed = diff.removed(endpoints);
         pool = next;
-        endpoints = diff.carry(endpoints, index -> placeOf.apply(next.endpoints().get(index)));
+        endpoints =
+                diff.carry(endpoints, index -> placeOf.apply(next.endpoints().get(index)));
         return removed;
     }
 

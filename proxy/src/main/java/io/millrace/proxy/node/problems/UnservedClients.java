@@ -59,7 +59,8 @@ final class UnservedClients {
         }
         before.stream().filter(place -> release(place.counts)).forEach(place -> configure(place, null, tallies));
         for (Pool pool : removed) {
-            PoolPlace place = (PoolPlace) Objects.requireNonNull(place(pool.counters().outcomes()));
+            PoolPlace place =
+                    (PoolPlace) Objects.requireNonNull(place(pool.counters().outcomes()));
             if (release(place.counts)) {
                 place.endpoints().forEach(each -> release(each.counts));
                 pools.remove(pool.name(), place);
@@ -82,8 +83,8 @@ final class UnservedClients {
         ListenerConfig before = place.config;
         place.config = next;
         place.allRoutes.clear();
-        ListDiff diff =
-                ListDiff.byIdentity(before == null ? List.of() : before.routes(), next == null ? List.of() : next.routes());
+        ListDiff diff = ListDiff.byIdentity(
+                before == null ? List.of() : before.routes(), next == null ? List.of() : next.routes());
         if (next != null) {
             use(next.pool(), next, null, 1);
             for (RouteConfig route : diff.added(next.routes())) {

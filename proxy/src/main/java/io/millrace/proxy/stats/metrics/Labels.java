@@ -43,7 +43,9 @@ final class Labels {
             ends[i] = text.length();
         }
         return new Labels(
-                neighbour != null && Arrays.equals(names, neighbour.names) ? neighbour.names : names, text.take(), ends);
+                neighbour != null && Arrays.equals(names, neighbour.names) ? neighbour.names : names,
+                text.take(),
+                ends);
     }
 
     int length() {

@@ -69,10 +69,12 @@ public final class PrometheusText {
 
     private static Samples read(Meter meter, TextBlock scratch) {
         Iterable<Measurement> measurements = meter.measure();
-        List<Row<Meter>> row = List.of(new Row<>(meter, meter, Labels.of(meter.getId().getTagsAsIterable())));
+        List<Row<Meter>> row =
+                List.of(new Row<>(meter, meter, Labels.of(meter.getId().getTagsAsIterable())));
         BiConsumer<Meter, TextBlock> read = measurements instanceof Timed timed
                 ? (unused, out) -> Samples.addHistogram(timed.histogramOrNull(), out)
-                : (unused, out) -> Samples.addValue(measurements.iterator().next().getValue(), out);
+                : (unused, out) ->
+                        Samples.addValue(measurements.iterator().next().getValue(), out);
         return new Samples(name(meter.getId()), Labels.NONE, measurements instanceof Timed, row, read, scratch);
     }
 
@@ -83,14 +85,13 @@ public final class PrometheusText {
             List<Row<T>> rows = all.subList(from, Math.min(all.size(), from + ROWS_AT_ONCE));
             table.prepare(rows);
             for (Column<T> column : table.columns()) {
-                BiConsumer<T, TextBlock> read =
-                        switch (column) {
-                            case ValueColumn<T> values ->
-                                (subject, out) -> Samples.addValue(values.value().applyAsDouble(subject), out);
-                            case HistogramColumn<T> times ->
-                                (subject, out) -> Samples.addHistogram(
-                                        times.tally().apply(subject).histogramOrNull(times.phase()), out);
-                        };
+                BiConsumer<T, TextBlock> read = switch (column) {
+                    case ValueColumn<T> values ->
+                        (subject, out) -> Samples.addValue(values.value().applyAsDouble(subject), out);
+                    case HistogramColumn<T> times ->
+                        (subject, out) -> Samples.addHistogram(
+                                times.tally().apply(subject).histogramOrNull(times.phase()), out);
+                };
                 Meter.Id id = column.id();
                 Labels extra = Labels.of(id.getTagsAsIterable());
                 add.accept(id, new Samples(name(id), extra, column instanceof HistogramColumn, rows, read, scratch));

@@ -30,8 +30,7 @@ final class Samples {
     private static final Series[] HISTOGRAM = IntStream.range(0, Bounds.count() + 2)
             .mapToObj(line -> line < Bounds.count()
                     ? new Series(
-                            "_bucket".getBytes(StandardCharsets.UTF_8),
-                            Labels.encode("le", text(Bounds.seconds(line))))
+                            "_bucket".getBytes(StandardCharsets.UTF_8), Labels.encode("le", text(Bounds.seconds(line))))
                     : new Series(line == Bounds.count() ? "_sum" : "_count"))
             .toArray(Series[]::new);
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 public final class PolicyScope {
 
     private final Map<Object, Object> previous;
-    
+
     // Most routes have no policy, so these are made on first use.
     private Map<Object, Object> current = Map.of();
     private List<BooleanSupplier> conditions = List.of();

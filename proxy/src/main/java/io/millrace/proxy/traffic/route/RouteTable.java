@@ -89,7 +89,10 @@ public final class RouteTable<T> {
         }
         Hosts<T> edited = new Hosts<>(hosts, removed, added);
         return new RouteTable<>(
-                this, edited, nextGuarded, ambiguity == null ? null : new Ambiguity<>(ambiguity, removed, added, edited));
+                this,
+                edited,
+                nextGuarded,
+                ambiguity == null ? null : new Ambiguity<>(ambiguity, removed, added, edited));
     }
 
     private static <T> int guarded(List<Route<T>> routes) {

@@ -49,7 +49,8 @@ class ClientSessionTest {
                     zones: [ { name: z, endpoints: [ %s ] } ]
                 """.formatted(onDown, endpoints);
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
-        return RoutedPools.of(Pools.none(1, 3).next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions, Map.of()));
+        return RoutedPools.of(Pools.none(1, 3)
+                .next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions, Map.of()));
     }
 
     private Pool pool(String onDown) {

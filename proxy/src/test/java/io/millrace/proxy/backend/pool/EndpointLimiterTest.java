@@ -29,8 +29,7 @@ final class EndpointLimiterTest {
         pools: [ { name: a, limits: { per-endpoint: %d, queue-timeout: 5m }, endpoints: [ 127.0.0.1:80 ] } ]
         """.formatted(limit);
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("test.yaml", text);
-        Pool pool = RoutedPools.of(Pools.none(WORKERS, 1)
-                .next(valid.config().pools(), null, Map.of()))
+        Pool pool = RoutedPools.of(Pools.none(WORKERS, 1).next(valid.config().pools(), null, Map.of()))
                 .named("a");
         Workers workers = new Workers(WORKERS, Transport.NIO, 1, 0);
         try {

@@ -145,7 +145,7 @@ class ErrorThrottleTest {
         ConfigReader.Result result = ConfigReader.read("test.yaml", text);
         assertThat(result).as(text).isInstanceOf(ConfigReader.Valid.class);
         return RoutedPools.of(Pools.none(WORKERS.count(), 3)
-                .next(((ConfigReader.Valid) result).config().pools(), null, Map.of()))
+                        .next(((ConfigReader.Valid) result).config().pools(), null, Map.of()))
                 .named("web");
     }
 

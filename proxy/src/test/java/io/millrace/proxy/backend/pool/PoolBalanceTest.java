@@ -61,7 +61,8 @@ class PoolBalanceTest {
     }
 
     private Pools poolsOf(String balance, int size) {
-        return RoutedPools.of(Pools.none(workers.count(), 3).next(pools(balance, zone("a", "primary", 1, size + 1)), null, Map.of()));
+        return RoutedPools.of(Pools.none(workers.count(), 3)
+                .next(pools(balance, zone("a", "primary", 1, size + 1)), null, Map.of()));
     }
 
     private Pool pool(String balance, int size) {
@@ -161,7 +162,8 @@ class PoolBalanceTest {
         Pool pool = before.named("web");
         String others = "{ name: b, role: primary, endpoints: [ \"10.0.0.9:80\", \"10.0.0.8:80\" ] }, "
                 + zone("c", "primary", 1, 8);
-        Pool after = RoutedPools.of(before.next(pools(balance, others), null, Map.of())).named("web");
+        Pool after = RoutedPools.of(before.next(pools(balance, others), null, Map.of()))
+                .named("web");
         int moved = 0;
         int lost = 0;
         for (int client = 0; client < 2000; client++) {
@@ -281,7 +283,10 @@ class PoolBalanceTest {
             })
     void everyAlgorithmTriesEachEndpointOnceThenGivesUp(String balance) {
         Pool pool = RoutedPools.of(Pools.none(workers.count(), 3)
-                .next(pools(balance, zone("a", "primary", 1, 5) + ", " + zone("b", "backup", 5, 7)), null, Map.of()))
+                        .next(
+                                pools(balance, zone("a", "primary", 1, 5) + ", " + zone("b", "backup", 5, 7)),
+                                null,
+                                Map.of()))
                 .named("web");
         pool.endpoints().get(2).passOver().failed(nowNanos + LATER_NANOS);
         List<Endpoint> tried = new ArrayList<>();

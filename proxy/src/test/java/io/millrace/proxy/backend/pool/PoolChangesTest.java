@@ -85,7 +85,8 @@ class PoolChangesTest {
         Pool after = pools.refresh(config(SETTINGS.getFirst(), listed.subList(1, 3)), COOKIES)
                 .named("p");
 
-        assertThat(after.plan().members().get(1)).isSameAs(before.plan().members().get(2));
+        assertThat(after.plan().members().get(1))
+                .isSameAs(before.plan().members().get(2));
         assertThat(((CookieAffinity) after.affinityOrNull()).value(1))
                 .isSameAs(((CookieAffinity) before.affinityOrNull()).value(2));
     }

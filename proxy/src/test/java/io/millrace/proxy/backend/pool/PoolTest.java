@@ -311,8 +311,7 @@ class PoolTest {
         ZoneConfig zone = config.zones().get(0);
         EndpointConfig known = zone.endpoints().get(0).at(InetAddress.getLoopbackAddress());
         PoolConfig resolved = config.with(List.of(zone.with(List.of(known))));
-        return RoutedPools.of(Pools.none(1, 3)
-                .next(List.of(resolved), null, Map.of()))
+        return RoutedPools.of(Pools.none(1, 3).next(List.of(resolved), null, Map.of()))
                 .endpoints()
                 .get(0)
                 .identity()

@@ -46,8 +46,7 @@ class TokensTest {
     void aTokenIsTheCodeOfPoolAndAddress() {
         // printf 'millrace affinity 1\nweb\n10.0.0.1:1000' | openssl dgst -sha256 -hmac
         // 0123456789abcdef0123456789abcdef
-        assertThat(text(tokens(Secrets.of(OLD), List.of("web"), ADDRESSES), 0))
-                .isEqualTo("gOjzl2TpgQTr47uATW7fXA");
+        assertThat(text(tokens(Secrets.of(OLD), List.of("web"), ADDRESSES), 0)).isEqualTo("gOjzl2TpgQTr47uATW7fXA");
     }
 
     @Test
@@ -77,8 +76,7 @@ class TokensTest {
 
     @Test
     void ofEndpointsWithOneAddressTheFirstOneIsMeant() {
-        Tokens tokens =
-                tokens(Secrets.of(OLD), List.of("web"), List.of("10.0.0.1:80", "10.0.0.2:80", "10.0.0.1:80"));
+        Tokens tokens = tokens(Secrets.of(OLD), List.of("web"), List.of("10.0.0.1:80", "10.0.0.2:80", "10.0.0.1:80"));
         assertThat(tokens.of(2)).isEqualTo(tokens.of(0));
         assertThat(Tokens.endpoint(find(tokens, text(tokens, 2)))).isZero();
     }

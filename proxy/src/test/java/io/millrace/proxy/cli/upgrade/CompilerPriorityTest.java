@@ -18,11 +18,17 @@ final class CompilerPriorityTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"C2 CompilerThread0, 0, 10", "C2 CompilerThread0, 15, 19", "C1 CompilerThread0, 0, 0", "worker-1-1, 3, 3"})
+    @CsvSource({
+        "C2 CompilerThread0, 0, 10",
+        "C2 CompilerThread0, 15, 19",
+        "C1 CompilerThread0, 0, 0",
+        "worker-1-1, 3, 3"
+    })
     void lowersOnlyTheOptimizingCompilerAndFromItsOwnPriority(String name, int before, int after) throws IOException {
         Path program = Files.createSymbolicLink(directory.resolve(name), Path.of("/bin/sh"));
         int inherited = nice(Path.of("/proc/thread-self"));
-        Process process = new ProcessBuilder("nice", "-n", "" + before, program.toString(), "-c", "echo; read _").start();
+        Process process =
+                new ProcessBuilder("nice", "-n", "" + before, program.toString(), "-c", "echo; read _").start();
         try {
             assertThat(process.inputReader().readLine()).isEmpty();
             Path files = Path.of("/proc/" + process.pid());
@@ -35,6 +41,8 @@ final class CompilerPriorityTest {
     }
 
     private static int nice(Path thread) throws IOException {
-        return Integer.parseInt(Files.readString(thread.resolve("stat")).replaceAll(".*\\) ", "").split(" ", -1)[16]);
+        return Integer.parseInt(Files.readString(thread.resolve("stat"))
+                .replaceAll(".*\\) ", "")
+                .split(" ", -1)[16]);
     }
 }

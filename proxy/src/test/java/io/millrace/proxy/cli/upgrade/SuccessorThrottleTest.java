@@ -27,7 +27,8 @@ final class SuccessorThrottleTest {
         "saturated on a shared core, 70, 0, 0, 0, 75, 85",
         "other programs, 90, 0, 90, 0, 75, 85"
     })
-    void pausesAsMuchAsTheWorstWorkerNeeds(String name, int waitPercent, int sleepPercent, int pausedWait, int pausedSleep, int least, int most) {
+    void pausesAsMuchAsTheWorstWorkerNeeds(
+            String name, int waitPercent, int sleepPercent, int pausedWait, int pausedSleep, int least, int most) {
         Times idle = new Times(0, 0);
         ThrottleRule rule = new ThrottleRule(List.of(idle, idle), 0);
         long waitNanos = 0;

@@ -137,9 +137,7 @@ final class WarmUpTest {
     void aRunThatIsCutShortDoesNotReportWarm() throws Exception {
         Shape shape = Shape.of(Sites.read(directory, Sites.PLAIN));
 
-        assertThat(WarmUpRun.inBackground(Duration.ZERO, () -> false)
-                        .run(shape)
-                        .state())
+        assertThat(WarmUpRun.inBackground(Duration.ZERO, () -> false).run(shape).state())
                 .isEqualTo(WarmUpReport.State.INCOMPLETE);
         assertThat(WarmUpRun.inBackground(Duration.ofHours(1), () -> true).run(shape))
                 .isEqualTo(WarmUpReport.OFF);

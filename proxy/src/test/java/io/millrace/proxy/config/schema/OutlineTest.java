@@ -60,9 +60,52 @@ class OutlineTest {
             """;
 
     private static final List<String> INSERTS = List.of(
-            " ", " ", "  ", "\n", "\n  ", "\n      ", "\r\n", "\r", "\t", "-", "- ", ":", ": ", "#", " #", ",", "[",
-            "]", "{", "}", "'", "\"", "\\", "?", "? ", "&a ", "*a", "*a ", "!", "|", ">", "%", "@", "<<: ", "---\n",
-            "...\n", "é", "\u00a0", "\u0085", "\u2028", "\ufeff", "\u0001", "\ud83d\ude00", "x", "routes:\n", "pools: |\n");
+            " ",
+            " ",
+            "  ",
+            "\n",
+            "\n  ",
+            "\n      ",
+            "\r\n",
+            "\r",
+            "\t",
+            "-",
+            "- ",
+            ":",
+            ": ",
+            "#",
+            " #",
+            ",",
+            "[",
+            "]",
+            "{",
+            "}",
+            "'",
+            "\"",
+            "\\",
+            "?",
+            "? ",
+            "&a ",
+            "*a",
+            "*a ",
+            "!",
+            "|",
+            ">",
+            "%",
+            "@",
+            "<<: ",
+            "---\n",
+            "...\n",
+            "é",
+            "\u00a0",
+            "\u0085",
+            "\u2028",
+            "\ufeff",
+            "\u0001",
+            "\ud83d\ude00",
+            "x",
+            "routes:\n",
+            "pools: |\n");
 
     private record Parsed(List<String> nodes, Object problems, int items) {}
 
@@ -76,7 +119,8 @@ class OutlineTest {
             for (int edits = random.nextInt(3); edits >= 0; edits--) {
                 int at = random.nextInt(text.length());
                 int removed = random.nextBoolean() ? 0 : random.nextInt(random.nextInt(20) == 0 ? 400 : 4);
-                text.replace(at, at + removed, random.nextInt(4) == 0 ? "" : INSERTS.get(random.nextInt(INSERTS.size())));
+                text.replace(
+                        at, at + removed, random.nextInt(4) == 0 ? "" : INSERTS.get(random.nextInt(INSERTS.size())));
             }
 
             Parsed quick = parseInItems(text.toString(), cache);

@@ -71,7 +71,7 @@ class BodyWriterTest {
     @Test
     void aBusyNodeSendsOneBlockInEachTurn() {
         idle = false;
-        send(new byte[3 * BodyWriter.BLOCK_BYTES], 3 * BodyWriter.BLOCK_BYTES);
+        var _ = send(new byte[3 * BodyWriter.BLOCK_BYTES], 3 * BodyWriter.BLOCK_BYTES);
         readOneBlock();
         readOneBlock();
         assertThat(unread).isEmpty();

@@ -42,7 +42,9 @@ class ReportTest {
             List<Instance> next = report.sortedSetAfter(set);
 
             assertThat(next).as("step %d", step).isEqualTo(EndpointSets.next(set, reported, true));
-            assertThat(pool.with(next)).as("step %d", step).isEqualTo(emptyPool().with(next));
+            assertThat(pool.with(next))
+                    .as("step %d", step)
+                    .isEqualTo(emptyPool().with(next));
             // A set can be refused.
             set = random.nextInt(20) == 0 ? set : next;
         }

@@ -89,7 +89,9 @@ class PodChangesTest {
         cluster.apply(USERS.get(0));
         assertThat(cluster.translateWithin(200_000).allWarnings()).isEmpty();
 
-        assertThat(cluster.apply(slice("app", 80, many)).translateWithin(200_000).allWarnings())
+        assertThat(cluster.apply(slice("app", 80, many))
+                        .translateWithin(200_000)
+                        .allWarnings())
                 .anyMatch(text -> text.contains("too many routes, pools and endpoints"));
         assertThat(cluster.apply(slice("app", 80, PODS.get(1)))
                         .translateWithin(200_000)

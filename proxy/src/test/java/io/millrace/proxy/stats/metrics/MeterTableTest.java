@@ -86,8 +86,8 @@ class MeterTableTest {
                             .filter(line -> line.contains("result=\"ok\""))
                             .toList())
                     .isEqualTo(names.stream()
-                            .map(name -> "calls_total{endpoint=\"" + name + "\",result=\"ok\",zone=\"z\"} "
-                                    + name.length())
+                            .map(name ->
+                                    "calls_total{endpoint=\"" + name + "\",result=\"ok\",zone=\"z\"} " + name.length())
                             .toList());
         }
     }
@@ -100,7 +100,8 @@ class MeterTableTest {
             names.forEach(batch::add);
         });
         table.gauge("batch", "The size of the row's batch", name -> batch.contains(name) ? batch.size() : 0);
-        table.setRows(() -> IntStream.rangeClosed(0, PrometheusText.ROWS_AT_ONCE).mapToObj(Integer::toString));
+        table.setRows(
+                () -> IntStream.rangeClosed(0, PrometheusText.ROWS_AT_ONCE).mapToObj(Integer::toString));
         assertThat(Scrape.text(registry))
                 .contains(
                         "batch{endpoint=\"0\",zone=\"z\"} " + PrometheusText.ROWS_AT_ONCE + "\n",

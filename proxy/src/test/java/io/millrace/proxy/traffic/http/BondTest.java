@@ -262,8 +262,8 @@ class BondTest {
                 pools: [ { name: app, zones: [ { name: z, endpoints: [ "10.0.0.1:80" ] } ] } ]
                 """;
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
-        Pool pool =
-                RoutedPools.of(Pools.none(1, 3).next(valid.config().pools(), null, Map.of())).named("app");
+        Pool pool = RoutedPools.of(Pools.none(1, 3).next(valid.config().pools(), null, Map.of()))
+                .named("app");
         RequestHead head = head("Cookie: LB=x");
         read(pool, head);
         assertThat(forwarded(head)).isEqualTo("Host: a|Cookie: LB=x|X-Last: z|");
@@ -283,7 +283,8 @@ class BondTest {
                     zones: [ { name: y, endpoints: [ "10.0.0.9:80", "10.0.0.2:80" ] } ]
                 """;
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
-        Pool pool = RoutedPools.of(pools.next(valid.config().pools(), null, Map.of())).named("app");
+        Pool pool = RoutedPools.of(pools.next(valid.config().pools(), null, Map.of()))
+                .named("app");
         read(pool, head("Cookie: " + cookie));
         assertThat(pick(pool, null).identity().hostAndPort()).isEqualTo("10.0.0.2:80");
     }

@@ -52,7 +52,7 @@ class SessionBondTest {
                 """.formatted(on);
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
         return RoutedPools.of(Pools.none(1, 3)
-                .next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions, Map.of()))
+                        .next(valid.config().pools(), null, Map.of(), PoolCookies.random(), sessions, Map.of()))
                 .named("app");
     }
 

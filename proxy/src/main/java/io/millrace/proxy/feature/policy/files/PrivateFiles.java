@@ -38,7 +38,11 @@ final class PrivateFiles implements FeaturePart {
     private static final List<Path> STANDARD_STREAMS = List.of(Path.of("/dev/stdout"), Path.of("/dev/stderr"));
 
     /** The oldest path comes first. Each reload has a new version. */
-    private record Names(long version, List<Path> paths, List<IncludePattern> patterns, @Nullable PrivatePaths source) {
+    private record Names(
+            long version,
+            List<Path> paths,
+            List<IncludePattern> patterns,
+            @Nullable PrivatePaths source) {
         Names withVersion(long next) {
             return new Names(next, paths, patterns, source);
         }
@@ -65,8 +69,7 @@ final class PrivateFiles implements FeaturePart {
     public Prepared<Void> prepare(Config next) {
         Names before = names;
         add(Objects.requireNonNull(next.find(PrivatePaths.class)));
-        return new Prepared<>(
-                null, () -> {}, () -> names = before.withVersion(names.version() + 1));
+        return new Prepared<>(null, () -> {}, () -> names = before.withVersion(names.version() + 1));
     }
 
     /** Rises with each reload. */

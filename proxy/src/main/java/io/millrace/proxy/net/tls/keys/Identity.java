@@ -194,7 +194,9 @@ public final class Identity {
             return null;
         }
         Source source = new Source(
-                digest, unusedWarningOrNull(files.chain(), certificates, chain), Lifetime.ofChain(files.chain(), chain));
+                digest,
+                unusedWarningOrNull(files.chain(), certificates, chain),
+                Lifetime.ofChain(files.chain(), chain));
         return new Identity(files, EncodedPair.of(chain, key), null, Chain.names(chain.get(0)), source);
     }
 

@@ -40,8 +40,8 @@ class Http2UpstreamShedTest implements UpstreamConnection.Greeted {
     @Test
     void aMemoryShortageIsNoConnectFailure() {
         String text = Setup.http(List.of(), List.of("upstream-protocol: h2"), "127.0.0.1:80");
-        Pool pool = RoutedPools.of(Pools.none(1, 1)
-                .next(TestNode.config(1, text).pools(), null, Map.of()))
+        Pool pool = RoutedPools.of(
+                        Pools.none(1, 1).next(TestNode.config(1, text).pools(), null, Map.of()))
                 .named("app");
         try (Workers workers = new Workers(1, TestTransport.inForce(), 1, 4)) {
             Worker worker = workers.all().get(0);

@@ -117,8 +117,8 @@ class UdpRelayIT {
                 pools: [ { name: app, zones: [ { name: z, endpoints: [ "%s" ] } ] } ]
                 """.formatted(backend.endpoint());
         ConfigReader.Valid valid = (ConfigReader.Valid) ConfigReader.read("t.yaml", text);
-        Pool pool =
-                RoutedPools.of(Pools.none(1, 3).next(valid.config().pools(), null, Map.of())).named("app");
+        Pool pool = RoutedPools.of(Pools.none(1, 3).next(valid.config().pools(), null, Map.of()))
+                .named("app");
         UdpSettings settings = new UdpSettings(pool.ref(), null, idleNanos, 0, 0, new FlowLimits(10_000, 10_000), null);
         UdpRelay relay = worker.loop()
                 .submit(() ->
