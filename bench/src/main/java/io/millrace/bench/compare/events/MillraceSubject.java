@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record MillraceSubject(Rig rig, Path tree, boolean standby) implements Subject {
     private static final String LOG = "millrace.log";
+    private static final Pattern STARTED = Pattern.compile("started process ([0-9]+)\n");
     private static final Pattern WARMING = Pattern.compile("\"warmUp\"\\s*:\\s*\\{[^}]*\"warming\"");
 
     /** Builds missing class archives, also that of a successor. */
@@ -83,17 +84,12 @@ record MillraceSubject(Rig rig, Path tree, boolean standby) implements Subject {
     @Override
     public ProcessHandle upgrade(ProcessHandle serving, Path configuration) throws IOException {
         ProcessHandle command = rig.launch(LOG, command("upgrade", configuration));
-        rig.await(command, LOG, () -> child(serving).isPresent());
-        ProcessHandle successor = rig.adopt(child(serving).orElseThrow());
+        Matcher started = STARTED.matcher("");
+        rig.await(command, LOG, () -> started.reset(rig.read(LOG)).find());
+        ProcessHandle successor =
+                rig.adopt(ProcessHandle.of(Long.parseLong(started.group(1))).orElseThrow());
         rig.await(successor, LOG, () -> Rig.hasEnded(command) && Rig.hasEnded(serving));
         return successor;
-    }
-
-    /** The successor, and not the shell that throttles it. */
-    private static Optional<ProcessHandle> child(ProcessHandle serving) {
-        return serving.children()
-                .filter(each -> each.info().command().orElse("").endsWith("/java"))
-                .findAny();
     }
 
     @Override

@@ -176,7 +176,8 @@ final class Predecessor {
 
     /** Serves the connections that stay here until they have ended, the time is over or a stop is asked for. */
     void drain(DrainLimits limits, Future<?> stop) throws InterruptedException {
-        CompilerPriority.lower(Path.of("/proc/self"));
+        // A drain discards compiled code. This process needs the quick replacement, but not the optimized one.
+        ThreadPriority.lower(Path.of("/proc/self"), List.of("C2 Compiler"));
         LOG.info("draining {} connections for {}", node.admission().open(), limits.describe());
         List<IdleSweep> sweeps = Stream.generate(() -> new IdleSweep(limits))
                 .limit(node.context().workers().count())
@@ -187,10 +188,14 @@ final class Predecessor {
         boolean overtime = false;
         boolean alone = false;
         long beganNanos = NanoClock.now();
+        ReconnectClock clock = new ReconnectClock(
+                new WorkerLoad(Path.of("/proc/self"), beganNanos)::times,
+                new WorkerLoad(Path.of("/proc", String.valueOf(successor.pid())), beganNanos)::times);
         for (boolean last = false; !last; ) {
             long elapsedNanos = NanoClock.now() - beganNanos;
             Handover.pause(elapsedNanos < QUICK_ROUNDS_NANOS ? QUICK_ROUND : SLOW_ROUND);
-            node.context().workers().onEach(worker -> pacers.get(worker.index()).release(elapsedNanos, limits.grace()));
+            long pacedNanos = clock.advance(NanoClock.now() - beganNanos);
+            node.context().workers().onEach(worker -> pacers.get(worker.index()).release(pacedNanos, limits.grace()));
             if (limits.extended() && elapsedNanos >= nextSweepNanos) {
                 nextSweepNanos = elapsedNanos + SWEEP_NANOS;
                 closeIdle(sweeps, elapsedNanos);

@@ -4,6 +4,7 @@ import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Greeting;
 import io.millrace.proxy.cli.upgrade.UpgradeProtocol.Result;
 import io.millrace.proxy.cli.warmup.WarmUp;
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.transfer.Inheritance;
@@ -38,11 +39,14 @@ final class Successor {
     /** A predecessor that hangs in its release must not keep this node from its cluster and its signals. */
     private static final Duration MAX_RELEASE_STEP = Duration.ofSeconds(30);
 
+    private static final Duration LOAD_SAMPLE = Duration.ofMillis(200);
+    private static final Path SELF = Path.of("/proc/self");
+
     private final TransferChannel channel;
     private final long predecessorPid;
     private final Optional<ProcessHandle> predecessor;
     private final CompletableFuture<Void> graceOver = new CompletableFuture<>();
-    private final WorkerLoad predecessorLoad;
+    private final boolean busy;
     private volatile boolean overtime;
     private Inheritance inheritance = Inheritance.none();
 
@@ -52,7 +56,6 @@ final class Successor {
             channel.timeout(NO_LIMIT);
             predecessorPid = channel.peer().pid();
             predecessor = ProcessHandle.of(predecessorPid);
-            predecessorLoad = new WorkerLoad(Path.of("/proc", String.valueOf(predecessorPid)), NanoClock.now());
             Greeting greeting = Greeting.of(channel.receive());
             channel.send(TransferMessage.of(UpgradeProtocol.SUCCESSOR, out -> out.writeInt(UpgradeProtocol.VERSION)));
             LOG.debug("taking over from process {}, Millrace {}", predecessorPid, greeting.release());
@@ -60,6 +63,20 @@ final class Successor {
             channel.close();
             throw e;
         }
+        busy = isBusy(predecessorPid);
+        if (busy) {
+            ThreadPriority.lower(SELF, ThreadPriority.COMPILERS);
+        }
+    }
+
+    private static boolean isBusy(long pid) {
+        WorkerLoad load = new WorkerLoad(Path.of("/proc", String.valueOf(pid)), NanoClock.now());
+        try {
+            Handover.pause(LOAD_SAMPLE);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return load.isBusy(NanoClock.now());
     }
 
     long predecessorPid() {
@@ -84,11 +101,8 @@ final class Successor {
 
     boolean warmUp(WarmUp warmUp, Config config, Duration timeout) {
         Duration limit = warmUpLimit(timeout, WallClock.source().instant());
-        boolean busy = predecessorLoad.isBusy(NanoClock.now());
-        if (busy) {
-            CompilerPriority.lower(Path.of("/proc/self"));
-        }
-        return predecessor.isPresent() && warmUp.beforeTakeover(config, predecessor.get(), busy, limit);
+        Runnable giveWay = () -> ThreadPriority.lower(SELF, List.of("millrace-warm"));
+        return predecessor.isPresent() && warmUp.beforeTakeover(config, predecessor.get(), busy, limit, giveWay);
     }
 
     /** Reports that this process has warmed up with the configuration of this hash, and takes the offer. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 final class ThrottleRule {
 
     /** How long a worker may wait for a CPU for each nanosecond that it sleeps. */
-    private static final int WAIT_PER_SLEEP = 3;
+    private static final int WAIT_PER_SLEEP = 2;
 
     /** A saturated worker on a core of its own never sleeps, and waits a little for other threads. */
     private static final double FREE_WAIT_SHARE = 0.1;

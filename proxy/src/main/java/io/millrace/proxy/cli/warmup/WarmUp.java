@@ -73,15 +73,24 @@ public final class WarmUp implements WarmUpPart, AutoCloseable {
         };
     }
 
-    /** Blocks for at most {@code limit}. Returns whether it has sent traffic. */
-    public boolean beforeTakeover(Config config, ProcessHandle predecessor, boolean busy, Duration limit) {
+    /**
+     * Blocks for at most {@code limit}, and returns whether it has sent traffic.
+     *
+     * @param giveWay runs first on the warm-up's thread, to lower its priority
+     */
+    public boolean beforeTakeover(
+            Config config, ProcessHandle predecessor, boolean busy, Duration limit, Runnable giveWay) {
         if (isWanted(config, busy) && !limit.isNegative()) {
             Future<?> exit = predecessor.onExit();
-            // The predecessor pauses this process when its own workers need the CPU.
             WarmUpRun run = WarmUpRun.atFullSpeed(
                     Collections.min(List.of(limit, LIMIT)), TAKEOVER_LIMIT, () -> stop.isDone() || exit.isDone());
             // The buffer allocator's cache of a thread is freed only when that thread ends.
-            CompletableFuture.runAsync(() -> warm(Shape.of(config), run), thread)
+            CompletableFuture.runAsync(
+                            () -> {
+                                giveWay.run();
+                                warm(Shape.of(config), run);
+                            },
+                            thread)
                     .join();
             if (report.equals(WarmUpReport.OFF) && run.hasServed()) {
                 LOG.info("warm-up ends early, for the takeover");

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ReconnectPacer {
     /** Slow enough for the successor to compile what its warm-up has left while its load rises. */
-    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Reloads do not reach this process, so a long grace period must not keep clients here. */
     private static final long MAX_SPREAD_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -23,7 +23,7 @@ final class SuccessorThrottleTest {
     @CsvSource({
         "saturated on a core of its own, 5, 0, 5, 0, 0, 0",
         "light load on a shared core, 50, 30, 0, 90, 0, 0",
-        "busy on a shared core, 70, 0, 0, 30, 35, 45",
+        "busy on a shared core, 70, 0, 0, 45, 35, 45",
         "saturated on a shared core, 70, 0, 0, 0, 75, 85",
         "other programs, 90, 0, 90, 0, 75, 85"
     })

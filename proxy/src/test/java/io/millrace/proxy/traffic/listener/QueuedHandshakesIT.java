@@ -238,13 +238,13 @@ final class QueuedHandshakesIT {
             workers.onEach(Worker::drainForUpgrade);
             assertThat(keptAlive(open)).isEqualTo(5);
 
-            long elapsedNanos = Duration.ofMillis(40).toNanos();
+            long elapsedNanos = Duration.ofMillis(200).toNanos();
             workers.onEach(worker -> pacer.release(elapsedNanos, Duration.ofSeconds(30)));
             assertThat(keptAlive(open)).isEqualTo(3);
             assertThat(oldest.get("/").status()).isEqualTo("200");
             assertThat(oldest.goAways).isEmpty();
 
-            workers.onEach(worker -> pacer.release(elapsedNanos, Duration.ofMillis(120)));
+            workers.onEach(worker -> pacer.release(elapsedNanos, Duration.ofMillis(600)));
             assertThat(keptAlive(open)).isZero();
             Await.until("GOAWAY", () -> !oldest.goAways.isEmpty());
         }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @EnabledOnOs(OS.LINUX)
-final class CompilerPriorityTest {
+final class ThreadPriorityTest {
 
     @TempDir
     private Path directory;
@@ -21,10 +21,11 @@ final class CompilerPriorityTest {
     @CsvSource({
         "C2 CompilerThread0, 0, 10",
         "C2 CompilerThread0, 15, 19",
-        "C1 CompilerThread0, 0, 0",
+        "C1 CompilerThread0, 0, 10",
         "worker-1-1, 3, 3"
     })
-    void lowersOnlyTheOptimizingCompilerAndFromItsOwnPriority(String name, int before, int after) throws IOException {
+    void lowersOnlyTheNamedThreadsAndFromThePriorityOfTheProcess(String name, int before, int after)
+            throws IOException {
         Path program = Files.createSymbolicLink(directory.resolve(name), Path.of("/bin/sh"));
         int inherited = nice(Path.of("/proc/thread-self"));
         Process process =
@@ -32,7 +33,7 @@ final class CompilerPriorityTest {
         try {
             assertThat(process.inputReader().readLine()).isEmpty();
             Path files = Path.of("/proc/" + process.pid());
-            CompilerPriority.lower(files);
+            ThreadPriority.lower(files, ThreadPriority.COMPILERS);
 
             assertThat(nice(files)).isEqualTo(Math.min(19, inherited + after));
         } finally {

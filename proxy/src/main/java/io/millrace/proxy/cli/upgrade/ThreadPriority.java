@@ -11,36 +11,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lowers the priority of the optimizing JIT compiler in an upgrade, for good. It has several seconds of work in a
- * successor that takes over a load, and some in the process that drains. It would take half of a worker's core.
+ * Lowers the priority of background threads in an upgrade, for good. Each would take half of a core that it shares with a
+ * worker. The threads that they start inherit it.
  *
  * <p>It runs {@code renice}, because a system call filter may kill the process that changes a priority.
  */
 @NullMarked
-final class CompilerPriority {
+final class ThreadPriority {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ThreadPriority.class);
 
-    /** The compiler still gets a tenth of a core that is never idle. */
+    /** The JIT compilers have seconds of work in a successor that takes over a load. */
+    static final List<String> COMPILERS = List.of("C1 Compiler", "C2 Compiler");
+
+    /** A thread still gets a tenth of a core that is never idle. */
     private static final int NICE_STEPS = 10;
 
     /** The position of the nice value among the fields of /proc/PID/stat that follow the name. */
     private static final int NICE_FIELD = 16;
 
-    private CompilerPriority() {}
+    private ThreadPriority() {}
 
-    /** @param process its directory in /proc */
-    static void lower(Path process) {
+    /**
+     * Lowers the threads whose names have one of these prefixes, of which the kernel knows 15 characters.
+     *
+     * @param process its directory in /proc
+     */
+    static void lower(Path process, List<String> prefixes) {
         String stat = KernelFiles.text(process.resolve("stat"));
-        List<Path> compilers = WorkerLoad.threads(process, "C2 Compiler");
-        if (stat.isEmpty() || compilers.isEmpty()) {
+        List<Path> threads = prefixes.stream()
+                .flatMap(prefix -> WorkerLoad.threads(process, prefix).stream())
+                .toList();
+        if (stat.isEmpty() || threads.isEmpty()) {
             return;
         }
         int nice = Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[NICE_FIELD]);
         // BusyBox reads a negative value as a difference.
         List<String> command =
                 new ArrayList<>(List.of("renice", String.valueOf(Math.clamp(nice + NICE_STEPS, 0, 19)), "-p"));
-        compilers.forEach(thread -> command.add(String.valueOf(thread.getFileName())));
+        threads.forEach(thread -> command.add(String.valueOf(thread.getFileName())));
         try {
             Process renice = new ProcessBuilder(command)
                     .redirectErrorStream(true)
@@ -50,7 +59,9 @@ final class CompilerPriority {
                 throw new IOException("renice has failed");
             }
         } catch (IOException e) {
-            LOG.info("upgrade: cannot lower the JIT compiler's priority, so it may delay requests: {}", e.getMessage());
+            LOG.info(
+                    "upgrade: cannot lower the priority of background threads, so they may delay requests: {}",
+                    e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
