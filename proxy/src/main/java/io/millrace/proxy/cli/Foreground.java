@@ -1,6 +1,7 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.healthcheck.http.EnvironmentProxy;
+import io.millrace.proxy.cli.upgrade.ThreadPriority;
 import io.millrace.proxy.cli.upgrade.Upgrades;
 import io.millrace.proxy.cli.warmup.FirstRequests;
 import io.millrace.proxy.cli.warmup.WarmUp;
@@ -182,6 +183,8 @@ final class Foreground {
                     catchUp(orders, running.reloads());
                 }
             }
+            // Reloads and scrapes of a large node give the compiler work for minutes, which no pacer can hold back.
+            var unused = running.node().context().workers().contended().thenRun(ThreadPriority::lowerOptimizer);
             HeapTrimmer trimmer = new HeapTrimmer(running.node());
             try (trimmer) {
                 obey(orders, running, file != null, upgrades, warmUp);

@@ -177,7 +177,7 @@ final class Predecessor {
     /** Serves the connections that stay here until they have ended, the time is over or a stop is asked for. */
     void drain(DrainLimits limits, Future<?> stop) throws InterruptedException {
         // A drain discards compiled code. This process needs the quick replacement, but not the optimized one.
-        ThreadPriority.lower(Path.of("/proc/self"), List.of("C2 Compiler"));
+        ThreadPriority.lowerOptimizer();
         LOG.info("draining {} connections for {}", node.admission().open(), limits.describe());
         List<IdleSweep> sweeps = Stream.generate(() -> new IdleSweep(limits))
                 .limit(node.context().workers().count())

@@ -11,13 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lowers the priority of background threads in an upgrade, for good. Each would take half of a core that it shares with a
+ * Lowers the priority of background threads, for good. Each would take half of a core that it shares with a
  * worker. The threads that they start inherit it.
  *
  * <p>It runs {@code renice}, because a system call filter may kill the process that changes a priority.
  */
 @NullMarked
-final class ThreadPriority {
+public final class ThreadPriority {
 
     private static final Logger LOG = LoggerFactory.getLogger(ThreadPriority.class);
 
@@ -31,6 +31,11 @@ final class ThreadPriority {
     private static final int NICE_FIELD = 16;
 
     private ThreadPriority() {}
+
+    /** Lowers this process's C2 compiler. Code that it has not optimized yet still gets the quick C1 compiler. */
+    public static void lowerOptimizer() {
+        lower(Path.of("/proc/self"), List.of("C2 Compiler"));
+    }
 
     /**
      * Lowers the threads whose names have one of these prefixes, of which the kernel knows 15 characters.
@@ -59,9 +64,7 @@ final class ThreadPriority {
                 throw new IOException("renice has failed");
             }
         } catch (IOException e) {
-            LOG.info(
-                    "upgrade: cannot lower the priority of background threads, so they may delay requests: {}",
-                    e.getMessage());
+            LOG.info("cannot lower the priority of background threads, so they may delay requests: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

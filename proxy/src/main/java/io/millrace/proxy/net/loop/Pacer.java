@@ -23,17 +23,23 @@ public final class Pacer implements Runnable {
     /** Half of the time after which the admin API refuses a request that waits behind a scrape. */
     static final long BUDGET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** A task that has waited this long for slow workers competes with them for a core. */
+    static final long CONTENDED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final LongSupplier clock;
     private final LongConsumer probe;
+    private final Runnable onContended;
     private long sliceBeganNanos;
+    private long slowNanos;
     private long leftNanos = BUDGET_NANOS;
 
     public Pacer(Workers workers) {
-        this(NanoClock::now, new Probe(workers.all()));
+        this(NanoClock::now, new Probe(workers.all()), () -> workers.contended().complete(null));
     }
 
     /** {@code probe} waits for a round of each worker, for at most the given nanoseconds. */
-    Pacer(LongSupplier clock, LongConsumer probe) {
+    Pacer(LongSupplier clock, LongConsumer probe, Runnable onContended) {
+        this.onContended = onContended;
         this.clock = clock;
         this.probe = probe;
         sliceBeganNanos = clock.getAsLong();
@@ -52,8 +58,12 @@ public final class Pacer implements Runnable {
             tookNanos = clock.getAsLong() - nowNanos;
             nowNanos += tookNanos;
             leftNanos -= tookNanos;
+            slowNanos += tookNanos > PROMPT_NANOS ? tookNanos : 0;
         } while (tookNanos > PROMPT_NANOS && endNanos - nowNanos > 0);
         sliceBeganNanos = nowNanos;
+        if (slowNanos >= CONTENDED_NANOS) {
+            onContended.run();
+        }
     }
 
     private static final class Probe implements LongConsumer {

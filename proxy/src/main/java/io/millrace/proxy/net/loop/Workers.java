@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -24,6 +25,7 @@ public final class Workers implements AutoCloseable {
     private final Ledger ledger;
     private final Rounds adding;
     private final MemoryBudget memory = new MemoryBudget();
+    private final CompletableFuture<Void> contended = new CompletableFuture<>();
 
     /**
      * Starts event loops.
@@ -68,6 +70,11 @@ public final class Workers implements AutoCloseable {
 
     public List<Worker> all() {
         return workers;
+    }
+
+    /** Completes when a long task has first had to wait much for the workers; see {@link Pacer}. */
+    public CompletableFuture<Void> contended() {
+        return contended;
     }
 
     public int count() {

@@ -9,9 +9,11 @@ class PacerTest {
 
     private long nowNanos;
     private int busyRounds;
+    private boolean contended;
     private final Pacer pacer = new Pacer(
             () -> nowNanos,
-            timeoutNanos -> nowNanos += Math.min(timeoutNanos, busyRounds-- > 0 ? BUSY_ROUND_NANOS : 1));
+            timeoutNanos -> nowNanos += Math.min(timeoutNanos, busyRounds-- > 0 ? BUSY_ROUND_NANOS : 1),
+            () -> contended = true);
 
     private long waitAfter(long workNanos) {
         nowNanos += workNanos;
@@ -32,6 +34,19 @@ class PacerTest {
         busyRounds = 2;
 
         assertThat(waitAfter(Pacer.SLICE_NANOS)).isEqualTo(2 * BUSY_ROUND_NANOS + 1);
+    }
+
+    @Test
+    void reportsContentionOnlyAfterMuchWaitingForSlowWorkers() {
+        for (long waited = BUSY_ROUND_NANOS; waited < Pacer.CONTENDED_NANOS; waited += BUSY_ROUND_NANOS) {
+            busyRounds = 1;
+            waitAfter(Pacer.SLICE_NANOS);
+        }
+        assertThat(contended).isFalse();
+
+        busyRounds = 1;
+        waitAfter(Pacer.SLICE_NANOS);
+        assertThat(contended).isTrue();
     }
 
     @Test
