@@ -32,7 +32,7 @@ public final class IdleUpstreams {
 
     /**
      * Keeps a connection, if there is room: when {@code quota} is used up, the oldest one makes room; when the
-     * worker has as many as its share of the descriptors allows, there is none.
+     * worker has as many as its share of the descriptors allows, its oldest one to any endpoint does.
      */
     public boolean tryPush(LoneUpstream connection, Worker worker, IdleQuota quota) {
         assert connection.among == null;
@@ -46,7 +46,7 @@ public final class IdleUpstreams {
             }
             oldest.closeIdle();
         }
-        if (!worker.idleUpstreams().tryTake()) {
+        if (!worker.idleUpstreams().tryAdd(connection)) {
             repay();
             return false;
         }
@@ -104,7 +104,7 @@ public final class IdleUpstreams {
         connection.newer = null;
         connection.older = null;
         connection.among = null;
-        connection.allowance.giveBack();
+        connection.allowance.remove(connection);
         repay();
         size.setOpaque(size.getPlain() - 1);
     }

@@ -1,17 +1,17 @@
 package io.millrace.proxy.backend.upstream;
 
-import io.millrace.proxy.net.loop.Allowance;
+import io.millrace.proxy.net.loop.IdleAllowance;
 
 /**
  * A connection to an endpoint that carries one exchange at a time: it is among the {@link BusyUpstreams} of its endpoint while it
  * does, and can wait among the {@link IdleUpstreams} for the next one. Threading: its worker.
  */
-public abstract class LoneUpstream {
+public abstract class LoneUpstream extends IdleAllowance.Entry {
 
     LoneUpstream newer;
     LoneUpstream older;
     IdleUpstreams among;
-    Allowance allowance;
+    IdleAllowance allowance;
     long idleSinceNanos;
 
     LoneUpstream busyNext;
@@ -32,9 +32,6 @@ public abstract class LoneUpstream {
             among.remove(this);
         }
     }
-
-    /** Leaves the idle connections and closes. */
-    public abstract void closeIdle();
 
     protected final void joinBusy(BusyUpstreams busy) {
         busy.add(this);

@@ -36,7 +36,7 @@ public final class Worker {
     private final Transport transport;
     private final SplittableRandom random;
     private final DeadlineWheel deadlines;
-    private final Allowance idleUpstreams;
+    private final IdleAllowance idleUpstreams;
     private final ConnectionList connections = new ConnectionList();
     private volatile ScheduledFuture<?> ticking;
     private final SpareBuffers spareBuffers = new SpareBuffers(allocator());
@@ -72,7 +72,7 @@ public final class Worker {
         this.loop = loop;
         this.transport = transport;
         this.random = new SplittableRandom(seed);
-        this.idleUpstreams = new Allowance(idleUpstreams);
+        this.idleUpstreams = new IdleAllowance(idleUpstreams);
         this.reports = reports;
         this.coarseNanos = clock.getAsLong();
         this.memory = new WorkerMemory(budget, connections, loop, NanoClock::now);
@@ -254,7 +254,7 @@ public final class Worker {
     }
 
     /** The idle upstream connections of this worker, to all endpoints together: this worker's share of the descriptors. */
-    public Allowance idleUpstreams() {
+    public IdleAllowance idleUpstreams() {
         assert loop.inEventLoop();
         return idleUpstreams;
     }

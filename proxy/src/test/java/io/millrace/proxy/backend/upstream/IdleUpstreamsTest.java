@@ -126,7 +126,7 @@ class IdleUpstreamsTest {
     }
 
     @Test
-    void refusesAboveTheWorkersAllowanceOverAllEndpointsUntilOneLeaves() throws Exception {
+    void atTheWorkersAllowanceItsOldestConnectionToAnyEndpointMakesRoom() throws Exception {
         IdleUpstreams one = new IdleUpstreams(new AtomicInteger());
         IdleUpstreams other = new IdleUpstreams(new AtomicInteger());
         List<Boolean> kept = onWorker(() -> {
@@ -135,11 +135,25 @@ class IdleUpstreamsTest {
             other.tryPush(new Named("c"), worker(), IdleQuota.of(10, 1));
             other.tryPush(new Named("d"), worker(), IdleQuota.of(10, 1));
             boolean fifth = other.tryPush(new Named("e"), worker(), IdleQuota.of(10, 1));
-            one.popOrNull();
-            boolean afterwards = other.tryPush(new Named("f"), worker(), IdleQuota.of(10, 1));
-            return List.of(fifth, afterwards);
+            one.tryPush(one.popOrNull(), worker(), IdleQuota.of(10, 1));
+            boolean sixth = other.tryPush(new Named("f"), worker(), IdleQuota.of(10, 1));
+            return List.of(fifth, sixth);
         });
-        assertThat(kept).containsExactly(false, true);
+        assertThat(kept).containsExactly(true, true);
+        assertThat(closed).containsExactly("a", "c");
+        assertThat(one.size() + other.size()).isEqualTo(4);
+    }
+
+    @Test
+    void refusesWhileConnectionsThatCannotMakeRoomHoldTheAllowance() throws Exception {
+        IdleUpstreams idle = new IdleUpstreams(new AtomicInteger());
+        assertThat(onWorker(() -> {
+                    for (int taken = 0; taken < 4; taken++) {
+                        worker().idleUpstreams().tryTake();
+                    }
+                    return idle.tryPush(new Named("a"), worker(), IdleQuota.of(10, 1));
+                }))
+                .isFalse();
     }
 
     @Test
