@@ -14,6 +14,7 @@ import io.millrace.proxy.control.decision.DecisionUpgrade;
 import io.millrace.proxy.control.report.ReloadStatus;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.SystemdNotifier;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.Node;
@@ -184,7 +185,8 @@ final class Foreground {
                 }
             }
             // Reloads and scrapes of a large node give the compiler work for minutes, which no pacer can hold back.
-            var unused = running.node().context().workers().contended().thenRun(ThreadPriority::lowerOptimizer);
+            Workers workers = running.node().context().workers();
+            var unused = workers.contended().thenRunAsync(() -> ThreadPriority.lowerOptimizer(workers));
             HeapTrimmer trimmer = new HeapTrimmer(running.node());
             try (trimmer) {
                 obey(orders, running, file != null, upgrades, warmUp);

@@ -44,7 +44,7 @@ public final class IdleUpstreams {
             if (oldest == null) {
                 return false;
             }
-            oldest.closeIdle();
+            oldest.displace();
         }
         if (!worker.idleUpstreams().tryAdd(connection)) {
             repay();

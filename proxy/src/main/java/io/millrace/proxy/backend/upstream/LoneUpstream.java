@@ -33,6 +33,9 @@ public abstract class LoneUpstream extends IdleAllowance.Entry {
         }
     }
 
+    /** Leaves the idle connections and closes. */
+    public abstract void closeIdle();
+
     protected final void joinBusy(BusyUpstreams busy) {
         busy.add(this);
     }

@@ -177,7 +177,7 @@ final class Predecessor {
     /** Serves the connections that stay here until they have ended, the time is over or a stop is asked for. */
     void drain(DrainLimits limits, Future<?> stop) throws InterruptedException {
         // A drain discards compiled code. This process needs the quick replacement, but not the optimized one.
-        ThreadPriority.lowerOptimizer();
+        ThreadPriority.lowerOptimizer(node.context().workers());
         LOG.info("draining {} connections for {}", node.admission().open(), limits.describe());
         List<IdleSweep> sweeps = Stream.generate(() -> new IdleSweep(limits))
                 .limit(node.context().workers().count())
@@ -195,7 +195,9 @@ final class Predecessor {
             long elapsedNanos = NanoClock.now() - beganNanos;
             Handover.pause(elapsedNanos < QUICK_ROUNDS_NANOS ? QUICK_ROUND : SLOW_ROUND);
             long pacedNanos = clock.advance(NanoClock.now() - beganNanos);
-            node.context().workers().onEach(worker -> pacers.get(worker.index()).release(pacedNanos, limits.grace()));
+            node.context()
+                    .workers()
+                    .onEach(worker -> pacers.get(worker.index()).release(elapsedNanos, pacedNanos, limits.grace()));
             if (limits.extended() && elapsedNanos >= nextSweepNanos) {
                 nextSweepNanos = elapsedNanos + SWEEP_NANOS;
                 closeIdle(sweeps, elapsedNanos);

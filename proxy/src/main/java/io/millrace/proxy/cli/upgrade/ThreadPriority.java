@@ -1,5 +1,6 @@
 package io.millrace.proxy.cli.upgrade;
 
+import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.node.KernelFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,8 +34,13 @@ public final class ThreadPriority {
     private ThreadPriority() {}
 
     /** Lowers this process's C2 compiler. Code that it has not optimized yet still gets the quick C1 compiler. */
-    public static void lowerOptimizer() {
-        lower(Path.of("/proc/self"), List.of("C2 Compiler"));
+    public static void lowerOptimizer(Workers workers) {
+        workers.all().forEach(worker -> worker.startsChild(true));
+        try {
+            lower(Path.of("/proc/self"), List.of("C2 Compiler"));
+        } finally {
+            workers.all().forEach(worker -> worker.startsChild(false));
+        }
     }
 
     /**

@@ -15,8 +15,8 @@ public final class IdleAllowance {
         private @Nullable Entry next;
         private @Nullable Entry previous;
 
-        /** Leaves the idle connections, which must {@link #remove} it, and closes. */
-        public abstract void closeIdle();
+        /** Closes to make room for another connection. It must have itself {@linkplain #remove removed}. */
+        public abstract void displace();
     }
 
     private final Allowance count;
@@ -33,7 +33,7 @@ public final class IdleAllowance {
             if (oldest == null) {
                 return false;
             }
-            oldest.closeIdle();
+            oldest.displace();
         }
         return true;
     }

@@ -36,11 +36,15 @@ public final class ReconnectPacer {
         });
     }
 
-    /** Releases those that are due. The last one keeps two thirds of the grace period for its requests. */
-    public void release(long elapsedNanos, Duration grace) {
+    /**
+     * Releases those that are due. The last one keeps two thirds of the grace period for its requests.
+     *
+     * @param pacedNanos the time that counts for the usual interval, which runs faster while there is CPU time to spare
+     */
+    public void release(long elapsedNanos, long pacedNanos, Duration grace) {
         long spreadNanos = Math.min(grace.toNanos() / 3, MAX_SPREAD_NANOS);
-        long intervalNanos = Math.min(INTERVAL_NANOS, spreadNanos / Math.max(1, total));
-        while (!delayed.isEmpty() && (released + 1) * intervalNanos <= elapsedNanos) {
+        long due = Math.max(pacedNanos / INTERVAL_NANOS, elapsedNanos / Math.max(1, spreadNanos / Math.max(1, total)));
+        while (!delayed.isEmpty() && released < due) {
             DownstreamConnection next = delayed.remove();
             next.reconnectDelayed = false;
             if (!next.hasEnded()) {

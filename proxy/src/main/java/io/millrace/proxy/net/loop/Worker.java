@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -53,7 +54,7 @@ public final class Worker {
 
     private volatile long ticks;
     private volatile boolean batchesEvents;
-    private volatile boolean startsChild;
+    private final AtomicInteger startingChildren = new AtomicInteger();
     private volatile long cutOffNanos;
     private volatile long cutOffDelayNanos;
 
@@ -229,13 +230,13 @@ public final class Worker {
         return batchesEvents;
     }
 
-    /** Notes that a child process is starting, which at first holds copies of all file descriptors. Threading: any. */
+    /** Notes that a child process is starting, or has started. At first it holds copies of all file descriptors. Threading: any. */
     public void startsChild(boolean now) {
-        startsChild = now;
+        startingChildren.addAndGet(now ? 1 : -1);
     }
 
     public boolean startsChild() {
-        return startsChild;
+        return startingChildren.get() > 0;
     }
 
     /** This worker's part in the node's memory budget. */

@@ -36,6 +36,11 @@ class IdleUpstreamsTest {
         }
 
         @Override
+        public void displace() {
+            closeIdle();
+        }
+
+        @Override
         protected void onEndpointDown() {
             throw new AssertionError("told although it is idle");
         }

@@ -239,12 +239,12 @@ final class QueuedHandshakesIT {
             assertThat(keptAlive(open)).isEqualTo(5);
 
             long elapsedNanos = Duration.ofMillis(200).toNanos();
-            workers.onEach(worker -> pacer.release(elapsedNanos, Duration.ofSeconds(30)));
+            workers.onEach(worker -> pacer.release(elapsedNanos / 5, elapsedNanos, Duration.ofSeconds(30)));
             assertThat(keptAlive(open)).isEqualTo(3);
             assertThat(oldest.get("/").status()).isEqualTo("200");
             assertThat(oldest.goAways).isEmpty();
 
-            workers.onEach(worker -> pacer.release(elapsedNanos, Duration.ofMillis(600)));
+            workers.onEach(worker -> pacer.release(elapsedNanos, elapsedNanos, Duration.ofMillis(600)));
             assertThat(keptAlive(open)).isZero();
             Await.until("GOAWAY", () -> !oldest.goAways.isEmpty());
         }

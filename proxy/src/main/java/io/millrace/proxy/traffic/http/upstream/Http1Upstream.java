@@ -2,7 +2,6 @@ package io.millrace.proxy.traffic.http.upstream;
 
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.backend.upstream.IdleUpstreams;
 import io.millrace.proxy.backend.upstream.LoneUpstream;
 import io.millrace.proxy.net.egress.LinkLease;
 import io.millrace.proxy.net.loop.Deadline;
@@ -29,6 +28,7 @@ import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.millrace.proxy.traffic.wire.TrailerRule;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +66,10 @@ final class Http1Upstream extends LoneUpstream
     private final BodyWriter request;
 
     private BackendCall exchange;
+
+    /** The counter of the pool in which it last became idle. */
+    private LongAdder idleFull;
+
     private ResponseHead head;
     private boolean headComplete;
     private boolean answerBegun;
@@ -262,13 +266,18 @@ final class Http1Upstream extends LoneUpstream
     }
 
     private boolean tryPool(Pool pool) {
-        IdleUpstreams idle = endpoint.idle(worker);
-        int before = idle.size();
-        boolean kept = idle.tryPush(this, worker, pool.idleQuota());
-        if (idle.size() <= before) {
-            pool.counters().idleFull().add(before + 1L - idle.size());
+        idleFull = pool.counters().idleFull();
+        boolean kept = endpoint.idle(worker).tryPush(this, worker, pool.idleQuota());
+        if (!kept) {
+            idleFull.increment();
         }
         return kept;
+    }
+
+    @Override
+    public void displace() {
+        idleFull.increment();
+        closeIdle();
     }
 
     @Override
