@@ -75,7 +75,7 @@ record TierSupplies(List<Supply> supplies, long changeInNanos, boolean warm) {
         return tally;
     }
 
-    /** A primary that is passed over without a verdict has failed over too. */
+    /** A primary that is skipped without a verdict has failed over too. */
     private static boolean failsOverWithoutVerdict(PoolPlan plan) {
         return plan.tiers().hasStandby() && plan.firstCheck() != FirstCheck.SPREAD;
     }

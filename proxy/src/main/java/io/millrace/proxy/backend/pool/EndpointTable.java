@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * The endpoints of one version of a pool by position, with what picks read of them. The next version copies the arrays,
  * and reads only the endpoints that have changed.
  *
- * <p>Threading: immutable. Nobody may change the arrays.
+ * <p>Threading: immutable. Callers must not change the arrays.
  */
 @NullMarked
 final class EndpointTable {
