@@ -1,5 +1,6 @@
 package io.millrace.proxy.net.tls;
 
+import io.millrace.proxy.net.loop.WallClock;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.HashMap;
@@ -71,7 +72,11 @@ public final class ManagedCertificates {
         byName.compute(name, (unused, old) -> certificate);
         attached.stream()
                 .filter(listener -> listener.plan().config().managed().names().contains(name))
-                .forEach(listener -> update(listener, name));
+                .forEach(listener -> {
+                    // A certificate that was just issued may begin after the listener's last look at the clock.
+                    listener.advance(WallClock.source().instant());
+                    update(listener, name);
+                });
     }
 
     private void update(ServerTls listener, String name) {
