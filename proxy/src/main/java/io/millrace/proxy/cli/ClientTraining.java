@@ -95,7 +95,7 @@ public final class ClientTraining {
     }
 
     private static void run(String command) throws IOException {
-        PrintWriter err = new PrintWriter(System.err, true);
+        PrintWriter err = new PrintWriter(System.err, true, System.err.charset());
         if (Commands.execute(new PrintWriter(Writer.nullWriter()), err, command.split(" ", -1)) != ExitCode.FINE) {
             throw new IOException("millrace " + command + " failed");
         }

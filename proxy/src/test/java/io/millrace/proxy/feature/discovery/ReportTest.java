@@ -74,7 +74,8 @@ class ReportTest {
                 1 + random.nextInt(60),
                 random.nextInt(150) == 0 ? 1_000 : 1 + random.nextInt(3),
                 "z" + random.nextInt(3),
-                Instance.State.values()[random.nextBoolean() ? 0 : random.nextInt(Instance.State.values().length)]);
+                List.of(Instance.State.values())
+                        .get(random.nextBoolean() ? 0 : random.nextInt(Instance.State.values().length)));
         if (random.nextInt(150) > 0) {
             reported.removeIf(each -> each.address().equals(next.address()));
         }
