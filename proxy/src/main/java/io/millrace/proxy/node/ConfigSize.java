@@ -110,8 +110,9 @@ record ConfigSize(int workers) {
         return lost.isEmpty()
                 ? 0
                 : resolved.filter(pool -> lost.containsKey(pool.name()))
-                        .mapToLong(pool -> Math.max(0, endpointCount(pool) - endpointCount(lost.get(pool.name())))
-                                * ofEndpoint(pool))
+                        .mapToLong(pool ->
+                                Math.max(0, endpointCount(pool) - endpointCount(lost.getOrDefault(pool.name(), pool)))
+                                        * ofEndpoint(pool))
                         .sum();
     }
 

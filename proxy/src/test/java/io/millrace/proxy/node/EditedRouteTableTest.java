@@ -44,6 +44,7 @@ final class EditedRouteTableTest {
 
     @ParameterizedTest
     @CsvSource({"file, false", "file, true", "specific, false", "specific, true"})
+    @SuppressWarnings("ReferenceEquality") // It counts the objects that were kept.
     void equalsANewOne(String order, boolean listenerAuth) {
         ListenerConfig all = listener(order, listenerAuth);
         int edits = 0;

@@ -68,7 +68,7 @@ final class RouteRows {
                         .replace("{zone}", SitesNode.ZONE)
                         .replace("{endpoint}", SitesNode.ENDPOINT)
                         .replaceAll("\\{\\w+}", "none"));
-        String[] words = curl(arguments).split(" ");
+        String[] words = curl(arguments).split(" ", -1);
         Response response = new Response(Integer.parseInt(words[0]), 1000 * Double.parseDouble(words[1]));
         if (response.status() >= 500) {
             throw new CannotCompare(method + " " + path + " responds with " + response.status());

@@ -32,12 +32,12 @@ final class OutlineComposer extends CompactComposer {
 
     private final List<Outline.Run> runs;
     private final ParseBudget budget;
-    private final Map<Node, Outline.Run> markers = new IdentityHashMap<>();
+    private final IdentityHashMap<Node, Outline.Run> markers = new IdentityHashMap<>();
 
     /** Only those whose node is complete. */
     private final Map<String, Node> anchors = new HashMap<>();
 
-    private final Map<Node, String> descriptions = new IdentityHashMap<>();
+    private final IdentityHashMap<Node, String> descriptions = new IdentityHashMap<>();
     private int found;
     private int depth;
     private boolean aliases;

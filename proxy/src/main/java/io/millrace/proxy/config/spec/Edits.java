@@ -33,7 +33,7 @@ final class Edits {
     private final Note before;
     private final List<Located<Values>> pools;
     private final ListDiff poolEdit;
-    private final Map<Values, ListenerRoutes> routes = new IdentityHashMap<>();
+    private final IdentityHashMap<Values, ListenerRoutes> routes = new IdentityHashMap<>();
     private Set<Values> unsettledPools = Set.of();
 
     private Edits(Values root, Reading reading) {

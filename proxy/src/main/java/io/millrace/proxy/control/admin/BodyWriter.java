@@ -123,6 +123,6 @@ final class BodyWriter {
         } catch (IOException ignored) {
             // It is in memory.
         }
-        PromiseNotifier.cascade(false, last, sent);
+        var unused = PromiseNotifier.cascade(false, last, sent);
     }
 }

@@ -100,10 +100,10 @@ final class Samples {
         long upToHere = 0;
         for (int range = 0; range < Bounds.count(); range++) {
             upToHere += histogram.counts()[range];
-            addValue(upToHere, out);
+            addValue((double) upToHere, out);
         }
         addValue(histogram.sumNanos() / 1e9, out);
-        addValue(upToHere, out);
+        addValue((double) upToHere, out);
     }
 
     private static void addDigits(long value, TextBlock out) {

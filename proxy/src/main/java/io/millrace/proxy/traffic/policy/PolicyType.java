@@ -39,8 +39,8 @@ public abstract class PolicyType<V, C extends PolicyConfig> implements PolicyKey
     }
 
     /**
-     * Adds the policy's steps to a plan. Called at the start, when the route or one of its pools changes, and at each
-     * reload unless it {@linkplain #isReusable is reusable}, on the thread that applies the file.
+     * Adds the policy's steps to a plan. Called at the start, when the route or one of its pools changes, and when
+     * something else changes that the policy has declared in its {@link PolicyScope}, on the thread that applies the file.
      * It must not fail, because the reload can no longer be refused: read files and check values in the key's type.
      */
     public abstract void compile(C config, PolicyContext context, PlanBuilder plan);

@@ -43,6 +43,7 @@ class PodChangesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @SuppressWarnings("ReferenceEquality") // It counts the objects that were kept.
     void anySequenceGivesWhatAFreshTranslationGives(int seed) {
         Random random = new Random(seed);
         Translation last = cluster.translate();

@@ -55,8 +55,9 @@ public final class IdentityReader {
         static @Nullable Inode of(Path file) {
             try {
                 Map<String, Object> found = Files.readAttributes(file, "unix:dev,fileKey,ctime");
+                Object key = found.get("fileKey");
                 return found.get("dev") instanceof Long device
-                                && found.get("fileKey") instanceof Object key
+                                && key != null
                                 && found.get("ctime") instanceof FileTime changed
                         ? new Inode(device, key, changed.to(TimeUnit.NANOSECONDS))
                         : null;
