@@ -118,6 +118,10 @@ class StateDirectoryIT {
 
         zones.backupCheck.passes(false);
         awaitValue(node, zones.backupPath(), "/health", "down");
+        // The shares follow a moment later, and a request before that would use the hold.
+        Await.until(
+                "the primary has the traffic",
+                () -> read(node, "/pools/app", "/tiers/0/share").asDouble() == 100);
         assertThat(whoServes(node)).isEqualTo("primary");
         awaitValue(node, "/overrides", "/holds/0/pool", "");
         zones.backupCheck.passes(true);
