@@ -10,6 +10,8 @@ import io.millrace.proxy.node.Versions;
 import io.millrace.proxy.traffic.log.ProcessLog;
 import java.io.PrintWriter;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import picocli.CommandLine;
@@ -55,7 +57,10 @@ public final class Commands implements Runnable {
                         new UpgradeCommand()));
         if (wanted.test("ctl")) {
             CommandLine ctl = new CommandLine(new CtlCommand());
-            add(ctl, wanted, CommandLine.getCommandMethods(CtlCommand.class, null));
+            List<Object> core = new ArrayList<>(CommandLine.getCommandMethods(CtlCommand.class, null));
+            core.addAll(OverrideCommands.all());
+            core.sort(Comparator.comparing(Commands::nameOf));
+            add(ctl, wanted, core);
             features.forEach(feature -> add(ctl, wanted, feature.ctlCommands()));
             root.addSubcommand(ctl);
         }
@@ -67,16 +72,17 @@ public final class Commands implements Runnable {
 
     private static void add(CommandLine parent, Predicate<String> wanted, List<?> commands) {
         for (Object command : commands) {
-            String name = command instanceof Method method
-                    ? nameOf(method)
-                    : command.getClass().getAnnotation(Command.class).name();
+            String name = nameOf(command);
             if (wanted.test(name)) {
                 parent.addSubcommand(name, command);
             }
         }
     }
 
-    private static String nameOf(Method method) {
+    private static String nameOf(Object command) {
+        if (!(command instanceof Method method)) {
+            return command.getClass().getAnnotation(Command.class).name();
+        }
         String name = method.getAnnotation(Command.class).name();
         return name.equals(UNNAMED) ? method.getName() : name;
     }

@@ -1,14 +1,11 @@
 package io.millrace.proxy.cli;
 
 import io.millrace.proxy.cli.Tables.Member;
-import io.millrace.proxy.config.schema.Extensions;
-import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.admin.LogLevelRoutes.LogLevelReport;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.AdminClient.Answer;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.Ctl;
-import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.control.client.EventStream;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.Harmless;
@@ -19,7 +16,6 @@ import io.millrace.proxy.control.client.Screen;
 import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.ConfigReport;
-import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.StatusReport;
@@ -31,9 +27,7 @@ import io.millrace.proxy.node.admin.Service.Connections;
 import io.millrace.proxy.node.admin.Service.Events;
 import io.millrace.proxy.node.admin.Service.Pools;
 import io.millrace.proxy.node.admin.Service.Sessions;
-import io.millrace.proxy.node.admin.Service.ZoneInPools;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,24 +52,6 @@ import picocli.CommandLine.ScopeType;
 final class CtlCommand extends Ctl {
 
     private static final int PROBLEMS = 20;
-
-    /** What is steered, why and for how long. */
-    static final class Order {
-        @Parameters(index = "0", paramLabel = "TARGET", description = "POOL/ENDPOINT, POOL/ZONE, ZONE or LINK.")
-        private String target;
-
-        @Option(
-                names = "--for",
-                paramLabel = "TIME",
-                description = "Clear the override after this time, such as 30m (default: never).")
-        private String lasting;
-
-        @Mixin
-        private Reason reason;
-
-        @Mixin
-        private ScopeOption scope;
-    }
 
     @Command(description = "Show node status and current problems.")
     void status() throws CommandFailure {
@@ -201,114 +177,6 @@ final class CtlCommand extends Ctl {
                 last = Math.max(last, event.sequence());
             }
             return coming.upgraded();
-        }
-    }
-
-    @Command(
-            description = "Stop sending new clients to a target. Active requests and connections continue,"
-                    + " and sticky clients and UDP flows keep coming. Use maintain before you stop a server.")
-    void drain(@Mixin Order order) throws CommandFailure {
-        steer(order, "state", "draining");
-    }
-
-    @Command(
-            description =
-                    "Take a target out of service: no new traffic, even from sticky clients, and no health checks."
-                            + " Prints what is still in flight.")
-    void maintain(@Mixin Order order) throws CommandFailure {
-        steer(order, "state", "maintenance");
-    }
-
-    @Command(description = "Force an endpoint or a zone into service. For a link, clear its override.")
-    void ready(@Mixin Order order) throws CommandFailure {
-        steer(order, "state", "ready");
-    }
-
-    @Command(description = "Set the weight of an endpoint.")
-    void weight(
-            @Mixin Order order,
-            @Parameters(index = "1", paramLabel = "N", description = "0..256; 0 for no new traffic.") int weight)
-            throws CommandFailure {
-        steer(order, "weight", weight);
-    }
-
-    private void steer(Order order, String what, Object value) throws CommandFailure {
-        AdminClient client = client();
-        Target target = target(order.target, client);
-        if (target.other() != null && !value.equals("draining") && !value.equals("ready")) {
-            throw CommandFailure.misused(
-                    order.target + " is a " + target.other().word() + " (expected: drain, ready or restore)");
-        }
-        Map<String, Object> body = order.scope.addTo(because(order.reason));
-        body.put(what, value);
-        if (order.lasting != null) {
-            body.put("expires", order.lasting);
-        }
-        showSteered(target, client.post(target.path(), body));
-    }
-
-    private static Target target(String words, AdminClient client) throws CommandFailure {
-        int slash = words.indexOf('/');
-        Answer pool = slash > 0 ? client.getOrNull(AdminClient.path("pools", words.substring(0, slash))) : null;
-        Target inPool = pool == null ? null : Target.inPoolOrNull(words, pool.as(PoolReport.class));
-        if (inPool != null) {
-            return inPool;
-        }
-        Answer status = client.statusWithoutRoutes();
-        Map<Drainable, List<String>> others = new LinkedHashMap<>();
-        for (Feature feature : Extensions.of(Feature.class)) {
-            for (Drainable kind : feature.drainables()) {
-                others.put(kind, kind.names(status));
-            }
-        }
-        return Target.of(words, status.as(StatusReport.class).pools(), others);
-    }
-
-    /** The endpoints that an order was about: one, those of a zone, or of a zone in all pools. */
-    private void showSteered(Target target, Answer answer) throws CommandFailure {
-        String pool = target.pool();
-        if (target.other() != null) {
-            target.other().show(this, answer);
-        } else if (target.kind() == Target.Kind.ENDPOINT) {
-            show(
-                    answer,
-                    EndpointReport.class,
-                    endpoint -> Tables.endpoints(List.of(new Member(pool, endpoint)), Set.of()));
-        } else if (!pool.isEmpty()) {
-            show(
-                    answer,
-                    PoolReport.ZoneReport.class,
-                    zone -> Tables.endpoints(Member.of(pool, zone.endpoints()), Set.of()));
-        } else {
-            show(
-                    answer,
-                    ZoneInPools.class,
-                    zones -> Tables.endpoints(
-                            zones.pools().stream()
-                                    .flatMap(each ->
-                                            Member.of(each.pool(), each.zone().endpoints()).stream())
-                                    .toList(),
-                            Set.of()));
-        }
-    }
-
-    @Command(
-            description = "Clear a target's override, including an endpoint's weight."
-                    + " Waits up to 4 s for the health checks of its endpoints, and warns if one is not UP.")
-    void restore(
-            @Parameters(index = "0", paramLabel = "TARGET", description = "POOL/ENDPOINT, POOL/ZONE, ZONE or LINK.")
-                    String words,
-            @Mixin Reason reason,
-            @Mixin ScopeOption scope)
-            throws CommandFailure {
-        AdminClient client = client();
-        Target target = target(words, client);
-        Map<String, Object> body = scope.addTo(because(reason));
-        if (target.other() != null) {
-            body.put("state", "ready");
-            showSteered(target, client.post(target.path(), body));
-        } else {
-            showSteered(target, client.post(target.path() + "/restore", body));
         }
     }
 

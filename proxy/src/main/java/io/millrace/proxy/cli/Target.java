@@ -1,11 +1,15 @@
 package io.millrace.proxy.cli;
 
+import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.config.schema.Nearest;
+import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.client.AdminClient;
+import io.millrace.proxy.control.client.AdminClient.Answer;
 import io.millrace.proxy.control.client.CommandFailure;
 import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.PoolReport;
+import io.millrace.proxy.control.report.StatusReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -34,6 +38,24 @@ record Target(Kind kind, String pool, List<String> segments, Drainable other) {
 
     /** Names that are suggested at most. */
     private static final int SUGGESTIONS = 3;
+
+    /** Asks the node what {@code words} means. */
+    static Target find(String words, AdminClient client) throws CommandFailure {
+        int slash = words.indexOf('/');
+        Answer pool = slash > 0 ? client.getOrNull(AdminClient.path("pools", words.substring(0, slash))) : null;
+        Target inPool = pool == null ? null : inPoolOrNull(words, pool.as(PoolReport.class));
+        if (inPool != null) {
+            return inPool;
+        }
+        Answer status = client.statusWithoutRoutes();
+        Map<Drainable, List<String>> others = new LinkedHashMap<>();
+        for (Feature feature : Extensions.of(Feature.class)) {
+            for (Drainable kind : feature.drainables()) {
+                others.put(kind, kind.names(status));
+            }
+        }
+        return of(words, status.as(StatusReport.class).pools(), others);
+    }
 
     /**
      * What {@code words} means: {@code pool/endpoint}, {@code pool/zone}, {@code zone}, or an endpoint alone where one pool has it.

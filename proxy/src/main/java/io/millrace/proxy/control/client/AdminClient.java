@@ -93,6 +93,16 @@ public final class AdminClient {
                 request(path).postJson(ReportReader.MAPPER.valueToTree(body).toString()));
     }
 
+    /** Asks for a change that may take {@code wait} longer than usual. Errors: for every status but 200. */
+    Answer change(String path, Map<String, Object> body, Duration wait) throws CommandFailure {
+        Answer answer = answer(request(path, TIMEOUT.plus(wait), MAX_RESPONSE_BYTES)
+                .postJson(ReportReader.MAPPER.valueToTree(body).toString()));
+        if (answer.status() != 200) {
+            throw refused(answer);
+        }
+        return answer;
+    }
+
     /** What happens from now on. To be closed. */
     public EventStream events() throws CommandFailure {
         // The stream has no end; EventStream limits its silence.

@@ -16,5 +16,10 @@ public interface Drainable {
     /** Where a change of one is posted. */
     String path(String name);
 
+    /** Whether its path takes {@code wait}. */
+    default boolean canWait() {
+        return false;
+    }
+
     void show(Ctl ctl, AdminClient.Answer changed) throws CommandFailure;
 }
