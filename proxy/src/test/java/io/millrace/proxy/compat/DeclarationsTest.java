@@ -37,7 +37,7 @@ class DeclarationsTest {
                 11 = DemandSampling.LEARNED_TOPIC
                 12 = FlowPeers.TOPIC
                 13 = CookieSecretSharing.TOPIC
-                15 = TargetSurvey.TOPIC
+                15 = ClusterCalls.TOPIC
                 """);
     }
 

@@ -26,6 +26,7 @@ public final class NodeDecisions {
     private final boolean clusterHasTls;
     private final Decisions decisions;
     private final NodeConditions peers;
+    private final ClusterCalls calls;
     private final PoolOverrides overrides;
     private final PoolHolds holds;
 
@@ -46,6 +47,7 @@ public final class NodeDecisions {
         decisions =
                 new Decisions(config.node().name(), cluster == null ? null : cluster.name(), directory, thread, clocks);
         peers = new NodeConditions(decisions);
+        calls = new ClusterCalls(decisions.node(), decisions.shared());
         decisions.defaultScope(defaultScope(config));
         overrides = new PoolOverrides(decisions, health);
         holds = new PoolHolds(decisions, health, overrides);
@@ -82,6 +84,10 @@ public final class NodeDecisions {
 
     public NodeConditions peers() {
         return peers;
+    }
+
+    public ClusterCalls calls() {
+        return calls;
     }
 
     public PoolOverrides overrides() {
