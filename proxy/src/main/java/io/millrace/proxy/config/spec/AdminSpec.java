@@ -38,6 +38,12 @@ public final class AdminSpec {
             "none",
             "File of bearer tokens, one on each line after its owner's name. Clients must send one of them."
                     + " Without tokens or mTLS, only root and the node's user may make changes");
+    private static final Key<FileRef> READ_TOKEN_FILE = Key.optional(
+            "read-token-file",
+            new FileType(),
+            "none",
+            "File of read-only tokens, in the format of token-file. They get 403 for every change, the tap and"
+                    + " /config");
     private static final Key<FileRef> CERTIFICATE =
             Key.required("certificate", new FileType(), "Certificate and chain, in any order, as PEM or PKCS#12");
     private static final Key<FileRef> CLIENT_CA = Key.optional(
@@ -51,7 +57,7 @@ public final class AdminSpec {
             "off",
             "Serve the admin API over HTTPS");
 
-    static final Section SECTION = new Section(List.of(BIND, TOKEN_FILE, TLS));
+    static final Section SECTION = new Section(List.of(BIND, TOKEN_FILE, READ_TOKEN_FILE, TLS));
 
     private AdminSpec() {}
 
@@ -59,10 +65,14 @@ public final class AdminSpec {
     static AdminConfig buildOrNull(Values admin) {
         return admin == null
                 ? null
-                : new AdminConfig(admin.of(BIND), admin.of(TOKEN_FILE), tlsOrNull(admin.of(TLS), admin.of(TOKEN_FILE)));
+                : new AdminConfig(
+                        admin.of(BIND),
+                        admin.of(TOKEN_FILE),
+                        admin.of(READ_TOKEN_FILE),
+                        tlsOrNull(admin.of(TLS), requiresClientCertificate(admin)));
     }
 
-    private static TlsConfig tlsOrNull(Values tls, FileRef tokenFile) {
+    private static TlsConfig tlsOrNull(Values tls, boolean requiresCertificate) {
         return tls == null
                 ? null
                 : new TlsConfig(
@@ -75,7 +85,7 @@ public final class AdminSpec {
                         null,
                         tls.of(CLIENT_CA) == null
                                 ? null
-                                : new ClientAuthConfig(tokenFile == null, tls.of(CLIENT_CA), null),
+                                : new ClientAuthConfig(requiresCertificate, tls.of(CLIENT_CA), null),
                         null);
     }
 
@@ -92,7 +102,7 @@ public final class AdminSpec {
     /** Whether the TLS handshake fails without a client certificate, even for routes that are open to all. */
     public static boolean requiresClientCertificate(Values admin) {
         Values tls = admin.of(TLS);
-        return tls != null && tls.says(CLIENT_CA) && !admin.says(TOKEN_FILE);
+        return tls != null && tls.says(CLIENT_CA) && !admin.says(TOKEN_FILE) && !admin.says(READ_TOKEN_FILE);
     }
 
     /** The rules between the keys. */
@@ -104,7 +114,12 @@ public final class AdminSpec {
         InetSocketAddress bind = values.of(BIND);
         Values tls = values.of(TLS);
         boolean proof = values.says(TOKEN_FILE) || tls != null && tls.says(CLIENT_CA);
-        if (bind != null && !bind.getAddress().isLoopbackAddress() && !proof) {
+        if (!proof && values.says(READ_TOKEN_FILE)) {
+            reading.warn(
+                    values.located(READ_TOKEN_FILE).spot(),
+                    "nobody can make changes through the admin API, not even root (expected: also token-file or"
+                            + " tls.client-ca)");
+        } else if (bind != null && !bind.getAddress().isLoopbackAddress() && !proof) {
             reading.refuse(
                     values.located(BIND).spot(),
                     "an address that others reach, for whoever asks (expected: token-file, tls.client-ca, or a loopback address such as 127.0.0.1:9900)");

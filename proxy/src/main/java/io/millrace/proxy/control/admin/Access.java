@@ -78,20 +78,23 @@ public record Access(AdminConfig config, Tokens tokens, ServerTls tls) {
     Caller caller(HttpHeaders fields, String certified, InetAddress from) throws Problem {
         String address = ClientAddress.text(from);
         if (!config.asksForProof()) {
-            return new Caller(Caller.ANYBODY, address);
+            return new Caller(Caller.ANYBODY, address, false);
         }
-        String name = certified != null ? certified : ownerOrNull(fields.get(HttpHeaderNames.AUTHORIZATION));
-        if (name == null) {
+        Tokens.Owner owner = ownerOrNull(fields.get(HttpHeaderNames.AUTHORIZATION));
+        if (certified == null && owner == null) {
             throw new Problem(
                     HttpResponseStatus.UNAUTHORIZED,
                     tokens == null
                             ? "authentication required (expected: a client certificate)"
                             : "authentication required (expected: Authorization: Bearer TOKEN)");
         }
-        return new Caller(name, address);
+        // A certificate does not add rights to a read-only token.
+        return certified == null || (owner != null && owner.readOnly())
+                ? new Caller(owner.name(), address, owner.readOnly())
+                : new Caller(certified, address, false);
     }
 
-    private String ownerOrNull(String authorization) {
+    private Tokens.Owner ownerOrNull(String authorization) {
         boolean bearer = authorization != null
                 && tokens != null
                 && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length());

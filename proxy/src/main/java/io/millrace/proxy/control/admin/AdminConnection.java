@@ -143,8 +143,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             Found found = findOrRefuse(channel, access, request);
             route = found.route();
             Caller caller = found.route().forAll()
-                    ? new Caller(Caller.ANYBODY, "")
+                    ? new Caller(Caller.ANYBODY, "", false)
                     : access.caller(request.headers(), certifiedOrNull(channel), address(channel));
+            caller.require(route);
             byte[] body = ByteBufUtil.getBytes(request.content());
             Call call = new Call(
                     caller, found.names(), found.query(), request.headers().copy(), body);
@@ -247,6 +248,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     private void answer(ChannelHandlerContext channel, Answer.Whole answer, boolean keepAlive) {
+        if (answer.status().equals(HttpResponseStatus.UNAUTHORIZED)
+                || answer.status().equals(HttpResponseStatus.FORBIDDEN)) {
+            server.countDenied();
+        }
         send(channel, response(answer, keepAlive && mayGoOn()), keepAlive);
     }
 
@@ -376,7 +381,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             return operator;
         }
         try {
-            server.accessOrNull().caller(streaming, certifiedOrNull(channel), address(channel));
+            server.accessOrNull()
+                    .caller(streaming, certifiedOrNull(channel), address(channel))
+                    .require(route);
             return true;
         } catch (Problem unknown) {
             return false;

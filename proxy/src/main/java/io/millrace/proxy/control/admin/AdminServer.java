@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -83,6 +84,7 @@ public final class AdminServer implements AutoCloseable {
      * @param scraping for scrapes, which take seconds on a large, busy node
      * @param reloading for the order that waits, a reload: its thread keeps its priority, see {@code Admin.THREAD_PREFIX}
      * @param users for finding the user of a connection, which may take a pass over all sockets
+     * @param denied counts the responses with 401 or 403
      */
     public record Crew(
             EventLoop loop,
@@ -93,11 +95,12 @@ public final class AdminServer implements AutoCloseable {
             Work reloading,
             Work users,
             EventClients events,
-            Unsent unsent) {
+            Unsent unsent,
+            LongAdder denied) {
 
         private Work workFor(Route route) {
             return switch (route.delay()) {
-                case NONE -> work;
+                case NONE, NEVER -> work;
                 case WAITS -> route.isOrder() ? reloading : waiting;
                 case SCRAPES -> scraping;
             };
@@ -272,6 +275,10 @@ public final class AdminServer implements AutoCloseable {
         return crew.events();
     }
 
+    void countDenied() {
+        crew.denied().increment();
+    }
+
     Unsent unsent() {
         return crew.unsent();
     }
@@ -300,22 +307,21 @@ public final class AdminServer implements AutoCloseable {
     /** Has a request be done; the answer is given to {@code then} on the loop. Threading: the loop. */
     void perform(Route route, Call call, Consumer<Answer> then) {
         Work work = crew.workFor(route);
-        if (route.forAll()) {
+        Consumer<Answer> whenDone = answer -> {
+            if (answer instanceof Answer.Deferred deferred) {
+                deferred.response().exceptionally(AdminServer::internalError).thenAcceptAsync(then, crew.loop());
+            } else {
+                then.accept(answer);
+            }
+        };
+        if (route.forAll() || route.delay() == Route.Delay.NEVER) {
             then.accept(answer(route, call));
         } else if (route.isOrder()) {
             Supplier<Answer> order = () -> answer(route, call);
             boolean waits = route.delay() == Route.Delay.WAITS;
-            work.order(() -> waits ? orders.runLockedOut(order) : orders.run(order), answer -> {
-                if (answer instanceof Answer.Deferred deferred) {
-                    deferred.response()
-                            .exceptionally(AdminServer::internalError)
-                            .thenAcceptAsync(then, crew.loop());
-                } else {
-                    then.accept(answer);
-                }
-            });
+            work.order(() -> waits ? orders.runLockedOut(order) : orders.run(order), whenDone);
         } else {
-            work.question(Question.of(route, call), () -> answer(route, call), then);
+            work.question(Question.of(route, call), () -> answer(route, call), whenDone);
         }
     }
 

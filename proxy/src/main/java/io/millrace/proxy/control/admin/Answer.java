@@ -28,7 +28,7 @@ public sealed interface Answer {
     /** The events of a feed, until it ends or the client leaves. */
     record Streamed(Feed feed) implements Answer {}
 
-    /** The response to an order that finishes later, without holding a work thread until then. */
+    /** A response that comes later, without holding a work thread until then. */
     record Deferred(CompletionStage<Answer> response) implements Answer {}
 
     static Answer json(Object value) {

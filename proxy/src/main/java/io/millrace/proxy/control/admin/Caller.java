@@ -1,14 +1,47 @@
 package io.millrace.proxy.control.admin;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.netty.handler.codec.http.HttpResponseStatus;
+
 /**
  * Who asks, for the log.
  *
  * @param name of the token, or of the certificate; {@link #ANYBODY} where nobody has to show anything
  * @param address from where
+ * @param readOnly whether the request has a token of {@code read-token-file}
  */
-public record Caller(String name, String address) {
+public record Caller(String name, String address, boolean readOnly) {
 
     static final String ANYBODY = "anybody";
+
+    /** The response of {@code GET /whoami}. */
+    record Identity(
+            @JsonPropertyDescription("The token's name or the certificate's subject; anybody without authentication")
+            String name,
+
+            @JsonPropertyDescription("Whether the token is one of admin.read-token-file")
+            boolean readOnly) {}
+
+    /** Lets the console hide its controls. */
+    public static Route route() {
+        return Route.get(
+                        "/whoami",
+                        "Show the caller's name, and whether its token is read-only",
+                        Identity.class,
+                        call -> Answer.json(
+                                new Identity(call.caller().name(), call.caller().readOnly())))
+                .thatDependsOnCaller();
+    }
+
+    /** Refuses a privileged route to a read-only token. */
+    void require(Route route) throws Problem {
+        if (readOnly && route.privileged()) {
+            throw new Problem(
+                    HttpResponseStatus.FORBIDDEN,
+                    "permission denied: the token of " + name + " is read-only (expected: a token of admin.token-file"
+                            + " to make changes, tap or read the configuration)");
+        }
+    }
 
     @Override
     public String toString() {

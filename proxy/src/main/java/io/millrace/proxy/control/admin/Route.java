@@ -18,7 +18,8 @@ import java.util.Map;
  * @param streams whether those who ask for {@code text/event-stream} are told as things happen
  * @param forAll whether nobody has to show who he is. It is answered at once, so it must not wait for anybody
  * @param delay why it may take seconds, which decides its thread
- * @param privileged whether it changes something or may show secrets, and so is closed to other local users
+ * @param privileged whether it changes something or may show secrets, and so is closed to other local users and
+ *     to read-only tokens
  */
 public record Route(
         HttpMethod method,
@@ -37,6 +38,8 @@ public record Route(
     /** Why a request may take seconds. */
     public enum Delay {
         NONE,
+        /** It runs on the loop, so callers who ask the same never share a response. */
+        NEVER,
         /** Others have to do their part first: workers, name servers. */
         WAITS,
         /** It reads all metrics, and gives way to traffic meanwhile. */
@@ -96,6 +99,10 @@ public record Route(
 
     public Route thatWaits() {
         return with(Delay.WAITS);
+    }
+
+    Route thatDependsOnCaller() {
+        return with(Delay.NEVER);
     }
 
     public Route thatScrapes() {

@@ -1,11 +1,13 @@
 package io.millrace.proxy.node.admin;
 
+import io.micrometer.core.instrument.Tags;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.AdminConfig;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.ConfigChangeException;
+import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.admin.Access;
 import io.millrace.proxy.control.admin.AdminServer;
 import io.millrace.proxy.control.admin.AdminServer.Crew;
@@ -35,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,12 +100,8 @@ public final class Admin implements AutoCloseable, UpgradePart {
     /** What is wrong with the file of tokens is added to {@code loading}. */
     public static void check(Config config, Loading loading) {
         if (config.admin() != null) {
-            tokensOrNull(config.admin(), loading);
+            Tokens.loadOrNull(config.admin(), loading);
         }
-    }
-
-    private static Tokens tokensOrNull(AdminConfig admin, Loading loading) {
-        return admin.tokenFile() == null ? null : Tokens.loadOrNull(admin.tokenFile(), loading);
     }
 
     private static Door doorOrNull(Config config, Door before, InheritedSockets inherited)
@@ -112,7 +111,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
             return null;
         }
         Loading loading = new Loading();
-        Tokens tokens = tokensOrNull(admin, loading);
+        Tokens tokens = Tokens.loadOrNull(admin, loading);
         if (!loading.problems().isEmpty()) {
             throw new ConfigChangeException(loading.problems());
         }
@@ -181,6 +180,9 @@ public final class Admin implements AutoCloseable, UpgradePart {
         Turns turns = new Turns(loop.loop());
         Unsent unsent = new Unsent();
         BooleanSupplier idle = new IdleWorkers(node.context().workers())::isIdle;
+        LongAdder denied = new LongAdder();
+        new Registration(node.meters())
+                .counter("millrace.admin.denied", "Admin requests that got 401 or 403", Tags.empty(), denied);
         crew = new Crew(
                 loop.loop(),
                 turns,
@@ -190,7 +192,8 @@ public final class Admin implements AutoCloseable, UpgradePart {
                 new Work("millrace-reload", loop.loop(), NanoClock::now, idle),
                 new Work(THREAD_PREFIX + "-users", loop.loop(), NanoClock::now, idle),
                 new EventClients(loop.loop(), turns, node.health().journal(), unsent),
-                unsent);
+                unsent,
+                denied);
         if (door != null) {
             server = new AdminServer(crew, service.routes(), access());
             inheritance.onceServing(this::listen);

@@ -11,6 +11,7 @@ import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
+import io.millrace.proxy.control.admin.Caller;
 import io.millrace.proxy.control.admin.LargeJson;
 import io.millrace.proxy.control.admin.LogLevelRoutes;
 import io.millrace.proxy.control.admin.Problem;
@@ -280,6 +281,7 @@ public final class Service {
                 Route.get("/cluster", "Show the cluster's nodes", ClusterReport.class, this::cluster),
                 Route.get("/config", "Show the active configuration", ConfigReport.class, call -> activeConfig())
                         .thatIsPrivileged(),
+                Caller.route(),
                 alarmTests.route(),
                 LogLevelRoutes.show(),
                 LogLevelRoutes.change(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.node.NodeStartException;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.CleanState;
@@ -15,9 +16,11 @@ import io.millrace.proxy.testing.tls.TlsClients;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Locale;
 import javax.net.ssl.KeyManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Who may ask, where a token or a certificate is asked for. */
 @ExtendWith(CleanState.class)
@@ -41,7 +45,11 @@ class AccessIT {
     private Path folder;
 
     private void writeTokens(String text) throws IOException {
-        Path tokens = folder.resolve("tokens");
+        write("tokens", text);
+    }
+
+    private void write(String file, String text) throws IOException {
+        Path tokens = folder.resolve(file);
         Files.writeString(tokens, text);
         Files.setPosixFilePermissions(tokens, PosixFilePermissions.fromString("rw-------"));
     }
@@ -101,6 +109,117 @@ class AccessIT {
                 .isInstanceOf(NodeStartException.class)
                 .hasMessageStartingWith(folder.resolve("lb.yaml") + ":2:22: admin.token-file: ")
                 .hasMessageEndingWith(problem);
+    }
+
+    private AdminNode withAliceAndReaderBob() throws Exception {
+        writeTokens("alice " + ALICE);
+        write("readers", "bob " + BOB);
+        return AdminNode.start(
+                folder, "admin: { bind: 127.0.0.1:0, token-file: tokens, read-token-file: readers }\n" + REST);
+    }
+
+    private static String request(String method, String path, String token) {
+        return method + " " + path + " HTTP/1.1\r\nHost: lb\r\nAuthorization: Bearer " + token
+                + "\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}";
+    }
+
+    @Test
+    void aReaderIsRefusedEveryRouteButTheReports() throws Exception {
+        try (AdminNode node = withAliceAndReaderBob()) {
+            JsonNode paths = AdminNode.json(node.exchange(request("GET", "/openapi.json", BOB)))
+                    .get("paths");
+            assertThat(paths.propertyNames()).contains("/tap", "/reload/preview", "/config", "/metrics");
+            int refused = 0;
+            for (var path : paths.properties()) {
+                for (String method : path.getValue().propertyNames()) {
+                    // An unknown value of a parameter spares the wait of a route that measures.
+                    String target = path.getKey().replaceAll("[{}]", "")
+                            + (path.getKey().equals("/clients") ? "?by=nothing" : "");
+                    int status = node.exchange(request(method.toUpperCase(Locale.ROOT), target, BOB))
+                            .status();
+                    if (method.equals("get") && !target.equals("/config")) {
+                        assertThat(status).as(target).isIn(200, 400, 404);
+                    } else {
+                        assertThat(status).as(method + " " + target).isEqualTo(403);
+                        refused++;
+                    }
+                }
+            }
+            assertThat(node.exchange(request("GET", "/metrics", BOB)).text())
+                    .containsPattern("millrace_admin_denied_total " + refused + "\\b");
+            assertThat(node.exchange(request("GET", "/whoami", BOB)).text())
+                    .isEqualToIgnoringWhitespace("{\"name\":\"bob\",\"readOnly\":true}");
+            assertThat(node.exchange(request("GET", "/whoami", ALICE)).text())
+                    .isEqualToIgnoringWhitespace("{\"name\":\"alice\",\"readOnly\":false}");
+            assertThat(node.exchange(request("GET", "/config", ALICE)).status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aDemotedTokenLosesItsTapAndKeepsItsEvents() throws Exception {
+        try (AdminNode node = withAliceAndReaderBob();
+                EventReader events = EventReader.open(node, "/events", "Authorization: Bearer " + ALICE + "\r\n");
+                RawClient tap = node.connect()) {
+            tap.send(request("POST", "/tap", ALICE));
+            assertThat(tap.reader().responseHead().status()).isEqualTo(200);
+
+            writeTokens("bob " + BOB);
+            write("readers", "alice " + ALICE);
+            assertThat(node.reloads().reload().problems()).isEmpty();
+
+            assertThat(new String(tap.reader().stream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("\"ended\":\"access\"");
+            assertThat(node.exchange(request("POST", "/log-level", ALICE)).text())
+                    .contains("the token of alice is read-only");
+            node.edit("admin: { bind: 127.0.0.1:0, token-file: tokens, read-token-file: readers }\n"
+                    + REST.replace("127.0.0.1:9 ", "{ address: 127.0.0.1:9, weight: 2 } "));
+            assertThat(node.exchange(request("POST", "/reload", BOB)).status()).isEqualTo(200);
+            assertThat(events.await(event -> true).at("/after").asString()).isEqualTo("READY weight 2");
+        }
+    }
+
+    @Test
+    void aTokenInBothFilesIsRefusedWithoutShowingIt() throws Exception {
+        writeTokens("alice " + ALICE);
+        write("readers", "alice " + BOB + "\nprometheus " + ALICE);
+        assertThatThrownBy(() ->
+                        AdminNode.start(folder, "admin: { token-file: tokens, read-token-file: readers }\n" + REST))
+                .hasMessageContaining("the token of prometheus is also that of alice")
+                .hasMessageNotContaining("the token of alice")
+                .hasMessageNotContaining(ALICE);
+    }
+
+    @Test
+    void readTokensAloneAdmitNobodyElse() throws Exception {
+        write("readers", "bob " + BOB);
+        String file = "admin: { bind: 0.0.0.0:0, read-token-file: readers }\n" + REST;
+        try (AdminNode node = AdminNode.start(folder, file)) {
+            assertThat(node.exchange(status("Bearer " + BOB)).status()).isEqualTo(200);
+            assertThat(node.get("/status").status()).isEqualTo(401);
+            assertThat(node.post("/reload", "{}").status()).isEqualTo(401);
+            assertThat(((ConfigReader.Valid) ConfigReader.readFile(folder.resolve("lb.yaml"))).warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("nobody can make changes");
+        }
+    }
+
+    @Test
+    void aReaderNeedsNoCertificateAndGainsNothingByOne() throws Exception {
+        write("readers", "bob " + BOB);
+        Certificates.write(folder, "lb", Certificates.ecdsa("lb-1.example.com"));
+        X509Bundle operators = Certificates.newAuthority("operators");
+        Certificates.writeAuthority(folder, "ca", operators);
+        KeyManager[] keys =
+                Certificates.client(operators, "CN=ann").toKeyManagerFactory().getKeyManagers();
+        String admin = "admin: { bind: 127.0.0.1:0, read-token-file: readers,"
+                + " tls: { certificate: lb.pem, key: lb.key, client-ca: ca.pem } }\n";
+        try (AdminNode node = AdminNode.start(folder, admin + REST);
+                RawClient ann = connect(node, keys)) {
+            assertThat(overTls(node, "Bearer " + BOB).status()).isEqualTo(200);
+            assertThat(ann.exchange(request("GET", "/config", "none")).status()).isEqualTo(200);
+            assertThat(ann.exchange(request("GET", "/config", BOB)).status()).isEqualTo(403);
+        }
     }
 
     @Test

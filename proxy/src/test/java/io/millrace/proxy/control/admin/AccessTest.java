@@ -37,8 +37,8 @@ final class AccessTest {
             true  | Host: localhost                                 | 401
             """)
     void namesTheCallerOrRefuses(boolean withTokens, String headers, String expected) {
-        AdminConfig config = new AdminConfig(null, withTokens ? new FileRef(Path.of("tokens"), null) : null, null);
-        Access access = new Access(config, withTokens ? Tokens.of("ann " + TOKEN) : null, null);
+        AdminConfig config = new AdminConfig(null, withTokens ? new FileRef(Path.of("tokens"), null) : null, null, null);
+        Access access = new Access(config, withTokens ? Tokens.of("ann " + TOKEN, false) : null, null);
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         for (String line : headers.replace("TOKEN", TOKEN).split("~", -1)) {
             String[] header = line.split(": ", 2);
@@ -50,7 +50,7 @@ final class AccessTest {
 
     @Test
     void http10MayOmitTheHostButNotNameAForeignOne() {
-        Access access = new Access(new AdminConfig(null, null, null), null, null);
+        Access access = new Access(new AdminConfig(null, null, null, null), null, null);
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_0, HttpMethod.GET, "/");
         assertThat(callerOrStatus(access, request)).isEqualTo("anybody");
 
@@ -60,8 +60,8 @@ final class AccessTest {
 
     @Test
     void aClientCertificateReplacesTheToken() throws Problem {
-        AdminConfig config = new AdminConfig(null, new FileRef(Path.of("tokens"), null), null);
-        Access access = new Access(config, Tokens.of("ann " + TOKEN), null);
+        AdminConfig config = new AdminConfig(null, new FileRef(Path.of("tokens"), null), null, null);
+        Access access = new Access(config, Tokens.of("ann " + TOKEN, false), null);
         InetAddress from = InetAddress.getLoopbackAddress();
 
         assertThat(access.caller(EmptyHttpHeaders.INSTANCE, "bob", from).name()).isEqualTo("bob");

@@ -12,19 +12,23 @@ class TokensTest {
 
     @Test
     void tellsWhoseATokenIs() {
-        Tokens tokens = Tokens.of("# two people\n\nalice " + ONE + "\r\n  bob\t " + OTHER + "  \n");
-        assertThat(tokens.ownerOrNull(ONE)).isEqualTo("alice");
-        assertThat(tokens.ownerOrNull(OTHER)).isEqualTo("bob");
+        Tokens tokens = tokens("# two people\n\nalice " + ONE + "\r\n  bob\t " + OTHER + "  \n");
+        assertThat(tokens.ownerOrNull(ONE).name()).isEqualTo("alice");
+        assertThat(tokens.ownerOrNull(OTHER).name()).isEqualTo("bob");
         assertThat(tokens.ownerOrNull(ONE + "a")).isNull();
         assertThat(tokens.ownerOrNull("")).isNull();
     }
 
     @Test
     void refusesWhatCanBeGuessedAndWhatHasNoName() {
-        assertThatThrownBy(() -> Tokens.of("alice " + ONE.substring(1))).hasMessageContaining("31 characters");
-        assertThatThrownBy(() -> Tokens.of("alice b" + OTHER)).hasMessageContaining("1025 characters");
-        assertThatThrownBy(() -> Tokens.of("\n" + ONE)).hasMessageStartingWith("line 2 ");
-        assertThatThrownBy(() -> Tokens.of("alice bob " + ONE)).hasMessageStartingWith("line 1 ");
-        assertThatThrownBy(() -> Tokens.of(("a " + ONE + "\n").repeat(101))).hasMessageStartingWith("101 tokens");
+        assertThatThrownBy(() -> tokens("alice " + ONE.substring(1))).hasMessageContaining("31 characters");
+        assertThatThrownBy(() -> tokens("alice b" + OTHER)).hasMessageContaining("1025 characters");
+        assertThatThrownBy(() -> tokens("\n" + ONE)).hasMessageStartingWith("line 2 ");
+        assertThatThrownBy(() -> tokens("alice bob " + ONE)).hasMessageStartingWith("line 1 ");
+        assertThatThrownBy(() -> tokens(("a " + ONE + "\n").repeat(101))).hasMessageStartingWith("101 tokens");
+    }
+
+    private static Tokens tokens(String text) {
+        return Tokens.of(text, false);
     }
 }

@@ -25,10 +25,10 @@ class UnsentTest {
 
     private final Unsent unsent = new Unsent();
     private final AdminServer server = new AdminServer(
-            new Crew(null, null, null, null, null, null, null, null, unsent),
+            new Crew(null, null, null, null, null, null, null, null, unsent, null),
             List.of(Route.get(SMALL, "", String.class, call -> Answer.json("up"))
                     .openToAll()),
-            new Access(new AdminConfig(new InetSocketAddress("127.0.0.1", 9900), null, null), null, null));
+            new Access(new AdminConfig(new InetSocketAddress("127.0.0.1", 9900), null, null, null), null, null));
 
     /** A client that takes nothing of its answer, until he is told to. */
     private final class SlowReader extends ChannelOutboundHandlerAdapter {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class ReadinessCheckIT {
     private static ReadinessCheck check(int port) {
         return new ReadinessCheck(
-                new AdminConfig(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), null, null));
+                new AdminConfig(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), null, null, null));
     }
 
     @Test

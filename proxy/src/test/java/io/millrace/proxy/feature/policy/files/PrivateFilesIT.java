@@ -34,6 +34,7 @@ final class PrivateFilesIT {
         Files.setPosixFilePermissions(directory.resolve("both.pem"), PosixFilePermissions.fromString("rw-------"));
         Certificates.writeAuthority(directory, "ca", Certificates.authority());
         write("tokens", "ann " + SECRET);
+        write("readers", "bob r" + SECRET);
         write("cookies", SECRET);
         write("headers", "X-Key: " + SECRET);
         write("users", "ann:$apr1$abc$mehJE/UcwZsj.w5DYe.b5.");
@@ -51,7 +52,7 @@ final class PrivateFilesIT {
         try (AdminNode node = AdminNode.start(directory, """
                 node: { workers: 1, state-dir: state, cookie-secret-file: cookies }
                 include: [ pools.yaml, sites/*.yaml ]
-                admin: { bind: "127.0.0.1:0", token-file: tokens }
+                admin: { bind: "127.0.0.1:0", token-file: tokens, read-token-file: readers }
                 alarms:
                   - { name: hook, on: [ failover ], webhook: "http://127.0.0.1:9/", headers-file: headers }
                   - { name: script, on: [ failover ], command: [ "%s/alert.sh" ] }
@@ -75,7 +76,7 @@ final class PrivateFilesIT {
             write("state/acme/account.json", SECRET);
 
             assertMissing(node, "lb.yaml", "pools.yaml", "sites/a.yaml", "sites/not-yet-loaded.yaml");
-            assertMissing(node, "site.key", "both.pem", "tokens", "cookies", "headers", "users", "alert.sh");
+            assertMissing(node, "site.key", "both.pem", "tokens", "readers", "cookies", "headers", "users", "alert.sh");
             assertMissing(node, "access.log", "state", "state/lock", "state/acme/account.json");
             assertMissing(node, copies.toArray(String[]::new));
             for (String name : ordinary) {
