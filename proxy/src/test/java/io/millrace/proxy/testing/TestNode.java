@@ -99,7 +99,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Makes the first http listener an https one with HTTP/3, or an http one again. */
-    void serveHttp3(boolean on) throws IOException {
+    public void serveHttp3(boolean on) throws IOException {
         Path pem = Files.createTempFile("http3", ".pem");
         // The node watches the file for as long as it runs.
         pem.toFile().deleteOnExit();

@@ -4,7 +4,6 @@ import io.millrace.healthcheck.pool.Routing;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.backend.upstream.EndpointUser;
-import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Worker;
 import java.net.InetSocketAddress;
@@ -84,22 +83,9 @@ final class RoutingUpdates implements Consumer<Routing> {
                 endpoint -> endpoint.identity().pool().equals(pool.name()) && addresses.contains(endpoint.address());
         for (Worker worker : workers) {
             worker.execute(() -> {
-                disconnectUsers(worker, down);
+                worker.traffic(EndpointUser.class).forEach(user -> user.disconnectFrom(down, true));
                 endpoints.forEach(endpoint -> endpoint.closeIdle(worker));
             });
         }
-    }
-
-    /* Works on a copy, because closing one connection may end others. */
-    private static void disconnectUsers(Worker worker, Predicate<Endpoint> down) {
-        List<DownstreamConnection> connections =
-                new ArrayList<>(worker.connections().size());
-        worker.connections().forEach(connections::add);
-        for (DownstreamConnection connection : connections) {
-            if (connection instanceof EndpointUser user) {
-                user.disconnectFrom(down);
-            }
-        }
-        worker.allShared(EndpointUser.class).forEach(user -> user.disconnectFrom(down));
     }
 }

@@ -8,8 +8,10 @@ import org.jspecify.annotations.NullMarked;
 public interface EndpointUser {
 
     /**
-     * Ends all its traffic to the endpoints that are {@code down}. What has not been sent yet, or may be retried, goes to another
-     * endpoint.
+     * Ends all its traffic to the endpoints that it has to {@code leave}. What has not been sent yet, or may be retried, goes to
+     * another endpoint.
+     *
+     * @param down whether they have failed, so that the end counts as their failure
      */
-    void disconnectFrom(Predicate<Endpoint> down);
+    void disconnectFrom(Predicate<Endpoint> leave, boolean down);
 }

@@ -15,6 +15,7 @@ public abstract class DownstreamConnection implements MemoryHolder {
     protected final Worker worker;
     private final long begunNanos;
     private boolean ended;
+    private long id = ConnectionIds.NONE;
 
     protected DownstreamConnection(ConnectionOwner owner, Worker worker) {
         this(owner, worker, 0);
@@ -34,6 +35,16 @@ public abstract class DownstreamConnection implements MemoryHolder {
     /** Replaces the owner by one of the same address. */
     public final void owner(ConnectionOwner next) {
         owner = next;
+    }
+
+    /** Its number among the {@link ConnectionIds}. */
+    public final long id() {
+        return id;
+    }
+
+    /** Keeps the ID of the connection whose socket it takes over. */
+    public final void inheritId(DownstreamConnection earlier) {
+        id = earlier.id;
     }
 
     /** Begins with an accepted socket. Returns false when it cannot, as when the loop is about to end; nothing is left then. */

@@ -277,9 +277,12 @@ public final class Worker {
         return made;
     }
 
-    /** Those of the {@link #shared} objects that are of this type. */
-    public <T> List<T> allShared(Class<T> type) {
-        return shared.stream().filter(type::isInstance).map(type::cast).toList();
+    /** Its connections and {@link #shared} objects of this type. It is a copy, because closing one may end others. */
+    public <T> List<T> traffic(Class<T> type) {
+        List<Object> all = new ArrayList<>(connections.size() + shared.size());
+        connections.forEach(all::add);
+        all.addAll(shared);
+        return all.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     /** Moves {@code deadline} to {@code delayNanos} from now; it fires up to two ticks (100 ms) later, more after a stall. */

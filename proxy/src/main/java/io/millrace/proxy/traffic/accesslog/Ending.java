@@ -4,7 +4,7 @@ package io.millrace.proxy.traffic.accesslog;
  * Who ended an exchange or connection, and in which phase, in two letters that users of HAProxy know.
  *
  * <p>The first: {@code C} and {@code c} the client by closing and by taking too long, {@code S} and {@code s} the backend likewise,
- * {@code P} this node by its rules, {@code R} for want of a resource, {@code I} by a fault of its own, {@code K} since it was told to stop,
+ * {@code P} this node by its rules, {@code R} for want of a resource, {@code I} by a fault of its own, {@code K} for a stop or a disconnect,
  * {@code -} nobody before its time. The second: {@code R} the request was on its way, {@code Q} it waited for an endpoint with room,
  * {@code C} a connection to a backend, {@code H} the head
  * of the answer, {@code D} data, {@code -} it was over.
@@ -23,12 +23,18 @@ public final class Ending {
         RULES('P'),
         RESOURCES('R'),
         FAULT('I'),
-        STOP('K');
+        STOP('K'),
+        DISCONNECT('K');
 
         private final char letter;
 
         By(char letter) {
             this.letter = letter;
+        }
+
+        /** Who ends the traffic of an endpoint that is left, which may be because it is {@code down}. */
+        public static By leaving(boolean down) {
+            return down ? BACKEND : DISCONNECT;
         }
     }
 

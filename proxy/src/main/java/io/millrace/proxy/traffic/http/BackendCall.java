@@ -372,21 +372,21 @@ public final class BackendCall {
     }
 
     /**
-     * Leaves an endpoint that is {@code down}: the request moves to another one if it may, and fails otherwise.
+     * Leaves an endpoint as an {@code EndpointUser} does: the request moves to another one if it may, and fails otherwise.
      *
      * @param tunnel that the exchange has become; null for none
      */
     @SuppressWarnings("ReferenceEquality")
-    public void disconnectFrom(Predicate<Endpoint> down, @Nullable Relay tunnel) {
+    public void disconnectFrom(Predicate<Endpoint> leave, boolean down, @Nullable Relay tunnel) {
         UpstreamStream current = upstream;
         if (state == State.SEARCHING) {
-            search.finder.disconnectFrom(down);
-        } else if (tunnel != null && down.test(recorder.endpoint())) {
-            tunnel.reset(By.BACKEND);
-        } else if (current != null && down.test(current.endpoint())) {
+            search.finder.disconnectFrom(leave);
+        } else if (tunnel != null && leave.test(recorder.endpoint())) {
+            tunnel.reset(By.leaving(down));
+        } else if (current != null && leave.test(current.endpoint())) {
             repeats.leaveDownEndpoint();
             if (upstream == current) {
-                fail(Failure.ANSWER_CUT);
+                fail(down ? Failure.ANSWER_CUT : Failure.DISCONNECTED);
             }
         }
     }

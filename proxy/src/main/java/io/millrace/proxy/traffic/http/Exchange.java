@@ -2,9 +2,11 @@ package io.millrace.proxy.traffic.http;
 
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.net.loop.Deadline;
+import io.millrace.proxy.net.loop.DownstreamConnection;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.Worker;
@@ -17,6 +19,7 @@ import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.accesslog.Ending.Side;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.millrace.proxy.traffic.client.Networks;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
@@ -359,7 +362,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         if (responder.send(response, this)) {
             complete(false, null, 0);
         } else if (respondsLocally()) {
-            giveBackHead();
+            giveBackHead(true);
             armIdle();
         }
     }
@@ -703,7 +706,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             if (held) {
                 recorder.outcome.leavePool();
             }
-            recorder.failed(failure, phase(), !held && (answering() || respondsLocally()));
+            boolean statusSent = !held && (answering() || respondsLocally());
+            recorder.failed(failure, phase(), statusSent);
+            if (failure == Failure.DISCONNECTED && !statusSent) {
+                course().toldInstead(0);
+            }
             if (failure == Failure.CLIENT_GONE) {
                 backend.abandon();
             }
@@ -789,7 +796,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     void release(boolean reuseUpstream) {
         state = State.IDLE;
         delayedTrailers = null;
-        giveBackHead();
+        giveBackHead(false);
         responder.close();
         leaveBackend(reuseUpstream);
     }
@@ -811,8 +818,12 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         return copy;
     }
 
-    void giveBackHead() {
+    /** A response that is {@code streamed} keeps its real client, by which a {@link ConnectionFilter} finds it. */
+    void giveBackHead(boolean streamed) {
         if (head != null) {
+            if (streamed) {
+                request.realClient();
+            }
             request.releaseHead();
             subrequest = null;
             http.giveBack(head);
@@ -825,12 +836,20 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         return request.realClient().address().getAddress();
     }
 
+    /** Whether the filter selects the request in progress on {@code connection}, or the tunnel that it has become. */
+    public boolean matches(ConnectionFilter filter, DownstreamConnection connection, boolean tunnel) {
+        Endpoint endpoint = tunnel ? recorder.endpoint() : backend.endpointOrNull();
+        return (tunnel || state != State.IDLE)
+                && (filter.matches(connection, request.client(), endpoint)
+                        || filter.matches(connection, request.realClient(), endpoint));
+    }
+
     /** The connection it was switched to has ended. */
     public void tunnelEnded(Relay tunnel) {
         request.end();
         backend.end();
         if (tunnel.endedByOrNull() != null) {
-            recorder.endedBy(tunnel.endedByOrNull(), Phase.DATA);
+            recorder.tunnelCut(tunnel.endedByOrNull());
         }
         recorder.end();
     }

@@ -386,6 +386,14 @@ final class ExchangeRecorder {
         }
     }
 
+    /** A tunnel has had its outcome since its 101, so only the log shows how it ended. */
+    void tunnelCut(Ending.By who) {
+        if (who == Ending.By.DISCONNECT) {
+            failure = Failure.DISCONNECTED.word();
+        }
+        endedBy(who, Ending.Phase.DATA);
+    }
+
     /** Counts a failure. Its status is the one to log unless the client has been sent another. */
     void failed(Failure why, Ending.Phase phase, boolean statusSent) {
         countsBytes = false;

@@ -49,6 +49,7 @@ public enum Failure {
     OUT_OF_MEMORY(Side.INTERNAL, By.RESOURCES, 503, "the load balancer is short of memory"),
     BODY_UNREADABLE(Side.INTERNAL, By.RESOURCES, 500, "cannot read the response body"),
     BUFFER_UNREADABLE(Side.INTERNAL, By.RESOURCES, 500, "cannot read the buffered body"),
+    DISCONNECTED(Side.INTERNAL, By.DISCONNECT, 503, "the load balancer ended the request"),
     FILTER_FAILED(Side.INTERNAL, By.FAULT, 500, "a filter failed"),
     BUG(Side.INTERNAL, By.FAULT, 500, "internal error");
 
@@ -86,6 +87,7 @@ public enum Failure {
     private Outcome outcome() {
         return switch (this) {
             case QUEUE_FULL, QUEUE_TIMEOUT, OVERLOADED, OUT_OF_RESOURCES, OUT_OF_MEMORY -> Outcome.SHED;
+            case DISCONNECTED -> Outcome.REFUSED;
             default -> side == Side.DOWNSTREAM ? Outcome.REFUSED : Outcome.FAILED;
         };
     }

@@ -161,8 +161,8 @@ public final class Fetch {
         final Set<Fetch> fetches = new HashSet<>();
 
         @Override
-        public void disconnectFrom(Predicate<Endpoint> down) {
-            List.copyOf(fetches).forEach(fetch -> fetch.exchange.backend().disconnectFrom(down, null));
+        public void disconnectFrom(Predicate<Endpoint> leave, boolean down) {
+            List.copyOf(fetches).forEach(fetch -> fetch.exchange.backend().disconnectFrom(leave, down, null));
         }
 
         /** The loop has ended. */

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ResponseReceiver {
 
+    /** A response up to this size is over too soon for a disconnect to look for it. */
+    private static final int BRIEF_BYTES = 64 * 1024;
+
     /** 1xx responses that one request may get; more are an attack or a loop. */
     private static final int MAX_INTERIM_ANSWERS = 16;
 
@@ -97,7 +100,9 @@ public final class ResponseReceiver {
         }
         call.sentBody.drop();
         if (!responder.redirects()) {
-            exchange.giveBackHead();
+            boolean streamed =
+                    framing == BodyFraming.LENGTH ? response.contentLength() > BRIEF_BYTES : framing != BodyFraming.NONE;
+            exchange.giveBackHead(streamed);
         }
         call.repeats.giveBack();
         return true;

@@ -26,6 +26,7 @@ public enum ConnectionFailure {
     STALLED(Side.UPSTREAM),
     OUT_OF_RESOURCES(Side.INTERNAL),
     STOPPED(Side.INTERNAL),
+    DISCONNECTED(Side.INTERNAL),
     BUG(Side.INTERNAL);
 
     private static final List<Cause> CAUSES =
@@ -54,6 +55,7 @@ public enum ConnectionFailure {
             case BACKEND_TIME -> STALLED;
             case RESOURCES -> OUT_OF_RESOURCES;
             case STOP -> STOPPED;
+            case DISCONNECT -> DISCONNECTED;
             // No rule ends a connection that was let in.
             case FAULT, RULES -> BUG;
         };
@@ -61,7 +63,7 @@ public enum ConnectionFailure {
 
     private Cause newCause() {
         return switch (this) {
-            case CLIENT_GONE, IDLE, STOPPED -> Cause.SERVED;
+            case CLIENT_GONE, IDLE, STOPPED, DISCONNECTED -> Cause.SERVED;
             case QUEUE_FULL, QUEUE_TIMEOUT, OUT_OF_RESOURCES -> new Cause(Outcome.SHED, word);
             case UNAVAILABLE, ENDPOINT_GONE, STALLED, BUG -> new Cause(Outcome.FAILED, word);
         };

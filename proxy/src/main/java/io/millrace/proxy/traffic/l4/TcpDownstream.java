@@ -35,7 +35,9 @@ import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.accesslog.Ending.Phase;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
+import io.millrace.proxy.traffic.client.SelectableConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
 import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
@@ -69,6 +71,7 @@ public final class TcpDownstream extends ProtocolConnection
                 MovableConnection,
                 RoutedRelay,
                 Relay.Observer,
+                SelectableConnection,
                 TapPoint.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpDownstream.class);
@@ -561,12 +564,22 @@ public final class TcpDownstream extends ProtocolConnection
     }
 
     @Override
-    public void disconnectFrom(Predicate<Endpoint> down) {
-        if (target == null || !down.test(target)) {
+    public boolean matches(ConnectionFilter filter) {
+        return socket.open() && filter.matches(this, client(), relay == null ? null : target);
+    }
+
+    @Override
+    public void endSelected(ConnectionFilter filter) {
+        abort(By.DISCONNECT);
+    }
+
+    @Override
+    public void disconnectFrom(Predicate<Endpoint> leave, boolean down) {
+        if (target == null || !leave.test(target)) {
             return;
         }
         if (relay != null) {
-            relay.reset(By.BACKEND);
+            relay.reset(By.leaving(down));
         } else if (connecting != null && socket.open()) {
             connecting.cancel();
             connecting = null;
@@ -643,10 +656,14 @@ public final class TcpDownstream extends ProtocolConnection
 
     @Override
     public void abort() {
+        abort(By.STOP);
+    }
+
+    private void abort(By who) {
         if (relay != null) {
-            relay.reset(By.STOP);
+            relay.reset(who);
         } else {
-            reset(By.STOP);
+            reset(who);
         }
     }
 }

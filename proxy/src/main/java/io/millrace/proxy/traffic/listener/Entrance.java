@@ -14,7 +14,9 @@ import io.millrace.proxy.net.socket.TcpCounts;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
+import io.millrace.proxy.traffic.client.SelectableConnection;
 import io.millrace.proxy.traffic.http.downstream.LingeringClose;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -27,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threading: its worker. Limits: each step has its time, and bounds what it keeps.
  */
-final class Entrance extends DownstreamConnection implements SocketHandler {
+final class Entrance extends DownstreamConnection implements SocketHandler, SelectableConnection {
 
     /*
      *   begin ──> step 1 ──stepDone──> step 2 ──stepDone──> … ──> handed over to the protocol, which takes this one's place in
@@ -199,6 +201,7 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
         }
         ProtocolConnection protocol = protocols.newConnection(worker, socket, route);
         protocol.owner(owner());
+        protocol.inheritId(this);
         over = true;
         worker.connections().remove(this);
         worker.connections().add(protocol);
@@ -388,6 +391,17 @@ final class Entrance extends DownstreamConnection implements SocketHandler {
         } else {
             fail(EntranceFailure.STOPPED);
         }
+    }
+
+    @Override
+    public boolean matches(ConnectionFilter filter) {
+        return bottom.open() && client != null && filter.matches(this, client, null);
+    }
+
+    @Override
+    public void endSelected(ConnectionFilter filter) {
+        fail(EntranceFailure.DISCONNECTED);
+        bottom.reset();
     }
 
     /** The end of a step's time. */

@@ -37,6 +37,8 @@ public enum EntranceFailure {
     CLIENT_GONE(By.CLIENT),
     /** The node or the listener was about to stop. */
     STOPPED(By.STOP),
+    /** An operator ended it. */
+    DISCONNECTED(By.DISCONNECT),
     /** A fault of the program's own. */
     BUG(By.FAULT);
 
@@ -47,7 +49,7 @@ public enum EntranceFailure {
     EntranceFailure(By by) {
         this.by = by;
         this.cause = switch (by) {
-            case CLIENT, STOP -> null;
+            case CLIENT, STOP, DISCONNECT -> null;
             case RULES, CLIENT_TIME -> new Cause(Outcome.REFUSED, word);
             case RESOURCES -> new Cause(Outcome.SHED, word);
             case FAULT, BACKEND, BACKEND_TIME -> new Cause(Outcome.FAILED, word);

@@ -13,14 +13,17 @@ import io.millrace.proxy.net.tls.QuicHandshake;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Client;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
+import io.millrace.proxy.traffic.client.SelectableConnection;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** A QUIC connection during its handshake. It holds a connection slot, and a place among the listener's handshakes. */
 @NullMarked
-final class QuicEntrance extends DownstreamConnection implements QuicConnection.Handler, HandshakeQueue.Waiting {
+final class QuicEntrance extends DownstreamConnection
+        implements QuicConnection.Handler, HandshakeQueue.Waiting, SelectableConnection {
     private final BoundAddress address;
     private final Listener listener;
     private final QuicConnection quic;
@@ -106,6 +109,7 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
             }
             ProtocolConnection protocol = listener.newHttp3Connection(address, worker, quic);
             protocol.owner(owner());
+            protocol.inheritId(this);
             leave();
             listener.accepted().increment();
             listener.tlsCounters().done().increment();
@@ -187,6 +191,16 @@ final class QuicEntrance extends DownstreamConnection implements QuicConnection.
     @Override
     public void abort() {
         fail(EntranceFailure.STOPPED);
+    }
+
+    @Override
+    public boolean matches(ConnectionFilter filter) {
+        return !over && filter.matches(this, client, null);
+    }
+
+    @Override
+    public void endSelected(ConnectionFilter filter) {
+        fail(EntranceFailure.DISCONNECTED);
     }
 
     @Override

@@ -27,6 +27,8 @@ import io.millrace.proxy.traffic.accesslog.LoggedRequest;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ClientGate;
 import io.millrace.proxy.traffic.client.ClientOutcome;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
+import io.millrace.proxy.traffic.client.SelectableConnection;
 import io.millrace.proxy.traffic.l4.ConnectionFailure;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Accepted;
@@ -56,7 +58,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its worker.
  */
 @NullMarked
-public final class MovedRelay extends DownstreamConnection implements EndpointUser, MovableConnection, RoutedRelay {
+public final class MovedRelay extends DownstreamConnection
+        implements EndpointUser, MovableConnection, RoutedRelay, SelectableConnection {
 
     /** The heap of a connection with its relay and its description, without its sockets and logged texts. */
     private static final int OBJECT_BYTES = 1536;
@@ -178,7 +181,9 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
                     cause, binding.listener().outcomes(), binding.route(), binding.pool(), binding.endpoint());
             tapEnd(cause, by == null ? null : ConnectionFailure.of(by, true).word());
         }
-        String failure = by == null || tunnel != null ? null : countFailure(ConnectionFailure.of(by, true));
+        String failure = by == null || (tunnel != null && by != By.DISCONNECT)
+                ? null
+                : countFailure(ConnectionFailure.of(by, true));
         if (TrafficDebug.isEnabled()) {
             String kind = tunnel == null ? "connection" : "request";
             TrafficDebug.ended(kind, client, binding.pool(), binding.endpoint(), course, failure);
@@ -253,9 +258,22 @@ public final class MovedRelay extends DownstreamConnection implements EndpointUs
     }
 
     @Override
-    public void disconnectFrom(Predicate<Endpoint> isDown) {
-        if (isDown.test(binding.endpoint())) {
-            relay.reset(By.BACKEND);
+    public boolean matches(ConnectionFilter filter) {
+        InetAddress realClient = tunnel == null ? null : tunnel.realClient();
+        return down.open()
+                && (filter.matches(this, client, binding.endpoint())
+                        || (realClient != null && filter.matches(id(), owner().name(), realClient, binding.endpoint())));
+    }
+
+    @Override
+    public void endSelected(ConnectionFilter filter) {
+        relay.reset(By.DISCONNECT);
+    }
+
+    @Override
+    public void disconnectFrom(Predicate<Endpoint> leave, boolean isDown) {
+        if (leave.test(binding.endpoint())) {
+            relay.reset(By.leaving(isDown));
         }
     }
 

@@ -30,7 +30,7 @@ import io.millrace.proxy.traffic.wire.Refusal;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -341,6 +341,7 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
         worker.cancelDeadline(deadline);
         exchange.dispose();
         Http2Downstream next = new Http2Downstream(owner(), http, socket, counters, running);
+        next.inheritId(this);
         worker.connections().remove(this);
         worker.connections().add(next);
         next.takeOver(client);
@@ -578,8 +579,12 @@ public final class Http1Downstream extends HttpDownstream implements SocketHandl
     }
 
     @Override
-    public void disconnectFrom(Predicate<Endpoint> down) {
-        exchange.backend().disconnectFrom(down, tunnel);
+    void forEachStream(Consumer<ServerStream<?>> action) {
+        action.accept(stream);
+    }
+
+    Relay tunnelOrNull() {
+        return tunnel;
     }
 
     @Override

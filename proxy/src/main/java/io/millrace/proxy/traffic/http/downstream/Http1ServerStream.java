@@ -11,6 +11,7 @@ import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.Outgoing;
 import io.millrace.proxy.traffic.http.ResponseHeadWriter;
 import io.millrace.proxy.traffic.http.ResponseHeadWriter.Persistence;
+import io.millrace.proxy.traffic.l4.Relay;
 import io.millrace.proxy.traffic.policy.LocalResponse;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -331,6 +332,12 @@ final class Http1ServerStream extends ServerStream<Http1Downstream> {
         ResponseHeadWriter.writeInterim(out.room(ResponseHeadWriter.bound(response)), response);
         out.flush();
         connection.becomeTunnel(backend, backendEnded, early, idleNanos);
+    }
+
+    @Override
+    @Nullable
+    Relay relay() {
+        return connection.tunnelOrNull();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http.downstream;
 
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.backend.upstream.EndpointUser;
 import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.ShedKind;
@@ -15,7 +16,9 @@ import io.millrace.proxy.traffic.accesslog.Ending;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ClientGate;
 import io.millrace.proxy.traffic.client.ClientOutcome;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.millrace.proxy.traffic.client.ProtocolConnection;
+import io.millrace.proxy.traffic.client.SelectableConnection;
 import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.HttpSettings;
@@ -25,6 +28,8 @@ import io.millrace.proxy.traffic.http.RequestId;
 import io.millrace.proxy.traffic.tap.Capture;
 import io.millrace.proxy.traffic.tap.TapPoint;
 import io.millrace.proxy.traffic.wire.Refusal;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: its worker.
  */
-abstract class HttpDownstream extends ProtocolConnection implements EndpointUser, TapPoint.Source {
+abstract class HttpDownstream extends ProtocolConnection
+        implements EndpointUser, SelectableConnection, TapPoint.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpDownstream.class);
 
@@ -169,6 +175,39 @@ abstract class HttpDownstream extends ProtocolConnection implements EndpointUser
 
     /** Drains the tunnels that a trusted proxy has opened for clients who are denied now. */
     abstract void recheckTunnels();
+
+    /** Visits the requests in progress and the tunnels. The action may end them. */
+    abstract void forEachStream(Consumer<ServerStream<?>> action);
+
+    @Override
+    public final void disconnectFrom(Predicate<Endpoint> leave, boolean down) {
+        forEachStream(stream -> stream.disconnectFrom(leave, down));
+    }
+
+    @Override
+    public final boolean matches(ConnectionFilter filter) {
+        if (client == null) {
+            return false;
+        }
+        boolean[] any = {filter.matches(this, client, null)};
+        forEachStream(stream -> any[0] = any[0] || stream.matches(filter));
+        return any[0];
+    }
+
+    /** An endpoint, or a client behind a trusted proxy, may have only some of the connection's requests. */
+    @Override
+    public final void endSelected(ConnectionFilter filter) {
+        if (filter.matches(this, client, null)) {
+            forEachStream(ServerStream::abandon);
+            abort();
+            return;
+        }
+        forEachStream(stream -> {
+            if (stream.matches(filter)) {
+                stream.endSelected(filter);
+            }
+        });
+    }
 
     private void judge() {
         trusted = settings.forwarded().trusts(client.address().getAddress());

@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.http.downstream;
 
-import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.ConnectionOwner;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
@@ -17,7 +16,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -143,8 +141,8 @@ abstract class MultiplexedDownstream extends HttpDownstream {
     }
 
     @Override
-    public final void disconnectFrom(Predicate<Endpoint> down) {
-        forEachRequest(request -> request.disconnectFrom(down));
+    final void forEachStream(Consumer<ServerStream<?>> action) {
+        forEachRequest(action::accept);
     }
 
     /** Adds each request as a part of its own. Returns the state of the healthiest, or null if there is none. */

@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.http.downstream;
 
-import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Deadline;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
@@ -36,7 +35,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -561,8 +559,10 @@ final class MultiplexedRequest extends ServerStream<MultiplexedDownstream> imple
         }
     }
 
-    void disconnectFrom(Predicate<Endpoint> down) {
-        exchange.backend().disconnectFrom(down, relay);
+    @Override
+    @Nullable
+    Relay relay() {
+        return relay;
     }
 
     private void tunnelEnded() {

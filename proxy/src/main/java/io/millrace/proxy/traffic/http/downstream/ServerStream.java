@@ -1,8 +1,11 @@
 package io.millrace.proxy.traffic.http.downstream;
 
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Carrier;
+import io.millrace.proxy.traffic.accesslog.Ending.By;
 import io.millrace.proxy.traffic.client.ClientGate;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.millrace.proxy.traffic.http.ActiveRoutes;
 import io.millrace.proxy.traffic.http.DownstreamStream;
 import io.millrace.proxy.traffic.http.Exchange;
@@ -10,6 +13,8 @@ import io.millrace.proxy.traffic.http.Failure;
 import io.millrace.proxy.traffic.http.HttpSettings;
 import io.millrace.proxy.traffic.http.PrivateUpstreams;
 import io.millrace.proxy.traffic.http.RequestSender;
+import io.millrace.proxy.traffic.l4.Relay;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +65,39 @@ abstract class ServerStream<C extends HttpDownstream> implements DownstreamStrea
     @Override
     public int pieceBytes() {
         return Math.min(DownstreamStream.super.pieceBytes(), settings.bufferBytes());
+    }
+
+    /** The relay that the request has become; null for none. */
+    abstract @Nullable Relay relay();
+
+    final boolean matches(ConnectionFilter filter) {
+        return exchange.matches(filter, connection, relay() != null);
+    }
+
+    /** Ends the request, whose connection goes on. One that only has to leave its endpoint is retried if that is safe. */
+    final void endSelected(ConnectionFilter filter) {
+        Relay tunnel = relay();
+        if (filter.endpoint() != null) {
+            disconnectFrom(filter.endpoint(), false);
+        } else if (tunnel != null) {
+            tunnel.reset(By.DISCONNECT);
+        } else {
+            exchange.fail(Failure.DISCONNECTED);
+        }
+    }
+
+    /** Ends the request without a response, because its connection is about to be reset. */
+    final void abandon() {
+        Relay tunnel = relay();
+        if (tunnel != null) {
+            tunnel.reset(By.DISCONNECT);
+        } else {
+            exchange.abandon(Failure.DISCONNECTED);
+        }
+    }
+
+    final void disconnectFrom(Predicate<Endpoint> leave, boolean down) {
+        exchange.backend().disconnectFrom(leave, down, relay());
     }
 
     /** Whether the listener now denies the client behind the trusted proxy that has asked for this tunnel. */

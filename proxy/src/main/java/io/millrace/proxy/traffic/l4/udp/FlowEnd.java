@@ -16,6 +16,8 @@ public enum FlowEnd {
     ENDPOINT_LOST(By.BACKEND),
     /** The listener or the node has stopped. */
     STOPPED(By.STOP),
+    /** An operator or {@code close-on} ended it. */
+    DISCONNECTED(By.DISCONNECT),
     /** A fault of the program's own, or of its sockets. */
     FAILED(By.FAULT);
 

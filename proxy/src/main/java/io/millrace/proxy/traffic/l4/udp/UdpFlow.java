@@ -5,6 +5,7 @@ import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.net.loop.ConnectionIds;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.MovableUdpSocket;
 import io.millrace.proxy.net.socket.UdpLink;
@@ -19,6 +20,7 @@ import io.millrace.proxy.traffic.accesslog.AccessRecord;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.ClientOutcome;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -53,6 +55,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     private Object routing;
     private boolean answered;
     private boolean unreachable;
+    private long id = ConnectionIds.NONE;
 
     /** With {@code requests}: how many more datagrams go here before the next pick. */
     private int turnLeft;
@@ -107,6 +110,10 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
         return endpoint;
     }
 
+    boolean matches(ConnectionFilter filter, String listener) {
+        return filter.matches(id, listener, client.getAddress(), endpoint);
+    }
+
     UdpPort port() {
         return port;
     }
@@ -115,7 +122,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     void count(FlowEnd reason, OutcomeCounts listener) {
         boolean responseDue = settings.responses() > 0 && answers() == 0;
         Cause cause = switch (reason) {
-            case ANSWERED, STOPPED -> Cause.SERVED;
+            case ANSWERED, STOPPED, DISCONNECTED -> Cause.SERVED;
             case IDLE -> responseDue ? NO_RESPONSE : Cause.SERVED;
             case EVICTED -> responseDue ? EVICTED : Cause.SERVED;
             case ENDPOINT_LOST -> unreachable || responseDue ? UNREACHABLE : Cause.SERVED;

@@ -14,6 +14,7 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.UdpPort;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -407,6 +408,13 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         table.endAll(FlowEnd.STOPPED, flow -> flow.port() == port);
     }
 
+    /** Ends the selected flows and counts them. Flows that are moving to a successor are left out. */
+    int disconnect(ConnectionFilter filter) {
+        int before = table.size();
+        table.endAll(FlowEnd.DISCONNECTED, flow -> flow.matches(filter, name) && !isPaused(flow.port()));
+        return before - table.size();
+    }
+
     Pool pool() {
         return settings.get().pool();
     }
@@ -455,6 +463,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             lookSet = true;
             worker.setDeadline(looking, LOOK_NANOS);
             worker.memory().add(this);
+            WorkerFlows.of(worker).relays.add(this);
         }
     }
 
@@ -482,6 +491,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         }
         if (table.size() == 0) {
             worker.memory().remove(this);
+            WorkerFlows.of(worker).relays.remove(this);
         }
     }
 
