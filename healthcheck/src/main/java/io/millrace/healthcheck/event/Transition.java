@@ -96,6 +96,8 @@ public record Transition(
         RELOAD_REVERT_FAILED(true),
         /** The operator returned to the previous configuration. */
         RELOAD_ROLLED_BACK(false),
+        /** An admin call that waits has timed out, or cannot reach its goal. */
+        WAIT_FAILED(false),
         /** A certificate cannot be obtained, or its renewal is overdue. */
         CERTIFICATE_FAILING(true),
         CERTIFICATE_RENEWED(false),
@@ -160,6 +162,7 @@ public record Transition(
                         RELOAD_REVERTED,
                         RELOAD_REVERT_FAILED,
                         RELOAD_ROLLED_BACK,
+                        WAIT_FAILED,
                         CERTIFICATE_FAILING,
                         CERTIFICATE_RENEWED,
                         DISCOVERY_STALE,

@@ -6,6 +6,7 @@ import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.backend.session.HashSecret;
 import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.ListenerConfig;
+import io.millrace.proxy.control.admin.Waits;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.store.StateDirectory;
@@ -61,6 +62,9 @@ public interface NodeContext {
     NodeHealth health();
 
     NodeDecisions decisions();
+
+    /** For admin routes that take {@code wait}. */
+    Waits waits();
 
     /** Where a feature keeps its files; null without {@code node.state-dir}. */
     default @Nullable StateDirectory store() {

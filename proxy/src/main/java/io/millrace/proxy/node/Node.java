@@ -105,7 +105,7 @@ public final class Node {
 
     private boolean configured;
     private volatile boolean stopped;
-    private boolean handedOver;
+    private volatile boolean handedOver;
 
     /** How far a node is in its life. */
     public enum Stage {
@@ -492,6 +492,10 @@ public final class Node {
     public synchronized void markHandedOver() {
         handedOver = true;
         problems.stop();
+    }
+
+    boolean handedOver() {
+        return handedOver;
     }
 
     Inheritance inheritance() {

@@ -13,6 +13,7 @@ import io.millrace.proxy.control.ConfigChangeException;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
+import io.millrace.proxy.control.admin.Waits;
 import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.Workers;
@@ -38,6 +39,7 @@ final class NodeFeatures implements NodeContext {
     private final List<?> supplied;
     private final NodeLogs logs;
     private final int maxProbes;
+    private final Waits waits;
     private final OutgoingHttp http = new OutgoingHttp();
     private final List<FeaturePart> parts = new CopyOnWriteArrayList<>();
 
@@ -47,6 +49,8 @@ final class NodeFeatures implements NodeContext {
         this.supplied = List.copyOf(supplied);
         this.logs = logs;
         this.maxProbes = maxProbes;
+        this.waits = new Waits(
+                () -> serving() && !node.handedOver(), event -> node.health().record(event));
     }
 
     /** If one feature fails, {@link #close} closes those before it. */
@@ -114,6 +118,11 @@ final class NodeFeatures implements NodeContext {
     @Override
     public boolean serving() {
         return node.stage() == Node.Stage.SERVING;
+    }
+
+    @Override
+    public Waits waits() {
+        return waits;
     }
 
     @Override

@@ -51,6 +51,12 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private static final Problem TOO_MUCH_UNSENT = new Problem(
             HttpResponseStatus.SERVICE_UNAVAILABLE, "too many responses are queued for slow clients; try again later");
 
+    private static final Problem CLIENT_LEFT = new Problem(
+            HttpResponseStatus.BAD_REQUEST, "the client has ended its input (expected: an open connection for wait)");
+
+    private static final Problem ACCESS_ENDED = new Problem(
+            HttpResponseStatus.FORBIDDEN, "access to the admin API has changed during the wait; nothing has changed");
+
     private final AdminServer server;
 
     /** What was in force when the client came, by whose TLS he is known. */
@@ -82,6 +88,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private HttpHeaders streaming;
 
     private FeedWriter feedOrNull;
+
+    /** The last response that had to wait; null for none. */
+    private Answer.Waiting waiting;
 
     AdminConnection(AdminServer server, ConnectionLimit limit) {
         this.server = server;
@@ -121,6 +130,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     @Override
     public void channelInactive(ChannelHandlerContext channel) {
         cancelDeadline();
+        abandonWait();
     }
 
     @Override
@@ -232,6 +242,15 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             } else {
                 answer(channel, Answer.of(TOO_MUCH_UNSENT), keepAlive);
             }
+        } else if (answer instanceof Answer.Waiting later) {
+            await(channel, later, result -> answer(channel, call, result, keepAlive));
+        } else if (answer instanceof Answer.Continued continued) {
+            if (mayGoOn() && isStillAllowed(channel, call.fields())) {
+                server.perform(
+                        route.doing(continued.order()), call, result -> answer(channel, call, result, keepAlive));
+            } else {
+                answer(channel, Answer.of(ACCESS_ENDED), false);
+            }
         } else if (answer instanceof Answer.Streamed streamed) {
             streaming = call.fields();
             feedOrNull = new FeedWriter(channel.channel(), streamed.feed(), server.unsent());
@@ -244,6 +263,22 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         } else {
             streaming = call.fields();
             stream(channel, () -> server.events().add(channel.channel(), ((Answer.Events) answer).after()));
+        }
+    }
+
+    private void await(ChannelHandlerContext channel, Answer.Waiting later, Consumer<Answer> then) {
+        waiting = later;
+        later.response().thenAcceptAsync(then, channel.executor());
+        // Only a read notices that the client has left.
+        channel.read();
+        if (inputEnded || !channel.channel().isActive()) {
+            abandonWait();
+        }
+    }
+
+    private void abandonWait() {
+        if (waiting != null) {
+            waiting.response().complete(Answer.of(CLIENT_LEFT));
         }
     }
 
@@ -335,6 +370,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             // Epoll reports it at once, so a client that ends its input after the request still waits for the response.
             inputEnded = true;
+            abandonWait();
             if (!busy || streaming != null) {
                 channel.close();
             }
@@ -380,9 +416,13 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             // A token that began this tap counts no longer.
             return operator;
         }
+        return isStillAllowed(channel, streaming);
+    }
+
+    private boolean isStillAllowed(ChannelHandlerContext channel, HttpHeaders headers) {
         try {
             server.accessOrNull()
-                    .caller(streaming, certifiedOrNull(channel), address(channel))
+                    .caller(headers, certifiedOrNull(channel), address(channel))
                     .require(route);
             return true;
         } catch (Problem unknown) {

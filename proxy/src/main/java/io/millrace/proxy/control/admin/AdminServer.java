@@ -348,7 +348,7 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private static Answer internalError(Throwable bug) {
+    static Answer internalError(Throwable bug) {
         LOG.error("a request to the admin listener failed by a bug in Millrace", bug);
         return Answer.of(new Problem(
                 HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error in Millrace; see the node's log"));

@@ -2,6 +2,7 @@ package io.millrace.proxy.control.admin;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.InputStream;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -30,6 +31,12 @@ public sealed interface Answer {
 
     /** A response that comes later, without holding a work thread until then. */
     record Deferred(CompletionStage<Answer> response) implements Answer {}
+
+    /** The response of one of the {@link Waits}. The connection completes it itself when the client leaves. */
+    record Waiting(CompletableFuture<Answer> response) implements Answer {}
+
+    /** The end of a wait that comes before its change: the call continues with this order. */
+    record Continued(Route.Action order) implements Answer {}
 
     static Answer json(Object value) {
         return json(HttpResponseStatus.OK, value);

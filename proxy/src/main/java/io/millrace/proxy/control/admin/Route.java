@@ -129,6 +129,11 @@ public record Route(
                 method, path, summary, query, takes, gives, otherwise, true, forAll, delay, privileged, action);
     }
 
+    Route doing(Action other) {
+        return new Route(
+                method, path, summary, query, takes, gives, otherwise, streams, forAll, delay, privileged, other);
+    }
+
     /** Whether something is to be done, and not only to be seen. */
     boolean isOrder() {
         return !method.equals(HttpMethod.GET);

@@ -15,6 +15,7 @@ import io.millrace.proxy.control.admin.EventClients;
 import io.millrace.proxy.control.admin.Tokens;
 import io.millrace.proxy.control.admin.Turns;
 import io.millrace.proxy.control.admin.Unsent;
+import io.millrace.proxy.control.admin.Waits;
 import io.millrace.proxy.control.admin.Work;
 import io.millrace.proxy.net.loop.IdleWorkers;
 import io.millrace.proxy.net.loop.NanoClock;
@@ -181,8 +182,15 @@ public final class Admin implements AutoCloseable, UpgradePart {
         Unsent unsent = new Unsent();
         BooleanSupplier idle = new IdleWorkers(node.context().workers())::isIdle;
         LongAdder denied = new LongAdder();
-        new Registration(node.meters())
-                .counter("millrace.admin.denied", "Admin requests that got 401 or 403", Tags.empty(), denied);
+        Registration metrics = new Registration(node.meters());
+        metrics.counter("millrace.admin.denied", "Admin requests that got 401 or 403", Tags.empty(), denied);
+        Waits waits = node.context().waits();
+        metrics.gauge("millrace.admin.waits", "Admin calls that are waiting", Tags.empty(), waits, Waits::waiting);
+        metrics.counter(
+                "millrace.admin.waits.failed",
+                "Waits that timed out, lost their client or could not succeed",
+                Tags.empty(),
+                waits.failed());
         crew = new Crew(
                 loop.loop(),
                 turns,
