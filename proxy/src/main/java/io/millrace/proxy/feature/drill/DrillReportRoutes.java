@@ -84,6 +84,7 @@ public final class DrillReportRoutes {
     private Answer list() {
         return Answer.json(new ReportList(
                 node.part(NodeDrillReports.class).reports().recent().stream()
+                        .map(DrillReport::shown)
                         .map(ReportEntry::of)
                         .toList(),
                 node.part(NodeDrillReports.class).reports().problems()));
@@ -96,6 +97,7 @@ public final class DrillReportRoutes {
         DrillReport report = recent.stream()
                 .filter(each -> id.equals(LATEST) || id.equals(each.id()))
                 .findFirst()
+                .map(DrillReport::shown)
                 .orElseThrow(() -> new Problem(
                         HttpResponseStatus.NOT_FOUND,
                         recent.isEmpty()

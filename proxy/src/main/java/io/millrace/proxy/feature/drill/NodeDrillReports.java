@@ -156,7 +156,7 @@ final class NodeDrillReports implements FeaturePart, RecoveryPart, UpgradePart {
                 Tags.empty(),
                 drills,
                 measured -> measured.running() == null ? 0 : 1);
-        for (Verdict verdict : List.of(Verdict.PASSED, Verdict.FAILED, Verdict.INCONCLUSIVE)) {
+        for (Verdict verdict : List.of(Verdict.PASSED, Verdict.FAILED, Verdict.INCONCLUSIVE, Verdict.STOPPED)) {
             metrics.counter(
                     PREFIX + "verdicts",
                     "Drills by the verdict of their report",

@@ -245,7 +245,7 @@ class CacheOperationsIT {
 
         JsonNode report = node.json("/drills/reports/latest");
         assertThat(report.at("/requests/cache")).hasToString("{\"served\":100,\"staleOnError\":90}");
-        assertThat(report.at("/verdict").asString()).as(report.toString()).isEqualTo("passed");
+        assertThat(report.at("/summary").asString()).as(report.toString()).endsWith("Every expectation held.");
     }
 
     @Test

@@ -139,7 +139,7 @@ class DrillConsoleIT {
         browser.await("document.querySelector('#drill').hidden");
         awaitText(".channel", "zone-a 100");
         GtmSetup.client(node.node()).await(WWW, EAST);
-        browser.await("/console-drill (passed|failed|inconclusive)/.test(" + text(".report") + ")");
+        browser.await("/console-drill (stopped|failed)/.test(" + text(".report") + ")");
 
         browser.run("document.querySelector('.report button').focus()");
         browser.press(Browser.ENTER);

@@ -34,6 +34,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("drills")
 class DrillReportIT {
     private static final String LATEST = "/drills/reports/latest";
+    private static final String STOPPED = "Stopped early, after [0-9.]+ m?s\\. ";
     private static final String LOSE_A = "{ name: lose-a, fail: [ { zone: a } ], expect: { failed-requests: 0 } }";
 
     @TempDir
@@ -93,10 +94,12 @@ class DrillReportIT {
         node.change("/drills/stop", "{}");
 
         JsonNode report = awaitVerdict(node);
-        assertThat(report.at("/summary").asString()).isEqualTo("Every expectation held.");
+        assertThat(report.at("/summary").asString()).matches(STOPPED + "Every expectation held\\.");
         assertThat(report.at("/requests"))
                 .hasToString("{\"total\":40,\"failed\":0,\"retried\":0,\"toFailedTargets\":0,\"baselineShare\":1.0,"
                         + "\"failedDuringReturn\":0,\"dnsQueries\":1}");
+        assertThat(report.at("/verdict").asString()).isEqualTo("stopped");
+        assertThat(report.at("/passed").asBoolean()).isFalse();
         assertThat(report.at("/times/move90Millis").asLong(-1)).isZero();
         assertThat(report.at("/dns/0/during/0").asString()).isEqualTo(GtmSetup.WEST);
         assertThat(report.at("/addressPools").findValuesAsString("name")).containsExactly("east", "west");
@@ -112,7 +115,7 @@ class DrillReportIT {
         assertThat(finished.at("/times").propertyNames()).contains("returnMillis", "dnsReturnMillis");
         assertThat(node.exchange("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n")
                         .text())
-                .containsPattern("millrace_drill_verdicts_total\\{verdict=\"passed\"} 1");
+                .contains("millrace_drill_verdicts_total{verdict=\"stopped\"} 1", "millrace_drill_last_passed 0");
         assertThePageIsAllowed(node);
 
         zones.stop(node);
@@ -181,7 +184,7 @@ class DrillReportIT {
         node.change("/drills/stop", "{}");
 
         JsonNode report = awaitVerdict(node);
-        assertThat(report.at("/summary").asString()).isEqualTo("Every expectation held.");
+        assertThat(report.at("/summary").asString()).matches(STOPPED + "Every expectation held\\.");
         assertThat(report.at("/chart/links").findValuesAsString("name")).containsExactly("one", "vpn");
         assertThat(report.at("/links/0/links")).hasToString("[\"vpn\"]");
         assertThat(report.at("/links/0/bandwidth").asLong()).isEqualTo(1_000_000_000);
@@ -193,7 +196,7 @@ class DrillReportIT {
         run(node, "{ fail: [ { link: spare } ] }");
         node.change("/drills/stop", "{}");
         assertThat(awaitVerdict(node).at("/summary").asString())
-                .isEqualTo("Too little traffic to judge: no pool uses the targets.");
+                .matches(STOPPED + "Too little traffic to judge: no pool uses the targets\\.");
     }
 
     @Test
@@ -221,7 +224,7 @@ class DrillReportIT {
         for (AdminNode node : List.of(n0, n1)) {
             JsonNode report = awaitVerdict(node);
             assertThat(report.at("/requests/total").asInt()).isEqualTo(60);
-            assertThat(report.at("/passed").asBoolean()).isFalse();
+            assertThat(report.at("/summary").asString()).endsWith("Measurements are missing from n2.");
             assertThat(report.at("/nodes/2/detail").asString()).startsWith("it was last heard");
         }
         AdminNode restarted = zones.start("n2", texts.get(2));

@@ -71,7 +71,9 @@ public record DrillReport(
         PASSED,
         FAILED,
         /** The measurements do not suffice for a verdict. */
-        INCONCLUSIVE
+        INCONCLUSIVE,
+        /** An operator ended a timed drill early, and nothing had failed. Only in a report as it is shown. */
+        STOPPED
     }
 
     /** Why the drill ended. */
@@ -243,9 +245,27 @@ public record DrillReport(
     /** The traffic of one zone, link, address pool or node. */
     public record ChartLine(String name, boolean failed, List<Double> rates) {}
 
+    /**
+     * This report as operators see it: a timed drill that was stopped has not passed. It is stored and sent with the
+     * verdict on its measurements alone, which every release reads.
+     */
+    public DrillReport shown() {
+        if (hold || !complete || end == null || end.reason() != DrillEnd.Reason.STOPPED || verdict == Verdict.FAILED) {
+            return this;
+        }
+        String text = "Stopped early, after " + Units.time(durationMillis) + ". " + summary;
+        return judged(Verdict.STOPPED, returning, text, notes);
+    }
+
     /** The same report from a process that stopped before it had finished measuring. */
     DrillReport interrupted() {
         String why = "The node stopped before it had finished measuring.";
+        return complete
+                ? judged(verdict, false, summary, List.of(why))
+                : judged(Verdict.INCONCLUSIVE, false, why, List.of());
+    }
+
+    private DrillReport judged(Verdict verdict, boolean returning, String summary, List<String> notes) {
         return new DrillReport(
                 id,
                 name,
@@ -260,12 +280,12 @@ public record DrillReport(
                 endedAt,
                 durationMillis,
                 end,
-                complete ? verdict : Verdict.INCONCLUSIVE,
-                passed,
+                verdict,
+                verdict == Verdict.PASSED,
                 true,
-                false,
-                complete ? summary : why,
-                complete ? List.of(why) : List.of(),
+                returning,
+                summary,
+                notes,
                 times,
                 requests,
                 expectations,

@@ -216,9 +216,9 @@ public final class DrillReports implements DrillListener {
         }
         DrillReport before = saved != null && saved.id().equals(report.id()) ? saved : null;
         if (report.complete() && (before == null || !before.complete())) {
-            Objects.requireNonNull(verdicts.get(report.verdict())).increment();
-            LOG.info(
-                    "drill {} ({}) {}: {}", report.name(), report.id(), Words.word(report.verdict()), report.summary());
+            DrillReport shown = report.shown();
+            Objects.requireNonNull(verdicts.get(shown.verdict())).increment();
+            LOG.info("drill {} ({}) {}: {}", shown.name(), shown.id(), Words.word(shown.verdict()), shown.summary());
         }
         boolean due = before == null
                 || before.verdict() != report.verdict()
@@ -285,7 +285,11 @@ public final class DrillReports implements DrillListener {
 
     /** The newest report that has a verdict. It does not block for long, so metrics may call it. */
     public @Nullable DrillReport lastJudged() {
-        return store.all().stream().filter(DrillReport::complete).findFirst().orElse(null);
+        return store.all().stream()
+                .filter(DrillReport::complete)
+                .findFirst()
+                .map(DrillReport::shown)
+                .orElse(null);
     }
 
     /** Null unless this node measures that drill and has its first figures. */

@@ -71,6 +71,24 @@ class ReportBuilderTest {
     }
 
     @Test
+    void aTimedDrillThatWasStoppedIsShownAsStoppedUnlessItFailed() {
+        DrillEnd stop = new DrillEnd(DrillEnd.Reason.STOPPED, "by ann", "ann", "n1", SimulatedNode.START);
+        DrillReport stored = SimulatedNode.report(DRILL, stop, Map.of(), node);
+        assertThat(stored.verdict()).as("which every release reads").isEqualTo(Verdict.PASSED);
+        assertThat(stored.shown().passed()).isFalse();
+        assertThat(ReportText.of(stored.shown()))
+                .startsWith("Drill lose-a: STOPPED\nStopped early, after 10 s. Every expectation held.");
+        assertThat(report(node).shown().verdict()).isEqualTo(Verdict.PASSED);
+
+        Drill hold = new Drill(DRILL.id(), DRILL.plan(), true, false, "n1", DRILL.origin());
+        assertThat(SimulatedNode.report(hold, stop, Map.of(), node).shown().verdict())
+                .isEqualTo(Verdict.PASSED);
+        node.failures = 1;
+        assertThat(SimulatedNode.report(DRILL, stop, Map.of(), node).shown().verdict())
+                .isEqualTo(Verdict.FAILED);
+    }
+
+    @Test
     void aFailedNodePassesAlthoughItsTrafficDoesNotReturn() {
         DrillReport report = nodeReport("n1", 2_000, 10_040L);
 
