@@ -241,12 +241,12 @@ public final class OutlierDetector {
     private void returnDue(List<Decision> decisions, long nowNanos) {
         for (int i = outAlone.size() - 1; i >= 0; i--) {
             if (outAlone.get(i).term.leftNanos(nowNanos) <= 0) {
-                decisions.add(giveBack(outAlone.get(i), "its time is over", nowNanos));
+                decisions.add(giveBack(outAlone.get(i), "the ejection has expired", nowNanos));
             }
         }
         for (ZoneStanding zone : roster.zones()) {
             if (zone.term.out() && zone.term.leftNanos(nowNanos) <= 0) {
-                decisions.add(clear(zone, "its time is over", nowNanos));
+                decisions.add(clear(zone, "the ejection has expired", nowNanos));
             }
         }
     }
@@ -266,12 +266,12 @@ public final class OutlierDetector {
     private void returnThemAll(List<Decision> decisions, long nowNanos) {
         for (int i = outAlone.size() - 1; i >= 0; i--) {
             if (couldServe(outAlone.get(i))) {
-                decisions.add(giveBack(outAlone.get(i), "nobody else serves", nowNanos));
+                decisions.add(giveBack(outAlone.get(i), "no other endpoint can serve", nowNanos));
             }
         }
         for (ZoneStanding zone : roster.zones()) {
             if (zone.term.out() && zone.members.stream().anyMatch(this::couldServe)) {
-                decisions.add(clear(zone, "nobody else serves", nowNanos));
+                decisions.add(clear(zone, "no other endpoint can serve", nowNanos));
             }
         }
     }

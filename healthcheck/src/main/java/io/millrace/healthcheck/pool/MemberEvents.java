@@ -10,7 +10,9 @@ import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.outlier.Decision;
 import io.millrace.healthcheck.schedule.VerdictChange;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -23,9 +25,19 @@ final class MemberEvents {
     private final String pool;
     private final Journal journal;
 
+    /** The members that were UP in the pool that this one replaces, until their first verdict here. */
+    private final Set<String> wereUp = new HashSet<>();
+
     MemberEvents(String pool, Journal journal) {
         this.pool = pool;
         this.journal = journal;
+    }
+
+    /** The pool starts over in place of one with these members. Those that stay UP get no event for it. */
+    void replace(List<Member> earlier) {
+        earlier.stream()
+                .filter(member -> member.health() == Health.UP)
+                .forEach(member -> wereUp.add(member.plan().name()));
     }
 
     /** The operator changed a member's state or weight. @param why empty for a change of the configuration */
@@ -55,6 +67,9 @@ final class MemberEvents {
     }
 
     private void health(Member member, Health after, Evidence evidence, long nowNanos) {
+        if (wereUp.remove(member.plan().name()) && member.health() == Health.UNKNOWN && after == Health.UP) {
+            return;
+        }
         Kind kind = switch (after) {
             case UP, UNKNOWN -> Kind.ENDPOINT_UP;
             case DEGRADED -> Kind.ENDPOINT_DEGRADED;
@@ -83,13 +98,13 @@ final class MemberEvents {
     void passedOver(Member member, long nowNanos) {
         List<Cause> causes = List.of(Cause.seen("connect failed in traffic"));
         Evidence evidence = new Evidence(causes, member.watch().outSinceNanos(), nowNanos);
-        tell(Kind.ENDPOINT_EJECTED, member, member.health().name(), "passed over", evidence, nowNanos);
+        tell(Kind.ENDPOINT_EJECTED, member, member.health().name(), "connect backoff", evidence, nowNanos);
     }
 
     /** A member is no longer passed over. */
     void passedOverNoMore(Member member, long nowNanos) {
         Evidence none = Evidence.ofNow(List.of(), nowNanos);
-        tell(Kind.ENDPOINT_RETURNED, member, "passed over", member.health().name(), none, nowNanos);
+        tell(Kind.ENDPOINT_RETURNED, member, "connect backoff", member.health().name(), none, nowNanos);
     }
 
     /** A member is ejected, or no longer. */

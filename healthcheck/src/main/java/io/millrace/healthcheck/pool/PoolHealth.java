@@ -200,6 +200,11 @@ public final class PoolHealth {
         }
     }
 
+    /** Call it first on a pool that starts over in place of {@code earlier}. */
+    void replace(PoolHealth earlier) {
+        events.replace(earlier.members());
+    }
+
     /** Follows each {@link #apply}. {@code sampler} is null if requests are not sampled. */
     void sample(PoolSampler sampler, long nowNanos) {
         if (slow == null && sampler != null) {
@@ -482,7 +487,7 @@ public final class PoolHealth {
     /** The operator's word that traffic may return. */
     boolean failBack(AdminOverride.Origin origin, long nowNanos) {
         boolean any = tierSelection.on(Signal.FAILBACK, nowNanos);
-        shifts.letBack("let back by " + origin);
+        shifts.letBack("failback by " + origin);
         news |= any;
         return any;
     }

@@ -418,6 +418,10 @@ final class Watch {
             PoolHealth.Surroundings surroundings =
                     new PoolHealth.Surroundings(journal, picks, checker::suspect, holds, seeds.nextLong());
             entry.pool = new PoolHealth(plan, surroundings, nowNanos);
+            Entry replaced = entries.get(plan.name());
+            if (replaced != null) {
+                entry.pool.replace(replaced.pool);
+            }
         } else {
             diff.removed(entry.refs).forEach(ref -> unindex(ref, work));
             entry.pool.apply(plan, why, nowNanos);

@@ -385,7 +385,7 @@ class OutlierDetectorTest {
         pool.unwell.set(2);
         assertThat(pool.detector.delayNanos(pool.now)).isZero();
         pool.hear();
-        assertThat(only(pool).words()).isEqualTo("nobody else serves");
+        assertThat(only(pool).words()).isEqualTo("no other endpoint can serve");
     }
 
     // ---- zones

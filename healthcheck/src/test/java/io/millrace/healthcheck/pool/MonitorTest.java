@@ -353,6 +353,32 @@ class MonitorTest {
     }
 
     @Test
+    void aRollbackReportsOnlyTheEndpointsWhoseHealthItChanges() {
+        rig.apply(rig.twoZones(2, true));
+        rig.run(Duration.ofSeconds(5));
+        var before = rig.monitor.memories();
+        List<MemberPlan> mistyped = new ArrayList<>(rig.twoZones(2, true).members());
+        mistyped.set(0, rig.member("a0", 0, MonitorRig.check("typo")));
+        rig.kill("typo");
+        rig.apply(MonitorRig.plan(MonitorRig.TIERS, mistyped));
+        rig.run(Duration.ofSeconds(20));
+        assertEquals(Health.DOWN, rig.status("a0").health());
+        int earlier = rig.transitions(Kind.ENDPOINT_UP).size();
+
+        rig.monitor.returnTo(before);
+        rig.apply(rig.twoZones(2, true));
+        rig.run(Duration.ofSeconds(20));
+
+        assertEquals(
+                List.of("a0"),
+                rig.transitions(Kind.ENDPOINT_UP).stream()
+                        .skip(earlier)
+                        .map(Transition::subject)
+                        .toList());
+        assertEquals(Health.UP, rig.status("b1").health());
+    }
+
+    @Test
     void whatAnOperatorSaysHoldsThroughOtherPlansUntilItIsRemoved() {
         rig.apply(rig.twoZones(2, true));
         rig.run(Duration.ofSeconds(5));
@@ -434,7 +460,7 @@ class MonitorTest {
         assertEquals(1, rig.share(0));
         List<Cause> causes = only(Kind.FAILBACK_BEGUN).causes();
         assertEquals(
-                "let back by alice from 10.0.0.9: new disk",
+                "failback by alice from 10.0.0.9: new disk",
                 causes.get(causes.size() - 1).words());
         assertFalse(rig.monitor.failBack("web", ALICE));
         assertFalse(rig.monitor.failBack("no such pool", ALICE));

@@ -117,7 +117,7 @@ class ClusterReloadIT {
         assertThat(ctl(last, 1, "reload")).contains("a reload of the cluster is under way");
         assertThat(ctl(last, 1, "reload --scope cluster")).contains("a reload of the cluster is under way");
         ctl(last, 0, "rollback");
-        assertThat(stopped.join()).contains("undone: by anybody");
+        assertThat(stopped.join()).contains("undone: by anonymous");
         assertThat(whoServes()).containsOnly("old");
     }
 }

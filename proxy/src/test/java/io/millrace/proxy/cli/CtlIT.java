@@ -105,7 +105,7 @@ class CtlIT {
         assertThat(node.json("/overrides").at("/overrides/0/reason").asString()).isEqualTo("new disk");
         assertThat(node.json("/overrides").at("/overrides/0").has("until")).isTrue();
         assertThat(millrace("ctl", "status")).isZero();
-        assertThat(out.toString()).contains("app/" + ONE + ": draining, until ", "by anybody: new disk");
+        assertThat(out.toString()).contains("app/" + ONE + ": draining, until ", "by anonymous: new disk");
 
         assertThat(millrace("ctl", "restore", ONE)).as(err.toString()).isZero();
         assertThat(endpoint().at("/state").asString()).isEqualTo("ready");
@@ -145,11 +145,11 @@ class CtlIT {
                 .isZero();
         assertThat(CapturedLog.attached().lines())
                 .anyMatch(line ->
-                        line.message().equals("admin: failback of pool app, by anybody from 127.0.0.1: it is night"));
+                        line.message().equals("admin: failback of pool app, by anonymous from 127.0.0.1: it is night"));
         Await.until("a first step back", () -> share(0) > 0);
         assertThat(pools()).contains(" % on backups\n");
         assertThat(millrace("ctl", "events")).isZero();
-        assertThat(out.toString()).contains("let back by anybody from 127.0.0.1: it is night");
+        assertThat(out.toString()).contains("failback by anonymous from 127.0.0.1: it is night");
         assertThat(millrace("ctl", "failback", "app")).isEqualTo(1);
         assertThat(err).hasToString("millrace: no tier of this pool is waiting for failback\n");
     }
@@ -211,7 +211,7 @@ class CtlIT {
             following.setDaemon(true);
             following.start();
             for (int weight = 3; weight < 6; weight++) {
-                String line = "READY weight " + weight + "  (anybody from 127.0.0.1)";
+                String line = "READY weight " + weight + "  (anonymous from 127.0.0.1)";
                 watched.change("/pools/app/endpoints/" + OTHER, "{\"weight\": " + weight + "}");
                 Await.until(line, () -> out.toString().contains(line));
             }

@@ -75,7 +75,7 @@ class ProblemsTest {
         StatusReport status = status("'pools': [{'name': 'p', 'mode': 'none', 'failedPercent': 100, 'recent': {}}]");
         ProblemReport unserved = new ProblemReport("failures p", Severity.CRITICAL, "pool p: why; key", "p", null);
         assertThat(lines(status.withProblems(List.of(), List.of(unserved))))
-                .containsExactly("pool p: why; key", "pool p: nobody can serve; 0 of 0 endpoints are available");
+                .containsExactly("pool p: why; key", "pool p: no endpoint can serve; 0 of 0 endpoints are available");
     }
 
     @Test

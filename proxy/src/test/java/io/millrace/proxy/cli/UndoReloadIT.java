@@ -259,7 +259,7 @@ class UndoReloadIT {
 
         ctl(node, 0, "rollback --reason oops");
 
-        assertThat(guarded.join()).contains("not confirmed: rolled back by anybody", "oops");
+        assertThat(guarded.join()).contains("not confirmed: rolled back by anonymous", "oops");
         assertThat(read(node, "/sessions", "/tables/0/sessions").asInt()).isEqualTo(20);
         for (int user = 19; user >= 0; user--) {
             assertThat(get(node, "/api", user)).isEqualTo(before.get(user));

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
  */
 public record Caller(String name, String address, boolean readOnly) {
 
-    static final String ANYBODY = "anybody";
+    static final String ANYBODY = "anonymous";
 
     /** The response of {@code GET /whoami}. */
     record Identity(

@@ -115,7 +115,7 @@ public final class DecisionView {
 
     /** Who made the latest change to a key and why, or that it expired. For events. */
     public String cause(RecordKey key) {
-        return Objects.toString(changedBy(key), "its time is over");
+        return Objects.toString(changedBy(key), "the override has expired");
     }
 
     /** The wall time at which the next active decision expires, or {@link SharedRecord#FOREVER}. */

@@ -173,7 +173,7 @@ public final class PoolHolds {
             copied.clear();
             copied.putAll(now);
             String why = set.isEmpty()
-                    ? "let back by " + view.cause(HoldRecord.key(removed.getFirst()))
+                    ? "failback by " + view.cause(HoldRecord.key(removed.getFirst()))
                     : "held by " + view.cause(HoldRecord.key(set.getFirst()));
             health.changeHolds(set, removed, why);
         }

@@ -68,7 +68,7 @@ public record Condition(@Nullable Severity severity, String words) {
 
     public static Condition ofPool(PoolReport pool) {
         return switch (Objects.requireNonNullElse(pool.mode(), Mode.NORMAL)) {
-            case NONE -> new Condition(Severity.CRITICAL, "nobody can serve");
+            case NONE -> new Condition(Severity.CRITICAL, "no endpoint can serve");
             case PANIC -> new Condition(Severity.CRITICAL, "panic: failing endpoints get traffic");
             case RESERVE -> new Condition(Severity.WARNING, "only unchecked or degraded endpoints");
             case NORMAL -> onBackups(pool);

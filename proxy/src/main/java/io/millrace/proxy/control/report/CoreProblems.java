@@ -82,7 +82,7 @@ final class CoreProblems {
         }
         status.blockedChecks().forEach(problem -> add(Severity.CRITICAL, problem));
         ReloadReport reload = status.lastReload();
-        if (reload != null && reload.outcome() != ReloadResult.Outcome.OK) {
+        if (reload != null && status.reload() != null && status.reload().refused()) {
             add(Severity.CRITICAL, "the last reload changed nothing: " + Words.list(reload.problems()));
         }
     }

@@ -13,6 +13,9 @@ public record ReloadStatus(
         @JsonPropertyDescription("Whether the file holds another text, or cannot be read")
         boolean fileDiffers,
 
+        @JsonPropertyDescription("Whether the last reload failed, and the edit that it refused was not undone since")
+        boolean refused,
+
         @JsonPropertyDescription("Hash of the text that a rollback returns to; missing if there is none") @Nullable
         String previousSha256,
 
@@ -26,6 +29,6 @@ public record ReloadStatus(
         RolloutReport cluster) {
 
     public ReloadStatus with(@Nullable RolloutReport rollout) {
-        return new ReloadStatus(sha256, fileDiffers, previousSha256, undone, guard, rollout);
+        return new ReloadStatus(sha256, fileDiffers, refused, previousSha256, undone, guard, rollout);
     }
 }

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,13 @@ public final class Reloads {
     /** What a rollback returns to. */
     private record Previous(ConfigReader.Valid read, ReloadHost.Checkpoint checkpoint) {}
 
+    /**
+     * A failed reload.
+     *
+     * @param ofEdit whether the file differed from the active configuration, so that undoing the edit settles it
+     */
+    private record Refusal(boolean ofEdit, AtomicBoolean settled) {}
+
     private final Path file;
     private final FileHash fileHash;
     private final Swap swap;
@@ -77,6 +85,8 @@ public final class Reloads {
 
     private volatile ConfigReader.Valid running;
     private volatile ReloadResult last;
+    /** The last reload if it failed; else null. */
+    private volatile Refusal refusal;
     /** Null before the first change, and after it was undone. */
     private volatile Previous previous;
     /** Null unless one is open. */
@@ -200,7 +210,13 @@ public final class Reloads {
     public ReloadStatus status() {
         ConfigReader.Valid before = previousOrNull();
         String earlier = before == null ? null : before.text().sha256();
-        return new ReloadStatus(running.text().sha256(), fileDiffers(), earlier, undone, guard, null);
+        Refusal failed = refusal;
+        boolean differs = fileDiffers();
+        if (failed != null && failed.ofEdit() && !differs) {
+            failed.settled().set(true);
+        }
+        boolean refused = failed != null && !failed.settled().get();
+        return new ReloadStatus(running.text().sha256(), differs, refused, earlier, undone, guard, null);
     }
 
     private boolean fileDiffers() {
@@ -274,6 +290,7 @@ public final class Reloads {
 
     private ReloadResult finish(ReloadResult result) {
         last = result;
+        refusal = result.outcome() == Outcome.OK ? null : new Refusal(fileDiffers(), new AtomicBoolean());
         results.get(result.outcome()).increment();
         if (result.outcome() != Outcome.OK) {
             host.rereadCertificates();

@@ -233,7 +233,7 @@ class EjectionIT {
             watched.await(Kind.ENDPOINT_EJECTED);
             ill.set(false);
             assertThat(watched.await(Kind.ENDPOINT_RETURNED).causes().toString())
-                    .contains("its time is over");
+                    .contains("the ejection has expired");
             watched.awaitAvailability(0, Availability.AVAILABLE);
             assertThat(watched.answers(10)).containsOnlyKeys("good", "unsteady");
         }

@@ -52,7 +52,7 @@ final class AccessTest {
     void http10MayOmitTheHostButNotNameAForeignOne() {
         Access access = new Access(new AdminConfig(null, null, null, null), null, null);
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_0, HttpMethod.GET, "/");
-        assertThat(callerOrStatus(access, request)).isEqualTo("anybody");
+        assertThat(callerOrStatus(access, request)).isEqualTo("anonymous");
 
         request.headers().add("Host", "other.test");
         assertThat(callerOrStatus(access, request)).isEqualTo("403");

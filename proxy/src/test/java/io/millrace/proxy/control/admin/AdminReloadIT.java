@@ -83,7 +83,7 @@ class AdminReloadIT {
         assertThat(config.at("/sha256").asString()).isEqualTo(before);
         assertThat(config.at("/lastReload/outcome").asString()).isEqualTo("invalid");
         assertThat(CapturedLog.attached().lines())
-                .anyMatch(line -> line.message().equals("admin: reload, by anybody from 127.0.0.1: a try"));
+                .anyMatch(line -> line.message().equals("admin: reload, by anonymous from 127.0.0.1: a try"));
     }
 
     /** Else whoever was there before a token was asked for could go on without one. */

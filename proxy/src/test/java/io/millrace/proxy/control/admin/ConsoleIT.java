@@ -255,7 +255,7 @@ public class ConsoleIT {
         for (String zone : List.of("zone-a", "zone-b")) {
             node.change("/zones/" + zone, "{\"state\": \"maintenance\"}");
         }
-        awaitFinding("Pool shop: nobody can serve");
+        awaitFinding("Pool shop: no endpoint can serve");
         browser.await(
                 "document.querySelector('#now-title[data-state=bad]') && document.querySelector('.pool [data-state=bad]')");
         browser.photograph(PICTURES.resolve("nobody.png"));

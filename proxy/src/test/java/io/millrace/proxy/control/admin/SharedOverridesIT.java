@@ -92,7 +92,7 @@ class SharedOverridesIT {
         zones.stop(n0);
         awaitValue(n1, zones.backupPath(), "/state", "ready");
         awaitValue(n2, zones.backupPath(), "/state", "ready");
-        assertThat(read(n2, "/events", "/events").toString()).contains("its time is over");
+        assertThat(read(n2, "/events", "/events").toString()).contains("the override has expired");
         assertThat(n1.change("/zones/b", DRAIN)
                         .at("/delivery/unconfirmed/0/node")
                         .asString())

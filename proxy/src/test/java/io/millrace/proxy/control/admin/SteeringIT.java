@@ -126,12 +126,12 @@ class SteeringIT {
         assertThat(override.at("/from").asString()).isEqualTo("127.0.0.1");
         assertThat(override.has("until")).isTrue();
         assertThat(node.json("/events").at("/events/0/causes/0/words").asString())
-                .isEqualTo("anybody from 127.0.0.1: power");
+                .isEqualTo("anonymous from 127.0.0.1: power");
         assertThat(CapturedLog.attached().lines())
                 .anyMatch(
                         line -> line.message()
                                 .matches(
-                                        "admin: zone a of pool app is maintenance, until .*Z, by anybody from 127.0.0.1: power"));
+                                        "admin: zone a of pool app is maintenance, until .*Z, by anonymous from 127.0.0.1: power"));
     }
 
     @Test

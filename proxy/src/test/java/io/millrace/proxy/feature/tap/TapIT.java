@@ -301,7 +301,7 @@ final class TapIT {
         awaitTaps(Taps.MAX_TAPS);
         assertThat(new Run("tap").failure()).contains("too many taps");
         assertThat(node.json("/status").at("/taps/running")).hasSize(Taps.MAX_TAPS);
-        assertThat(new Run("status").output()).contains("tap by anybody from 127.0.0.1: all requests");
+        assertThat(new Run("status").output()).contains("tap by anonymous from 127.0.0.1: all requests");
         for (RawClient reader : readers) {
             reader.close();
         }

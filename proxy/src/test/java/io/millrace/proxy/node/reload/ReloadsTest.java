@@ -81,6 +81,28 @@ final class ReloadsTest {
     }
 
     @Test
+    void aRefusalEndsForGoodWhenItsEditIsUndone() throws IOException {
+        Reloads reloads = new Reloads(file, first, swapped::add, host, meters);
+        Files.writeString(file, "pools: 5\n");
+        reloads.reload();
+        assertThat(reloads.status().refused()).isTrue();
+        write("first");
+        assertThat(reloads.status().refused()).isFalse();
+        write("second");
+        assertThat(reloads.status().refused()).isFalse();
+    }
+
+    @Test
+    void aRefusalOfAnUnchangedFileStays() {
+        Reloads.Swap failing = next -> {
+            throw new IOException("cannot open the access log");
+        };
+        Reloads reloads = new Reloads(file, first, failing, host, meters);
+        reloads.reload();
+        assertThat(reloads.status().refused()).isTrue();
+    }
+
+    @Test
     void keepsTheOldConfigurationWhenTheFileIsGone() throws IOException {
         Reloads reloads = new Reloads(file, first, swapped::add, host, meters);
         Files.delete(file);
