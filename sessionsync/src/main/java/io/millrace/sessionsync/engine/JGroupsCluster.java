@@ -3,6 +3,7 @@ package io.millrace.sessionsync.engine;
 import io.millrace.sessionsync.cluster.Lane;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.gossip.Network;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
@@ -76,6 +77,10 @@ final class JGroupsCluster implements Network, AutoCloseable {
             root = root.getCause();
         }
         return root.getMessage() == null ? root.toString() : root.getMessage();
+    }
+
+    List<InetAddress> peerAddresses() {
+        return links.addresses();
     }
 
     /** Where members are looked for from now on. */

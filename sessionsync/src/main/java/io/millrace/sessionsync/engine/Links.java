@@ -3,6 +3,7 @@ package io.millrace.sessionsync.engine;
 import io.millrace.sessionsync.cluster.Lane;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.gossip.NodeId;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,12 @@ final class Links implements AutoCloseable {
 
     List<Member> contacts() {
         return contacts;
+    }
+
+    List<InetAddress> addresses() {
+        return byAddress.keySet().stream()
+                .map(address -> ((IpAddress) address).getIpAddress())
+                .toList();
     }
 
     /** Whether the node at this address is sending. */

@@ -182,6 +182,11 @@ public final class Replication implements AutoCloseable {
         linkWatcher.accept(next);
     }
 
+    /** The addresses of the other nodes that it has heard of lately. */
+    public List<InetAddress> peerAddresses() {
+        return cluster.peerAddresses();
+    }
+
     /** Other places where members are looked for, from now on. */
     public void seek(Collection<InetSocketAddress> peers) {
         companion.seek(peers);

@@ -1,6 +1,7 @@
 package io.millrace.sessionsync.replicate;
 
 import io.millrace.sessionsync.cluster.Lane;
+import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.shared.SharedGossip;
 import io.millrace.sessionsync.shared.SharedState;
 import java.util.Map;
@@ -41,13 +42,31 @@ final class SharedChannel {
         busyTurns = Math.max(0, busyTurns - 1);
         SharedGossip attached = gossip;
         if (attached != null) {
-            attached.turn(peers.values().stream().map(Peer::member).toList(), joined, nowNanos, (to, message) -> {
-                Peer peer = peers.get(to.name());
-                if (peer != null) {
-                    noteSize(message);
-                    post.send(peer, Lane.CONTROL, post.frame().shared(message));
-                }
-            });
+            attached.turn(peers.values().stream().map(Peer::member).toList(), joined, nowNanos, new Frames(peers));
+        }
+    }
+
+    private final class Frames implements SharedGossip.Sender {
+        private final Map<String, Peer> peers;
+
+        Frames(Map<String, Peer> peers) {
+            this.peers = peers;
+        }
+
+        @Override
+        public void send(Member to, byte[] message) {
+            offer(to, Lane.CONTROL, message);
+        }
+
+        @Override
+        public boolean offerBulk(Member to, byte[] message) {
+            return offer(to, Lane.SNAPSHOT, message);
+        }
+
+        private boolean offer(Member to, Lane lane, byte[] message) {
+            Peer peer = peers.get(to.name());
+            noteSize(message);
+            return peer != null && post.send(peer, lane, post.frame().shared(message));
         }
     }
 

@@ -1,10 +1,10 @@
 package io.millrace.sessionsync.shared;
 
+import io.millrace.sessionsync.shared.SharedMessage.BulkRecords;
 import io.millrace.sessionsync.shared.SharedMessage.Records;
 import io.millrace.sessionsync.shared.SharedMessage.Report;
 import io.millrace.sessionsync.shared.SharedMessage.Summary;
-import io.millrace.sessionsync.shared.SharedRecord.Author;
-import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
+import io.millrace.sessionsync.shared.SharedMessage.Sums;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +26,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   summary  1  horizon 8  sparse(64 sums)  sparse(8 sequences)  [sparse(8 further sequences)]
+ *               [has-bulk-records 1  [horizon 8  sparse(256 sums)]]
  *   records  2  count 2  {kind  subject  version 8  has-value 1  [value]  node  by  from  reason  at 8  until 8}*
  *   report   3  topic 1  sequence 8  length 4  content
  *   direct   4  topic 1  length 4  content
+ *   bulk     5  as records
  *   sparse   one bit for each number that is not 0, then those numbers, 8 bytes each
  * </pre>
  */
@@ -33,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class SharedCodec {
 
     /** So many of the largest possible records still fit into a frame. */
-    static final int MAX_RECORDS = 12;
+    private static final int MAX_RECORDS = 12;
 
     /** The topics of the first release. A summary lists any others after them. */
     private static final int FIRST_TOPICS = 8;
@@ -42,6 +47,9 @@ final class SharedCodec {
     private static final int RECORDS = 2;
     private static final int REPORT = 3;
     private static final int DIRECT = 4;
+    private static final int BULK_RECORDS = 5;
+
+    private static final Sums NO_BULK_RECORDS = new Sums(0, Collections.nCopies(SharedMap.BULK_BUCKETS, 0L));
 
     private SharedCodec() {}
 
@@ -52,7 +60,9 @@ final class SharedCodec {
             if (message instanceof Summary summary) {
                 writeSummary(out, summary);
             } else if (message instanceof Records records) {
-                writeRecords(out, records.records());
+                writeRecords(out, RECORDS, records.records());
+            } else if (message instanceof BulkRecords records) {
+                writeRecords(out, BULK_RECORDS, records.records());
             } else if (message instanceof Report report) {
                 writeReport(out, report);
             } else if (message instanceof SharedMessage.Direct direct) {
@@ -66,13 +76,22 @@ final class SharedCodec {
         return bytes.toByteArray();
     }
 
+    /** As many messages as these records need. */
+    static List<byte[]> encode(List<SharedRecord> records, Function<List<SharedRecord>, SharedMessage> message) {
+        return records.stream()
+                .gather(Gatherers.windowFixed(MAX_RECORDS))
+                .map(some -> encode(message.apply(some)))
+                .toList();
+    }
+
     /** Returns null for a message that is malformed or of an unknown type. */
     static @Nullable SharedMessage decode(byte[] bytes) {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         try {
             return switch (in.readUnsignedByte()) {
                 case SUMMARY -> readSummary(in);
-                case RECORDS -> readRecords(in);
+                case RECORDS -> new Records(readRecords(in));
+                case BULK_RECORDS -> new BulkRecords(readRecords(in));
                 case REPORT -> readReport(in);
                 case DIRECT ->
                     new SharedMessage.Direct(
@@ -87,53 +106,54 @@ final class SharedCodec {
 
     private static void writeSummary(DataOutputStream out, Summary summary) throws IOException {
         out.writeByte(SUMMARY);
-        out.writeLong(summary.horizon());
-        writeSparse(out, summary.sums());
+        writeSums(out, summary.records());
         writeSparse(out, summary.received().subList(0, FIRST_TOPICS));
         writeSparse(
                 out, summary.received().subList(FIRST_TOPICS, summary.received().size()));
+        if (NO_BULK_RECORDS.equals(summary.bulk())) {
+            out.writeBoolean(false);
+        } else if (summary.bulk() != null) {
+            out.writeBoolean(true);
+            writeSums(out, summary.bulk());
+        }
     }
 
     private static Summary readSummary(DataInputStream in) throws IOException {
-        long horizon = in.readLong();
-        List<Long> sums = readSparse(in, SharedMap.BUCKETS);
+        Sums records = readSums(in, SharedMap.BUCKETS);
         List<Long> received = readSparse(in, FIRST_TOPICS);
         if (in.available() > 0) {
             received.addAll(readSparse(in, NodeReports.TOPICS - FIRST_TOPICS));
         }
-        return new Summary(horizon, sums, received);
+        if (in.available() == 0) {
+            return new Summary(records, received, null);
+        }
+        return new Summary(
+                records, received, in.readBoolean() ? readSums(in, SharedMap.BULK_BUCKETS) : NO_BULK_RECORDS);
     }
 
-    private static void writeRecords(DataOutputStream out, List<SharedRecord> records) throws IOException {
-        out.writeByte(RECORDS);
+    private static void writeSums(DataOutputStream out, Sums sums) throws IOException {
+        out.writeLong(sums.horizon());
+        writeSparse(out, sums.buckets());
+    }
+
+    private static Sums readSums(DataInputStream in, int buckets) throws IOException {
+        return new Sums(in.readLong(), readSparse(in, buckets));
+    }
+
+    private static void writeRecords(DataOutputStream out, int type, List<SharedRecord> records) throws IOException {
+        out.writeByte(type);
         out.writeShort(records.size());
         for (SharedRecord record : records) {
-            out.writeUTF(record.key().kind());
-            out.writeUTF(record.key().subject());
-            out.writeLong(record.version());
-            out.writeBoolean(record.value() != null);
-            if (record.value() != null) {
-                out.writeUTF(record.value());
-            }
-            out.writeUTF(record.author().node());
-            out.writeUTF(record.author().by());
-            out.writeUTF(record.author().from());
-            out.writeUTF(record.author().reason());
-            out.writeLong(record.author().atMillis());
-            out.writeLong(record.untilMillis());
+            record.write(out);
         }
     }
 
-    private static Records readRecords(DataInputStream in) throws IOException {
+    private static List<SharedRecord> readRecords(DataInputStream in) throws IOException {
         List<SharedRecord> records = new ArrayList<>();
         for (int left = in.readUnsignedShort(); left > 0; left--) {
-            RecordKey key = new RecordKey(in.readUTF(), in.readUTF());
-            long version = in.readLong();
-            String value = in.readBoolean() ? in.readUTF() : null;
-            Author author = new Author(in.readUTF(), in.readUTF(), in.readUTF(), in.readUTF(), in.readLong());
-            records.add(new SharedRecord(key, version, value, author, in.readLong()));
+            records.add(SharedRecord.read(in));
         }
-        return new Records(records);
+        return records;
     }
 
     private static void writeReport(DataOutputStream out, Report report) throws IOException {

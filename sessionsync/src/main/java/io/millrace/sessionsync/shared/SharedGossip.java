@@ -1,13 +1,11 @@
 package io.millrace.sessionsync.shared;
 
 import io.millrace.sessionsync.cluster.Member;
+import io.millrace.sessionsync.shared.SharedMessage.BulkRecords;
 import io.millrace.sessionsync.shared.SharedMessage.Records;
 import io.millrace.sessionsync.shared.SharedMessage.Report;
 import io.millrace.sessionsync.shared.SharedMessage.Summary;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * them. That one rule repairs losses and partitions and serves a joining node. Without loss the writer's own message
  * arrives first, so nothing is sent twice.
  *
- * <p>Threading: the replication thread. Limits: about {@value #REPAIR_BYTES} bytes of records in reply to a summary.
+ * <p>Bulk records travel only by that rule, and only to peers whose summaries describe them.
+ *
+ * <p>Threading: the replication thread. Limits: those of {@link RecordRepair}.
  */
 @NullMarked
 public final class SharedGossip {
@@ -32,11 +32,15 @@ public final class SharedGossip {
     private static final long QUICK_SUMMARY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RESEND_REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-    private static final int REPAIR_BYTES = 1 << 17;
-
     /** Sends one message to a peer, or drops it. */
     public interface Sender {
         void send(Member to, byte[] message);
+
+        /** The same for a message that must not delay others. Returns false if there is no room for it now. */
+        default boolean offerBulk(Member to, byte[] message) {
+            send(to, message);
+            return true;
+        }
     }
 
     /** The exchange with one peer. */
@@ -55,16 +59,18 @@ public final class SharedGossip {
         boolean summaryDue = true;
         long summarySentNanos;
 
-        /** Buckets that differed in its previous summary. All at first, so that a joining node need not wait. */
-        long differed = -1;
+        final RecordRepair records;
+        final RecordRepair bulk;
+        boolean lacksBulk;
 
-        /** Buckets that have been equal at some time. */
-        long matched;
-
-        int nextBucket;
-
-        Link(long nowNanos) {
+        Link(SharedState state, long nowNanos) {
             summarySentNanos = nowNanos - SUMMARY_NANOS;
+            records = new RecordRepair(state.records(), Records::new);
+            bulk = new RecordRepair(state.bulkRecords(), BulkRecords::new);
+        }
+
+        boolean matched() {
+            return records.matched() && (lacksBulk || bulk.matched());
         }
     }
 
@@ -80,6 +86,8 @@ public final class SharedGossip {
         SharedMessage message = SharedCodec.decode(bytes);
         if (message instanceof Records records) {
             state.records().merge(records.records());
+        } else if (message instanceof BulkRecords records) {
+            state.bulkRecords().merge(records.records());
         } else if (message instanceof Report report) {
             state.reports().onReport(from, report, nowNanos);
         } else if (message instanceof SharedMessage.Direct direct) {
@@ -99,7 +107,7 @@ public final class SharedGossip {
     public void turn(Collection<Member> peers, boolean joined, long nowNanos, Sender sender) {
         links.keySet().retainAll(peers);
         state.reports().onPeers(peers, nowNanos);
-        List<byte[]> written = encode(state.takeUnsent());
+        List<byte[]> written = SharedCodec.encode(state.takeUnsent(), Records::new);
         List<Report> reports = state.reports().own();
         for (Member peer : peers) {
             Link link = link(peer, nowNanos);
@@ -122,7 +130,11 @@ public final class SharedGossip {
                     .filter(peer -> peer.name().equals(each.node()))
                     .forEach(peer -> sender.send(peer, SharedCodec.encode(each.message())));
         }
-        boolean hasRecordsOfAll = links.values().stream().allMatch(link -> link.matched == -1);
+        boolean hasRecordsOfAll = links.values().stream().allMatch(Link::matched);
+        state.peersWithoutBulk(links.entrySet().stream()
+                .filter(peer -> peer.getValue().lacksBulk)
+                .map(peer -> peer.getKey().name())
+                .toList());
         if (joined && !state.synced() && hasRecordsOfAll) {
             state.markSynced();
         }
@@ -140,34 +152,19 @@ public final class SharedGossip {
     }
 
     private Link link(Member peer, long nowNanos) {
-        return links.computeIfAbsent(peer, added -> new Link(nowNanos));
+        return links.computeIfAbsent(peer, added -> new Link(state, nowNanos));
     }
 
-    private void repairRecords(Member peer, Link link, Summary summary, Sender sender) {
-        long[] sums = summary.sums().stream().mapToLong(Long::longValue).toArray();
-        long differing = state.records().compare(summary.horizon(), sums);
-        long due = differing & link.differed;
-        // The summary after the last difference lets the peer see that it has caught up.
-        link.summaryDue |= differing != 0 || link.differed != 0;
+    private static void repairRecords(Member peer, Link link, Summary summary, Sender sender) {
         link.speaks = true;
         link.topics = summary.received().size();
-        link.matched |= ~differing;
-        link.differed = differing;
-        if (due == 0) {
-            return;
-        }
-        Map<Integer, List<SharedRecord>> byBucket = new HashMap<>();
-        for (SharedRecord record : state.records().inBuckets(due)) {
-            byBucket.computeIfAbsent(SharedMap.bucket(record.key()), bucket -> new ArrayList<>())
-                    .add(record);
-        }
-        int bytes = 0;
-        for (int i = 0; i < SharedMap.BUCKETS && bytes < REPAIR_BYTES; i++) {
-            for (byte[] message : encode(byBucket.getOrDefault(link.nextBucket, List.of()))) {
-                sender.send(peer, message);
-                bytes += message.length;
-            }
-            link.nextBucket = (link.nextBucket + 1) % SharedMap.BUCKETS;
+        link.summaryDue |= link.records.onSummary(summary.records(), message -> {
+            sender.send(peer, message);
+            return true;
+        });
+        link.lacksBulk = summary.bulk() == null;
+        if (summary.bulk() != null) {
+            link.summaryDue |= link.bulk.onSummary(summary.bulk(), message -> sender.offerBulk(peer, message));
         }
     }
 
@@ -193,19 +190,11 @@ public final class SharedGossip {
         if (nowNanos - link.summarySentNanos >= (link.summaryDue ? QUICK_SUMMARY_NANOS : SUMMARY_NANOS)) {
             link.summaryDue = false;
             link.summarySentNanos = nowNanos;
-            List<Long> sums = Arrays.stream(state.records().sums()).boxed().toList();
-            Summary summary =
-                    new Summary(state.records().horizon(), sums, state.reports().received(peer, nowNanos));
+            Summary summary = new Summary(
+                    state.records().summary(),
+                    state.reports().received(peer, nowNanos),
+                    state.bulkRecords().summary());
             sender.send(peer, SharedCodec.encode(summary));
         }
-    }
-
-    private static List<byte[]> encode(List<SharedRecord> records) {
-        List<byte[]> messages = new ArrayList<>();
-        for (int from = 0; from < records.size(); from += SharedCodec.MAX_RECORDS) {
-            int to = Math.min(records.size(), from + SharedCodec.MAX_RECORDS);
-            messages.add(SharedCodec.encode(new Records(records.subList(from, to))));
-        }
-        return messages;
     }
 }

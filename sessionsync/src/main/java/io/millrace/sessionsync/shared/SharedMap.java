@@ -1,8 +1,11 @@
 package io.millrace.sessionsync.shared;
 
 import io.millrace.sessionsync.clock.HybridClock;
+import io.millrace.sessionsync.shared.SharedMessage.Sums;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * A node that was last in sync before a peer's horizon may have missed a tombstone that no longer exists, so it drops
  * what it had then and takes the peer's records instead.
  *
- * <p>Threading: any thread. Limits: {@link #MAX_RECORDS}.
+ * <p>Threading: any thread. Limits: {@link #MAX_RECORDS}, or {@link #MAX_BULK_RECORDS} in a {@link #bulk} map.
  */
 @NullMarked
 public final class SharedMap {
@@ -29,8 +33,13 @@ public final class SharedMap {
     /** Including tombstones. Applications keep their active records well below this. */
     public static final int MAX_RECORDS = 8_192;
 
-    /** One bit of a {@code long} for each. */
-    static final int BUCKETS = Long.SIZE;
+    /** The same for a bulk map. */
+    public static final int MAX_BULK_RECORDS = 1 << 17;
+
+    /** The parts in which nodes compare and repair a map. The numbers are part of the protocol. */
+    static final int BUCKETS = 64;
+
+    static final int BULK_BUCKETS = 256;
 
     /** More than {@link #nextVersion} can add to the time of a version. */
     private static final long REWIND_MARGIN_MILLIS = 70_000;
@@ -39,10 +48,11 @@ public final class SharedMap {
             Comparator.comparingLong(SharedRecord::endMillis).thenComparing(SharedRecord.ORDER);
 
     private final int maxRecords;
-    private final Runnable onChange;
-    private final Map<RecordKey, SharedRecord> records = new HashMap<>();
+    private final List<Map<RecordKey, SharedRecord>> buckets = new ArrayList<>();
     private final NavigableSet<SharedRecord> byEnd = new TreeSet<>(BY_END);
-    private final long[] sums = new long[BUCKETS];
+    private final long[] sums;
+    private Runnable onChange;
+    private Consumer<RecordKey> onKey = _ -> {};
     private long newest;
     private long horizon;
     private long syncedVersion;
@@ -68,8 +78,27 @@ public final class SharedMap {
     }
 
     SharedMap(int maxRecords, Runnable onChange) {
+        this(maxRecords, BUCKETS, onChange);
+    }
+
+    private SharedMap(int maxRecords, int bucketCount, Runnable onChange) {
         this.maxRecords = maxRecords;
         this.onChange = onChange;
+        this.sums = new long[bucketCount];
+        for (int i = 0; i < bucketCount; i++) {
+            buckets.add(new HashMap<>());
+        }
+    }
+
+    /** An empty map for so many records that its user must {@link #watch} single keys instead of taking snapshots. */
+    public static SharedMap bulk() {
+        return new SharedMap(MAX_BULK_RECORDS, BULK_BUCKETS, () -> {});
+    }
+
+    /** Sets who learns of each key whose record came or went, and then of the change. Neither may block. */
+    public synchronized void watch(Consumer<RecordKey> keys, Runnable changes) {
+        onKey = keys;
+        onChange = changes;
     }
 
     /**
@@ -120,18 +149,20 @@ public final class SharedMap {
     }
 
     private boolean mergeOne(SharedRecord record) {
-        SharedRecord known = records.get(record.key());
+        int bucket = bucket(record.key());
+        SharedRecord known = buckets.get(bucket).get(record.key());
         if (known != null) {
             if (SharedRecord.ORDER.compare(record, known) <= 0) {
                 return false;
             }
             remove(known);
         }
-        records.put(record.key(), record);
+        buckets.get(bucket).put(record.key(), record);
         byEnd.add(record);
-        sums[bucket(record.key())] += record.fingerprint();
+        sums[bucket] += record.fingerprint();
+        onKey.accept(record.key());
         newest = Math.max(newest, record.version());
-        if (records.size() <= maxRecords) {
+        if (byEnd.size() <= maxRecords) {
             return true;
         }
         SharedRecord evicted = byEnd.first();
@@ -141,20 +172,27 @@ public final class SharedMap {
     }
 
     private void remove(SharedRecord record) {
-        records.remove(record.key());
+        int bucket = bucket(record.key());
+        buckets.get(bucket).remove(record.key());
         byEnd.remove(record);
-        sums[bucket(record.key())] -= record.fingerprint();
+        sums[bucket] -= record.fingerprint();
+        onKey.accept(record.key());
     }
 
     /** The record for a key, which may be inactive. */
     public synchronized @Nullable SharedRecord get(RecordKey key) {
-        return records.get(key);
+        return buckets.get(bucket(key)).get(key);
     }
 
     public synchronized Snapshot snapshot() {
-        List<SharedRecord> all = new ArrayList<>(records.values());
+        List<SharedRecord> all = new ArrayList<>(byEnd);
         all.sort(SharedRecord.ORDER);
         return new Snapshot(all, horizon, syncedVersion);
+    }
+
+    /** A snapshot without its records, for a map that is stored bucket by bucket. */
+    public synchronized Snapshot progress() {
+        return new Snapshot(List.of(), horizon, syncedVersion);
     }
 
     /** Continues from a stored snapshot. Call it before the map is replicated. */
@@ -164,27 +202,28 @@ public final class SharedMap {
         merge(stored.records());
     }
 
-    synchronized long horizon() {
-        return horizon;
-    }
-
     synchronized long[] sums() {
         return sums.clone();
     }
 
+    synchronized Sums summary() {
+        return new Sums(horizon, Arrays.stream(sums).boxed().toList());
+    }
+
     /** Compares with a peer's map, and returns one bit for each bucket that differs. */
-    synchronized long compare(long peerHorizon, long[] peerSums) {
+    synchronized BitSet compare(Sums peer) {
+        long peerHorizon = peer.horizon();
         if (peerHorizon > horizon) {
             horizon = peerHorizon;
             if (peerHorizon > syncedVersion) {
                 dropSynced();
             }
         }
-        long differing = 0;
-        for (int bucket = 0; bucket < BUCKETS; bucket++) {
-            differing |= sums[bucket] == peerSums[bucket] ? 0 : 1L << bucket;
+        BitSet differing = new BitSet();
+        for (int bucket = 0; bucket < sums.length; bucket++) {
+            differing.set(bucket, sums[bucket] != peer.buckets().get(bucket));
         }
-        if (differing == 0 && syncedVersion != newest) {
+        if (differing.isEmpty() && syncedVersion != newest) {
             syncedVersion = newest;
             onChange.run();
         }
@@ -201,14 +240,17 @@ public final class SharedMap {
         onChange.run();
     }
 
-    /** The records of the buckets whose bits are set. */
-    synchronized List<SharedRecord> inBuckets(long buckets) {
-        return byEnd.stream()
-                .filter(record -> (buckets & 1L << bucket(record.key())) != 0)
-                .toList();
+    /** The number of buckets. */
+    public int buckets() {
+        return sums.length;
     }
 
-    static int bucket(RecordKey key) {
-        return (int) key.hash() & (BUCKETS - 1);
+    /** The bucket of a key, which is the same on every node and in every release. */
+    public int bucket(RecordKey key) {
+        return (int) key.hash() & (sums.length - 1);
+    }
+
+    public synchronized List<SharedRecord> inBucket(int bucket) {
+        return List.copyOf(buckets.get(bucket).values());
     }
 }

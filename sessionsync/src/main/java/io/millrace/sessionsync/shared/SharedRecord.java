@@ -2,6 +2,9 @@ package io.millrace.sessionsync.shared;
 
 import io.millrace.sessionsync.clock.HybridClock;
 import io.millrace.sessionsync.key.Mix;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.Comparator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +85,37 @@ public record SharedRecord(
     /** Whether it is neither a tombstone nor expired. An inactive record still supersedes earlier ones. */
     public boolean activeAt(long wallMillis) {
         return value != null && wallMillis < untilMillis;
+    }
+
+    /** Writes it as it is sent to peers. */
+    public void write(DataOutput out) throws IOException {
+        out.writeUTF(key.kind());
+        out.writeUTF(key.subject());
+        out.writeLong(version);
+        out.writeBoolean(value != null);
+        if (value != null) {
+            out.writeUTF(value);
+        }
+        out.writeUTF(author.node());
+        out.writeUTF(author.by());
+        out.writeUTF(author.from());
+        out.writeUTF(author.reason());
+        out.writeLong(author.atMillis());
+        out.writeLong(untilMillis);
+    }
+
+    /** Reads what {@link #write} wrote. Errors: {@link IllegalArgumentException} for a value out of range. */
+    public static SharedRecord read(DataInput in) throws IOException {
+        RecordKey key = new RecordKey(readCommon(in), in.readUTF());
+        long version = in.readLong();
+        String value = in.readBoolean() ? readCommon(in) : null;
+        Author author = new Author(readCommon(in), readCommon(in), readCommon(in), readCommon(in), in.readLong());
+        return new SharedRecord(key, version, value, author, in.readLong());
+    }
+
+    /** Most records of a bulk map have the same texts, which would take half of its memory. */
+    private static String readCommon(DataInput in) throws IOException {
+        return in.readUTF().intern();
     }
 
     /** When it stopped or will stop being active. */

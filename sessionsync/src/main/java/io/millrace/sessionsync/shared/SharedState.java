@@ -46,12 +46,13 @@ public final class SharedState {
         /** The node is reachable and has not confirmed yet. */
         PENDING,
         UNREACHABLE,
-        /** As PENDING. Only the state of a drill that 0.5.0 hands over has it. */
+        /** The node's release is too old to apply it. */
         UNSUPPORTED
     }
 
     private final Listener listener;
     private final SharedMap records;
+    private final SharedMap bulkRecords = SharedMap.bulk();
     private final NodeReports reports;
     private volatile Runnable onUnsent = () -> {};
     private final NodeMessages messages = new NodeMessages(() -> onUnsent.run());
@@ -61,6 +62,7 @@ public final class SharedState {
     private byte[] storeProblem = new byte[0];
     private volatile boolean synced;
     private volatile boolean caughtUp;
+    private volatile List<String> peersWithoutBulk = List.of();
 
     public SharedState(Listener listener) {
         this(listener, SharedMap.MAX_RECORDS);
@@ -79,6 +81,23 @@ public final class SharedState {
 
     public SharedMap records() {
         return records;
+    }
+
+    /**
+     * A second map, for kinds that are so numerous that they would crowd out the other records. A peer gets what is
+     * merged into it within about a second, and does not confirm that.
+     */
+    public SharedMap bulkRecords() {
+        return bulkRecords;
+    }
+
+    /** The names of the peers whose release has no {@link #bulkRecords}. */
+    public List<String> peersWithoutBulk() {
+        return peersWithoutBulk;
+    }
+
+    void peersWithoutBulk(List<String> names) {
+        peersWithoutBulk = names;
     }
 
     public NodeMessages messages() {
@@ -115,7 +134,7 @@ public final class SharedState {
     public synchronized void markApplied(SharedMap.Snapshot applied, @Nullable String problem) {
         storeProblem = (problem == null ? "" : problem).getBytes(StandardCharsets.UTF_8);
         long[] sums = new long[SharedMap.BUCKETS];
-        applied.records().forEach(record -> sums[SharedMap.bucket(record.key())] += record.fingerprint());
+        applied.records().forEach(record -> sums[records.bucket(record.key())] += record.fingerprint());
         appliedSums = sums;
         publishApplied();
     }
@@ -178,11 +197,11 @@ public final class SharedState {
         return problems;
     }
 
-    private static boolean agrees(@Nullable ByteBuffer applied, long[] sums, Collection<SharedRecord.RecordKey> keys) {
+    private boolean agrees(@Nullable ByteBuffer applied, long[] sums, Collection<SharedRecord.RecordKey> keys) {
         return applied != null
                 && applied.remaining() >= Long.BYTES * sums.length
                 && keys.stream()
-                        .map(SharedMap::bucket)
+                        .map(records::bucket)
                         .allMatch(bucket -> applied.getLong(Long.BYTES * bucket) == sums[bucket]);
     }
 

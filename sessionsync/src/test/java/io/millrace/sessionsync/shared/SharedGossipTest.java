@@ -9,12 +9,14 @@ import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A seeded simulation of nodes that replicate shared state over links that lose, delay and reorder messages. */
@@ -100,6 +102,72 @@ class SharedGossipTest {
             }
         });
         assertThat(topics).containsExactly(SharedState.APPLIED_TOPIC, TOPIC);
+    }
+
+    @Test
+    void bulkRecordsAndTheirTombstonesReachANodeThatWasCutOff() {
+        start(2);
+        List<SharedRecord> many = IntStream.range(0, 2 * SharedMap.MAX_RECORDS)
+                .mapToObj(i -> record(0, "k" + i, "on"))
+                .toList();
+        SharedRecord drain = write(0, "drain", "on");
+        state(0).bulkRecords().merge(many);
+        add(SharedMap.Snapshot.EMPTY);
+        while (!state(2).synced()) {
+            run(TURN_MILLIS);
+            assertThat(nowMillis).isLessThan(10_000);
+        }
+        assertThat(state(2).bulkRecords().sums()).isEqualTo(state(0).bulkRecords().sums());
+        assertThat(state(2).records().snapshot().records()).containsExactly(drain);
+
+        linked = (from, to) -> from != 2 && to != 2;
+        SharedRecord cleared = record(0, "k7", null);
+        state(0).bulkRecords().merge(List.of(cleared));
+        run(2_000);
+        linked = (from, to) -> true;
+        run(1_000);
+
+        assertThat(nodes).allMatch(node -> cleared.equals(node.state().bulkRecords().get(cleared.key())));
+    }
+
+    @Test
+    void aSlowLinkGetsWholeBucketsOfBulkRecords() {
+        SharedMap full = SharedMap.bulk();
+        SharedMap empty = SharedMap.bulk();
+        start(1);
+        full.merge(IntStream.range(0, 10_000).mapToObj(i -> record(0, "k" + i, "on")).toList());
+        RecordRepair repair = new RecordRepair(full, SharedMessage.Records::new);
+
+        for (int summaries = 0; !repair.matched(); summaries++) {
+            assertThat(summaries).isLessThan(1_000);
+            int[] room = {2};
+            repair.onSummary(empty.summary(), message -> {
+                if (room[0]-- > 0 && SharedCodec.decode(message) instanceof SharedMessage.Records sent) {
+                    empty.merge(sent.records());
+                    return true;
+                }
+                return false;
+            });
+        }
+
+        assertThat(empty.sums()).isEqualTo(full.sums());
+    }
+
+    @Test
+    void aPeerWithoutBulkRecordsGetsNoneAndIsNotAwaited() {
+        add(SharedMap.Snapshot.EMPTY);
+        state(0).bulkRecords().merge(List.of(record(0, "a", "on")));
+        Member old = new Member("old", 1);
+        SharedMessage.Summary summary =
+                new SharedMessage.Summary(state(0).records().summary(), Collections.nCopies(16, 0L), null);
+        List<SharedMessage> sent = new ArrayList<>();
+
+        nodes.get(0).gossip().onMessage(old, SharedCodec.encode(summary), 0);
+        nodes.get(0).gossip().turn(List.of(old), true, 0, (to, message) -> sent.add(SharedCodec.decode(message)));
+
+        assertThat(sent).hasOnlyElementsOfType(SharedMessage.Summary.class);
+        assertThat(state(0).synced()).isTrue();
+        assertThat(state(0).peersWithoutBulk()).containsExactly("old");
     }
 
     @Test

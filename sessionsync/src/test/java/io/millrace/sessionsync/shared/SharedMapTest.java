@@ -54,7 +54,7 @@ class SharedMapTest {
         map.merge(List.of(old, cleared, expiring, recent));
 
         assertThat(map.snapshot().records()).containsExactly(old, expiring, recent);
-        assertThat(map.horizon()).isEqualTo(cleared.version());
+        assertThat(map.progress().horizon()).isEqualTo(cleared.version());
         assertThat(map.merge(List.of(cleared))).isFalse();
     }
 
