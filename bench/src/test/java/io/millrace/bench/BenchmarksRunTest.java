@@ -27,6 +27,7 @@ class BenchmarksRunTest {
                         .include("^io\\.millrace\\..*Benchmark\\.")
                         .param("hosts", "10")
                         .param("size", "64")
+                        .param("denied", "10")
                         .param("nanosBetweenPicks", "100")
                         .mode(Mode.SingleShotTime)
                         .warmupIterations(0)
@@ -41,6 +42,7 @@ class BenchmarksRunTest {
         assertThat(results)
                 .extracting(result -> simpleName(result.getParams().getBenchmark()))
                 .contains(
+                        AccessListBenchmark.class.getSimpleName(),
                         BondBenchmark.class.getSimpleName(),
                         HeadReaderBenchmark.class.getSimpleName(),
                         PickBenchmark.class.getSimpleName(),

@@ -7,6 +7,7 @@ import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.schema.Spot;
+import io.millrace.proxy.config.value.AccessFile;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.client.ConfigArgument;
 import io.millrace.proxy.control.client.ConfigFile;
@@ -55,10 +56,15 @@ final class CheckCommand implements Callable<Integer> {
         }
         files.warnings().forEach(warning -> spec.commandLine().getErr().println("millrace: warning: " + warning));
         int included = read.text().included().size();
+        List<AccessFile> listed = read.text().accessFiles();
         spec.commandLine()
                 .getOut()
                 .println(argument.file() + ": fine, " + summary(config)
-                        + (included == 0 ? "" : ", included files " + included));
+                        + (included == 0 ? "" : ", included files " + included)
+                        + (listed.isEmpty()
+                                ? ""
+                                : ", entries in access files "
+                                        + listed.stream().mapToInt(AccessFile::size).sum()));
         return explain.isRequested() ? explain(config, read.text().routeSpots()) : ExitCode.FINE;
     }
 

@@ -14,6 +14,7 @@ import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.spec.LogSpec;
 import io.millrace.proxy.config.spec.TlsSpec;
+import io.millrace.proxy.config.value.AccessFiles;
 import io.millrace.proxy.config.value.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.Node;
 
 /**
@@ -104,22 +107,29 @@ public final class ConfigReader {
     }
 
     static Result read(String fileName, byte[] bytes, Map<String, String> environment) {
-        return read(fileName, bytes, null, environment);
+        return read(fileName, (_, _) -> ByteBuffer.wrap(bytes), null, environment, new SectionCache(), () -> {});
     }
 
-    /** A configuration that was read before, with the included files as they were then. */
-    public static Result readKept(String fileName, byte[] bytes, List<IncludedFile> included) {
-        return read(fileName, bytes, included, System.getenv());
+    /**
+     * A configuration that was read before, with the included files and the access files as they were then.
+     *
+     * @param accessFilesOrNull null in what an earlier release has kept
+     */
+    public static Result readKept(
+            String fileName, byte[] bytes, List<IncludedFile> included, List<IncludedFile> accessFilesOrNull) {
+        Map<Path, byte[]> contents = Stream.ofNullable(accessFilesOrNull)
+                .flatMap(List::stream)
+                .collect(Collectors.toMap(file -> Path.of(file.name()), IncludedFile::bytes));
+        BiFunction<Reading, SectionCache.Pass, ByteBuffer> content = (reading, _) -> {
+            AccessFiles.substitute(reading, contents);
+            return ByteBuffer.wrap(bytes);
+        };
+        return read(fileName, content, included, System.getenv(), new SectionCache(), () -> {});
     }
 
     /** The configuration in a text. */
     public static Result read(String fileName, String text) {
         return read(fileName, text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static Result read(
-            String fileName, byte[] bytes, List<IncludedFile> keptOrNull, Map<String, String> environment) {
-        return read(fileName, (_, _) -> ByteBuffer.wrap(bytes), keptOrNull, environment, new SectionCache(), () -> {});
     }
 
     private static Result read(
@@ -143,7 +153,14 @@ public final class ConfigReader {
                         main,
                         keptOrNull,
                         reading,
-                        document -> new ConfigText(fileName, main.text(), sha256, document, environment, sections));
+                        document -> new ConfigText(
+                                fileName,
+                                main.text(),
+                                sha256,
+                                document,
+                                AccessFiles.finish(reading),
+                                environment,
+                                sections));
                 if (result instanceof Valid) {
                     pass.commit();
                 }

@@ -14,6 +14,8 @@ import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.ListenerSpec;
+import io.millrace.proxy.config.value.AccessFile;
+import io.millrace.proxy.config.value.AccessFiles;
 import io.millrace.proxy.config.value.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,6 +47,7 @@ public final class ConfigText {
     private final String mainSha256;
     private final List<Located<String>> patterns;
     private final List<IncludedFile> included;
+    private final List<AccessFile> accessFiles;
     private final Map<String, String> environment;
     private final SectionCache sections;
     /** Computed on first use. */
@@ -56,6 +59,7 @@ public final class ConfigText {
             FileText text,
             String mainSha256,
             ConfigDocument document,
+            List<AccessFile> accessFiles,
             Map<String, String> environment,
             SectionCache sections) {
         this.sections = sections;
@@ -64,6 +68,7 @@ public final class ConfigText {
         this.mainSha256 = mainSha256;
         this.patterns = document.patterns();
         this.included = document.included();
+        this.accessFiles = accessFiles;
         this.environment = environment;
     }
 
@@ -87,7 +92,22 @@ public final class ConfigText {
         return included;
     }
 
-    /** The SHA-256 of a lone file as {@code sha256sum} prints it. It also covers included files and their names. */
+    /** The files of {@code allow-file} and {@code deny-file}. They count as text, so a rollback returns to them. */
+    public List<AccessFile> accessFiles() {
+        return accessFiles;
+    }
+
+    /** The {@link #accessFiles} in the form that {@link ConfigReader#readKept} takes. */
+    public List<IncludedFile> keptAccessFiles() {
+        return accessFiles.stream()
+                .map(each -> new IncludedFile(each.path().toString(), each.bytes()))
+                .toList();
+    }
+
+    /**
+     * The SHA-256 of a lone file as {@code sha256sum} prints it. It also covers included files with their names, and
+     * access files.
+     */
     public String sha256() {
         String known = sha256;
         if (known == null) {
@@ -97,11 +117,12 @@ public final class ConfigText {
         return known;
     }
 
-    private static String hash(String main, List<IncludedFile> included) {
+    private String hash(String main, List<IncludedFile> included) {
         StringBuilder hashes = new StringBuilder(main);
         included.forEach(each ->
                 hashes.append(Sha256.hex(each.bytes())).append(each.name()).append('\0'));
-        return included.isEmpty()
+        accessFiles.forEach(each -> hashes.append(each.sha256()));
+        return included.isEmpty() && accessFiles.isEmpty()
                 ? hashes.toString()
                 : Sha256.hex(hashes.toString().getBytes(StandardCharsets.UTF_8));
     }
@@ -120,7 +141,8 @@ public final class ConfigText {
         return bytes != null
                 && bytes.length == text.length()
                 && sha256().equals(hash(Sha256.hex(bytes), new IncludePatterns(patterns, reading).read(bytes.length)))
-                && reading.clean();
+                && reading.clean()
+                && accessFiles.stream().allMatch(AccessFiles::isOnDisk);
     }
 
     /** Where the routes of each listener are written, by its name. Empty unless there are included files. */
@@ -175,6 +197,7 @@ public final class ConfigText {
     }
 
     private Node parse(Reading reading) {
+        AccessFiles.reuse(reading, accessFiles);
         return ConfigDocument.parse(Outline.of(text.bytes(), reading), included, reading)
                 .root();
     }

@@ -8,6 +8,7 @@ import io.millrace.proxy.config.ConfigReader.Valid;
 import io.millrace.proxy.config.schema.Outline;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.SectionCache;
+import io.millrace.proxy.config.value.AccessFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -223,7 +224,7 @@ class EditedFileTest {
                 null,
                 reading,
                 document ->
-                        new ConfigText(file.toString(), whole.text(), null, document, Map.of(), new SectionCache()));
+                        new ConfigText(file.toString(), whole.text(), null, document, AccessFiles.finish(reading), Map.of(), new SectionCache()));
     }
 
     /** Origins are all equal, so their positions are compared apart. */

@@ -137,10 +137,7 @@ record Shape(NodeConfig node, List<Listener> listeners, Set<Object> traits) {
             all.add("http2: { enabled: " + (listener.http2().enabled() ? "on }" : "off }"));
         }
         AccessConfig access = listener.access();
-        addIf(
-                access != null && access.allow().size() + access.deny().size() > 0,
-                "access: { allow: [ 127.0.0.1 ] }",
-                all);
+        addIf(access != null && (access.hasAllow() || access.hasDeny()), "access: { allow: [ 127.0.0.1 ] }", all);
         addIf(listener.http3(), "http3: on", all);
         addIf(listener.strictHost(), "strict-host: true", all);
         addIf(listener.routeOrder() == RouteOrder.FILE && listener.pool() == null, "route-order: file", all);

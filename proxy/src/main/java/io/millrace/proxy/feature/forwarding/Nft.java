@@ -28,6 +28,10 @@ final class Nft {
     private static final String MIN_VERSION = "1.0.6";
     private static final Pattern VERSION = Pattern.compile("nftables v(\\d{1,4}(\\.\\d{1,4})+)");
 
+    /** Only the host's CAP_NET_ADMIN lets nft enlarge its socket's buffer. */
+    private static final String TOO_LONG =
+            " (expected: a shorter access list; in a user namespace, the rules must fit net.core.wmem_default)";
+
     private Nft() {}
 
     /** Searches the PATH, and the system directories that the PATH of an ordinary user lacks. */
@@ -89,8 +93,9 @@ final class Nft {
         try (InputStream out = process.getInputStream()) {
             String output = new String(out.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
             if (exit.get().exitValue() != 0) {
-                throw new IOException("nft failed: %.400s"
-                        .formatted(output.lines().limit(2).map(String::strip).collect(Collectors.joining(": "))));
+                String reason = output.lines().limit(2).map(String::strip).collect(Collectors.joining(": "));
+                throw new IOException("nft failed: %.400s%s"
+                        .formatted(reason, reason.contains("Message too long") ? TOO_LONG : ""));
             }
             return output;
         } catch (ExecutionException e) {

@@ -1,8 +1,8 @@
 package io.millrace.proxy.feature.forwarding;
 
 import io.millrace.proxy.config.AccessConfig;
+import io.millrace.proxy.config.value.AccessFile;
 import io.millrace.proxy.config.value.Cidr;
-import io.millrace.proxy.config.value.IpLiteral;
 import java.net.Inet4Address;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -250,21 +251,25 @@ final class Ruleset {
         if (access == null) {
             return "";
         }
+        Map<Integer, String> denied = byPrefix(access.deny(), access.denyFile());
+        Map<Integer, String> allowed = byPrefix(access.allow(), access.allowFile());
         StringBuilder rules = new StringBuilder();
         for (int bits = 128; bits >= 0; bits--) {
-            rules.append(accessRule(access.deny(), bits, "goto denied"))
-                    .append(accessRule(access.allow(), bits, "return"));
+            rules.append(accessRule(denied.get(bits), "goto denied")).append(accessRule(allowed.get(bits), "return"));
         }
-        return rules + (access.allow().isEmpty() ? "" : "goto denied");
+        return rules + (access.hasAllow() ? "goto denied" : "");
     }
 
-    private String accessRule(List<Cidr> blocks, int bits, String verdict) {
-        String listed = blocks.stream()
-                .filter(block ->
-                        block.prefixBits() == bits && (block.network() instanceof Inet4Address) == service.ipv4())
-                .map(block -> IpLiteral.ofBytes(block.network().getAddress()).getHostAddress() + "/" + bits)
+    /** The blocks of the service's family, as the elements of one set for each prefix length. */
+    private Map<Integer, String> byPrefix(List<Cidr> blocks, @Nullable AccessFile file) {
+        return Stream.concat(blocks.stream(), file == null ? Stream.empty() : file.blocks())
+                .filter(block -> (block.network() instanceof Inet4Address) == service.ipv4())
                 .distinct()
-                .collect(Collectors.joining(", "));
-        return listed.isEmpty() ? "" : service.family() + " saddr { " + listed + " } " + verdict + "\n";
+                .collect(Collectors.groupingBy(
+                        Cidr::prefixBits, Collectors.mapping(Cidr::toString, Collectors.joining(", "))));
+    }
+
+    private String accessRule(@Nullable String blocks, String verdict) {
+        return blocks == null ? "" : service.family() + " saddr { " + blocks + " } " + verdict + "\n";
     }
 }

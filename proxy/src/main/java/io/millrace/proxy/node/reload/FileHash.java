@@ -38,6 +38,7 @@ final class FileHash {
         }
         Map<Path, FileStamp> current = new HashMap<>(Map.of(file, now));
         included.forEach(path -> current.put(path, FileStamp.of(path)));
+        active.accessFiles().forEach(list -> current.put(list.path(), FileStamp.of(list.path())));
         if (!current.equals(stamps) || !active.sha256().equals(comparedWith)) {
             differs = !active.isOnDisk(file);
             comparedWith = active.sha256();

@@ -13,6 +13,7 @@ import io.millrace.proxy.config.NodeConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.config.schema.HeapRoom;
+import io.millrace.proxy.config.value.AccessFile;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.RollbackPart;
@@ -28,6 +29,7 @@ import io.millrace.proxy.node.TlsSetup;
 import io.millrace.proxy.traffic.http.HttpCounters;
 import io.millrace.proxy.traffic.http.RequestSample.SampledRequest;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -131,7 +133,13 @@ public final class ReloadPreview {
 
     private static List<String> differences(ConfigText running, ConfigText next, Set<String> notes) {
         try {
-            List<String> differences = ConfigDiff.between(running.forComparison(), next.forComparison());
+            List<String> differences = new ArrayList<>(ConfigDiff.between(running.forComparison(), next.forComparison()));
+            for (AccessFile before : running.accessFiles()) {
+                next.accessFiles().stream()
+                        .filter(after -> after.path().equals(before.path()) && !after.equals(before))
+                        .forEach(after -> differences.add(
+                                "~ %s: %d -> %d entries".formatted(after.path(), before.size(), after.size())));
+            }
             if (differences.isEmpty() && !running.sha256().equals(next.sha256())) {
                 notes.add("the file differs only in comments or formatting");
             }

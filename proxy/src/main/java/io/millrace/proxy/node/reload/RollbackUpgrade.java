@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,8 +31,14 @@ public final class RollbackUpgrade {
      *
      * @param base64 null if it is too large
      * @param beforeRollout whether a rollback of the cluster returns to it
+     * @param accessFiles null from an earlier release
      */
-    record SentFile(String sha256, @Nullable String base64, boolean beforeRollout, List<IncludedFile> included) {}
+    record SentFile(
+            String sha256,
+            @Nullable String base64,
+            boolean beforeRollout,
+            List<IncludedFile> included,
+            @Nullable List<IncludedFile> accessFiles) {}
 
     private RollbackUpgrade() {}
 
@@ -42,8 +49,9 @@ public final class RollbackUpgrade {
                 String hash = read.text().sha256();
                 byte[] bytes = read.text().bytes();
                 List<IncludedFile> included = read.text().included();
+                List<IncludedFile> accessFiles = read.text().keptAccessFiles();
                 long size = bytes.length
-                        + included.stream()
+                        + Stream.concat(included.stream(), accessFiles.stream())
                                 .mapToLong(file ->
                                         (long) file.bytes().length + file.name().length())
                                 .sum();
@@ -51,7 +59,8 @@ public final class RollbackUpgrade {
                         hash,
                         size > MAX_BYTES ? null : Base64.getEncoder().encodeToString(bytes),
                         beforeRollout != null && beforeRollout.text().sha256().equals(hash),
-                        size > MAX_BYTES ? List.of() : included)));
+                        size > MAX_BYTES ? List.of() : included,
+                        size > MAX_BYTES ? List.of() : accessFiles)));
             }
         }
     }
@@ -80,7 +89,8 @@ public final class RollbackUpgrade {
     private static ConfigReader.@Nullable Valid read(String name, SentFile file) {
         ConfigReader.Result result = file.base64() == null
                 ? null
-                : ConfigReader.readKept(name, Base64.getDecoder().decode(file.base64()), file.included());
+                : ConfigReader.readKept(
+                        name, Base64.getDecoder().decode(file.base64()), file.included(), file.accessFiles());
         if (result instanceof ConfigReader.Valid valid) {
             return valid;
         }

@@ -30,10 +30,11 @@ public final class UndoneReload {
     private static final int MAX_BYTES = 48 << 20;
 
     /**
-     * The content of the file. Both hashes cover the included files.
+     * The content of the file. Both hashes cover the included files and the access files.
      *
      * @param undoneModifiedMillis of the main file and then of {@code undoneIncluded}, at the time of the undo
      * @param active the main file of the configuration that the node returned to, with its secrets
+     * @param accessFiles null if an earlier release wrote the record
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Stored(
@@ -43,7 +44,8 @@ public final class UndoneReload {
             String reason,
             String activeSha256,
             byte[] active,
-            List<IncludedFile> included) {
+            List<IncludedFile> included,
+            @Nullable List<IncludedFile> accessFiles) {
         /** Here, so that a start without the file does not load Jackson. */
         static final VersionedJson<Stored> FORMAT = new VersionedJson<>(1, Stored.class);
     }
@@ -94,7 +96,7 @@ public final class UndoneReload {
                 file,
                 found.reason(),
                 directory.resolve(NAME));
-        return ConfigReader.readKept(file.toString(), found.active(), found.included());
+        return ConfigReader.readKept(file.toString(), found.active(), found.included(), found.accessFiles());
     }
 
     private static List<Long> modifiedMillis(Path file, List<String> included) {
@@ -119,8 +121,9 @@ public final class UndoneReload {
 
     /** Writes on this thread, so that no crash after the call loses it. A failure is listed and retried. */
     synchronized void store(Path file, ConfigText undone, ConfigText active, String reason) {
-        List<String> included =
-                undone.included().stream().map(IncludedFile::name).toList();
+        List<String> included = Stream.concat(undone.included().stream(), undone.keptAccessFiles().stream())
+                .map(IncludedFile::name)
+                .toList();
         Stored content = new Stored(
                 undone.sha256(),
                 included,
@@ -128,7 +131,8 @@ public final class UndoneReload {
                 reason,
                 active.sha256(),
                 active.bytes(),
-                active.included());
+                active.included(),
+                active.keptAccessFiles());
         stored = true;
         files.save(NAME, () -> Stored.FORMAT.write(content));
         files.flush();

@@ -26,7 +26,7 @@ public final class DeniedClients implements RequestFilter {
     public static @Nullable AccessConfig listOf(ListenerConfig listener) {
         AccessConfig access = listener.access();
         boolean needed = access != null
-                && !access.deny().isEmpty()
+                && access.hasDeny()
                 && !listener.forwarded().trustedProxies().isEmpty();
         return needed ? access : null;
     }

@@ -16,10 +16,13 @@ import io.millrace.proxy.testing.OwnNetwork;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,6 +127,26 @@ class ForwardingIT {
             lab.connect(TCP, 1, '!');
             lab.reload(0, config(TCP, "", QUICK_FAILBACK));
             lab.awaitNewClients(TCP, 'a');
+        }
+    }
+
+    @Test
+    void aDenyFileReachesTheKernel(@TempDir Path directory) throws Exception {
+        // In this user namespace, net.core.wmem_default limits the size of a transaction.
+        Path list = Files.write(
+                directory.resolve("blocked.txt"),
+                IntStream.range(0, 1_000)
+                        .mapToObj(i -> "100.64.%d.%d".formatted(i >> 7, 2 * (i & 127)))
+                        .toList());
+        List<Service> one = List.of(NAT4);
+        String config = config(one, "access: { deny-file: " + list + " },", "");
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, config);
+            lab.awaitNewClients(one, 'a');
+
+            Files.writeString(list, "10.9.0.1\n10.9.0.1\n100.64.0.0/16\nfd00:9::1\n", StandardOpenOption.APPEND);
+            lab.reload(0, config);
+            lab.connect(one, 1, '!');
         }
     }
 

@@ -83,6 +83,21 @@ class UndoneReloadTest {
     }
 
     @Test
+    void anAccessFileStaysRolledBackUntilItIsWrittenAgain() throws IOException {
+        Path list = Files.writeString(directory.resolve("allowed.txt"), "192.0.2.1");
+        Path site = directory.resolve("site.yaml");
+        Files.writeString(site, Files.readString(site).replace("http,", "http, access: { allow-file: allowed.txt },"));
+        reloads = restart();
+        Files.writeString(list, "192.0.2.2\n192.0.2.3");
+        reloads.reload();
+        reloads.rollBack(false, "by hand");
+
+        assertThat(restart().running().text().accessFiles().getFirst().size()).isOne();
+        Files.setLastModifiedTime(list, FileTime.fromMillis(0));
+        assertThat(restart().running().text().accessFiles().getFirst().size()).isEqualTo(2);
+    }
+
+    @Test
     void everyStartUsesTheActiveConfigurationAndSaysWhy() throws IOException {
         assertThat(Files.getPosixFilePermissions(stored)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(poolAfterRestart()).isEqualTo("good");

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 record RouteAccessConfig(AccessConfig lists) implements PolicyConfig {
     @Override
     public Protection protection() {
-        return lists.allow().isEmpty() ? Protection.DENY : Protection.ALLOW;
+        return lists.hasAllow() ? Protection.ALLOW : Protection.DENY;
     }
 
     @Override

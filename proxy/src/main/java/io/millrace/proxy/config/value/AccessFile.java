@@ -1,0 +1,110 @@
+package io.millrace.proxy.config.value;
+
+import io.millrace.proxy.config.schema.Refused;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An {@code allow-file} or {@code deny-file} as it was read: one address or block a line, with comments after
+ * {@code #} or {@code ;}. Two are equal if they have the same path and content.
+ *
+ * <p>Threading: immutable.
+ */
+@NullMarked
+public final class AccessFile {
+    private final Path path;
+    private final byte[] bytes;
+    private final String sha256;
+    private final CidrSet set;
+    private int size;
+
+    /** Throws {@link IllegalArgumentException} with the first wrong line. {@code pace} runs for each entry. */
+    AccessFile(Path path, byte[] bytes, Runnable pace) {
+        this.path = path;
+        this.bytes = bytes;
+        this.sha256 = Sha256.hex(bytes);
+        this.set = new CidrSet(blocks().peek(block -> {
+            size++;
+            pace.run();
+        }));
+    }
+
+    /** The entries in their order, parsed again. */
+    public Stream<Cidr> blocks() {
+        // Windows PowerShell redirects into UTF-16. No UTF-8 text has a byte of its byte order mark.
+        boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
+        int[] number = {0};
+        return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .lines()
+                .map(line -> block(line, ++number[0]))
+                .filter(Objects::nonNull);
+    }
+
+    private static @Nullable Cidr block(String line, int number) {
+        // Files that were concatenated have byte order marks within.
+        String text = before('#', line).replace('\uFEFF', ' ').replace('\u00a0', ' ');
+        String entry = before(';', text).strip();
+        if (entry.isEmpty()) {
+            return null;
+        }
+        try {
+            String comment = text.substring(text.indexOf(';') + 1);
+            if (comment.length() < text.length()
+                    && IpLiteral.parseOrNull(before('/', before(';', comment)).strip()) != null) {
+                throw new IllegalArgumentException("one address or block on each line");
+            }
+            return Cidr.parse(entry);
+        } catch (IllegalArgumentException wrong) {
+            throw new IllegalArgumentException(
+                    "line " + number + ": " + Refused.quoted(text.strip()) + " (expected: " + wrong.getMessage() + ")",
+                    wrong);
+        }
+    }
+
+    private static String before(char end, String text) {
+        int at = text.indexOf(end);
+        return at < 0 ? text : text.substring(0, at);
+    }
+
+    /** Absolute. */
+    public Path path() {
+        return path;
+    }
+
+    /** The content, which the caller must not modify. */
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    public String sha256() {
+        return sha256;
+    }
+
+    public CidrSet set() {
+        return set;
+    }
+
+    /** How many entries it has, with repeated ones. */
+    public int size() {
+        return size;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof AccessFile file && sha256.equals(file.sha256) && path.equals(file.path);
+    }
+
+    @Override
+    public int hashCode() {
+        return sha256.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return path + " (" + size + (size == 1 ? " entry)" : " entries)");
+    }
+}
