@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -266,6 +267,11 @@ public final class Monitor {
     /** The pools that would lose their last usable member if {@code all} replaced the overrides. Changes nothing. */
     public List<String> emptiedBy(List<AdminOverride> all) {
         return stopped ? List.of() : onLoop(() -> watch.emptiedBy(all));
+    }
+
+    /** What would happen to some pools if {@code all} replaced the overrides. Changes nothing. */
+    public List<OverrideEffect> effectsOf(List<AdminOverride> all, Predicate<String> pools) {
+        return stopped ? List.of() : onLoop(() -> watch.effectsOf(all, pools, nanoClock.getAsLong()));
     }
 
     /**

@@ -19,6 +19,7 @@ import io.millrace.healthcheck.tier.SlowStart;
 import io.millrace.healthcheck.tier.Supply;
 import io.millrace.healthcheck.tier.TierEvent.Signal;
 import io.millrace.healthcheck.tier.TierSelection;
+import io.millrace.healthcheck.tier.TierState;
 import io.millrace.healthcheck.verdict.ProbeResult;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -227,6 +228,10 @@ public final class PoolHealth {
 
     List<Member> members() {
         return members.all();
+    }
+
+    List<TierState> tierStates() {
+        return tierSelection.states();
     }
 
     Routing routing() {

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -209,6 +210,15 @@ final class Watch {
         return inOrder.stream()
                 .filter(entry -> EmptyPool.results(entry.pool, proposed.planned(entry.watched.plan())))
                 .map(entry -> entry.watched.plan().name())
+                .toList();
+    }
+
+    List<OverrideEffect> effectsOf(List<AdminOverride> next, Predicate<String> pools, long nowNanos) {
+        Overrides proposed = new Overrides();
+        proposed.replace(next);
+        return inOrder.stream()
+                .filter(entry -> pools.test(entry.watched.plan().name()))
+                .map(entry -> OverrideEffect.of(entry.pool, proposed.planned(entry.watched.plan()), nowNanos))
                 .toList();
     }
 

@@ -48,7 +48,7 @@ import picocli.CommandLine.ScopeType;
         scope = ScopeType.INHERIT,
         addMethodSubcommands = false,
         synopsisSubcommandLabel = "COMMAND",
-        footer = "TARGET is POOL/ENDPOINT, POOL/ZONE, ZONE for that zone in all pools, or LINK (also link:LINK).")
+        footer = "TARGET is HOST:PORT or ZONE in all pools, POOL/HOST:PORT, POOL/ZONE, LINK (also link:LINK) or node:NAME.")
 final class CtlCommand extends Ctl {
 
     private static final int PROBLEMS = 20;

@@ -10,9 +10,11 @@ import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.ScopeOption;
 import io.millrace.proxy.control.client.WaitOptions;
+import io.millrace.proxy.control.report.ChangeReport;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.PoolReport;
-import io.millrace.proxy.node.admin.Service.ZoneInPools;
+import io.millrace.proxy.node.admin.OverrideRoutes.EndpointInPools;
+import io.millrace.proxy.node.admin.OverrideRoutes.ZoneInPools;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +40,7 @@ final class OverrideCommands {
     /** A command that changes one target. */
     abstract static class TargetCommand extends Ctl.Subcommand implements Callable<Integer> {
 
-        @Parameters(index = "0", paramLabel = "TARGET", description = "POOL/ENDPOINT, POOL/ZONE, ZONE or LINK.")
+        @Parameters(index = "0", paramLabel = "TARGET", description = "HOST:PORT or ZONE in all pools, POOL/HOST:PORT, POOL/ZONE, LINK or node:NAME.")
         private String words = "";
 
         @Mixin
@@ -73,11 +75,16 @@ final class OverrideCommands {
 
         private void show(Target target, Answer answer) throws CommandFailure {
             List<Member> endpoints = endpoints(target, answer);
-            ctl().show(answer, Object.class, unused -> Tables.endpoints(endpoints, Set.of()));
+            ctl().show(answer, ChangeReport.class, unused -> Tables.endpoints(endpoints, Set.of()));
         }
 
         private static List<Member> endpoints(Target target, Answer answer) throws CommandFailure {
             String pool = target.pool();
+            if (target.kind() == Target.Kind.ENDPOINT && pool.isEmpty()) {
+                return answer.as(EndpointInPools.class).pools().stream()
+                        .map(each -> new Member(each.pool(), each.endpoint()))
+                        .toList();
+            }
             if (target.kind() == Target.Kind.ENDPOINT) {
                 return List.of(new Member(pool, answer.as(EndpointReport.class)));
             }
@@ -126,7 +133,7 @@ final class OverrideCommands {
             name = "maintain",
             description =
                     "Take a target out of service: no new traffic, even from sticky clients, and no health checks."
-                            + " Prints what is still in flight.")
+                            + " Prints what is still in flight; with --wait, exits with 0 once no node has any.")
     static final class Maintain extends SetCommand {
         @Mixin
         private WaitOptions wait = new WaitOptions();
@@ -145,7 +152,7 @@ final class OverrideCommands {
         }
     }
 
-    @Command(name = "weight", description = "Set the weight of an endpoint.")
+    @Command(name = "weight", description = "Set the weight of an endpoint, until restore clears it.")
     static final class Weight extends SetCommand {
         @Parameters(index = "1", paramLabel = "N", description = "0..256; 0 for no new traffic.")
         private int weight;
@@ -159,7 +166,8 @@ final class OverrideCommands {
     @Command(
             name = "restore",
             description = "Clear a target's override, including an endpoint's weight."
-                    + " Waits up to 4 s for the health checks of its endpoints, and warns if one is not UP.")
+                    + " Waits up to 4 s for the health checks of its endpoints, and warns if one is not UP."
+                    + " With --wait, keeps the override until they pass, and exits with 0 once every node has them UP.")
     static final class Restore extends TargetCommand {
         @Mixin
         private WaitOptions wait = new WaitOptions();

@@ -10,6 +10,7 @@ import io.millrace.proxy.control.client.Drainable;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.StatusReport;
+import io.millrace.proxy.node.admin.OverrideRoutes.EndpointInPools;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an operator steers: an endpoint, a zone of a pool, a zone in all pools, or something of a feature.
+ * What an operator steers: an endpoint or a zone, in one pool or in all, or something of a feature.
  *
  * @param pool empty for all
  * @param segments of its path in the admin API; only the name for something of a feature
@@ -36,6 +37,8 @@ record Target(Kind kind, String pool, List<String> segments, Drainable other) {
 
     private static final Pattern EXPLICIT = Pattern.compile("([a-z-]+)[:/](.+)");
 
+    private static final Pattern ADDRESS = Pattern.compile("[^/]+:[0-9]+|unix:.+");
+
     /** Names that are suggested at most. */
     private static final int SUGGESTIONS = 3;
 
@@ -47,6 +50,13 @@ record Target(Kind kind, String pool, List<String> segments, Drainable other) {
         if (inPool != null) {
             return inPool;
         }
+        Target byAddress = byAddressOrNull("", words, client);
+        if (byAddress == null && slash > 0) {
+            byAddress = byAddressOrNull(words.substring(0, slash), words.substring(slash + 1), client);
+        }
+        if (byAddress != null) {
+            return byAddress;
+        }
         Answer status = client.statusWithoutRoutes();
         Map<Drainable, List<String>> others = new LinkedHashMap<>();
         for (Feature feature : Extensions.of(Feature.class)) {
@@ -55,6 +65,22 @@ record Target(Kind kind, String pool, List<String> segments, Drainable other) {
             }
         }
         return of(words, status.as(StatusReport.class).pools(), others);
+    }
+
+    /** The endpoint with this address, also if it was removed lately. {@code pool} is empty for all pools. */
+    private static Target byAddressOrNull(String pool, String address, AdminClient client) throws CommandFailure {
+        Answer known =
+                ADDRESS.matcher(address).matches() ? client.getOrNull(AdminClient.path("endpoints", address)) : null;
+        if (known == null) {
+            return null;
+        }
+        if (pool.isEmpty()) {
+            return new Target(Kind.ENDPOINT, pool, List.of("endpoints", address), null);
+        }
+        return known.as(EndpointInPools.class).pools().stream()
+                        .anyMatch(each -> each.pool().equals(pool))
+                ? new Target(Kind.ENDPOINT, pool, List.of("pools", pool, "endpoints", address), null)
+                : null;
     }
 
     /**

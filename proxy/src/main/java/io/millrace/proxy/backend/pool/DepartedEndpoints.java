@@ -16,22 +16,37 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param latest those that left with the last change
  * @param busy those that had left before, and were still in use then
+ * @param remembered the last {@value #MAX_REMEMBERED} that left, newest first
  */
 @NullMarked
-record DepartedEndpoints(List<Endpoint> latest, List<Endpoint> busy) {
+public record DepartedEndpoints(List<Endpoint> latest, List<Endpoint> busy, List<Endpoint.Identity> remembered) {
 
-    static final DepartedEndpoints NONE = new DepartedEndpoints(List.of(), List.of());
+    public static final DepartedEndpoints NONE = new DepartedEndpoints(List.of(), List.of(), List.of());
+
+    private static final int MAX_REMEMBERED = 256;
+
+    /** All that can still have requests in flight. */
+    public Stream<Endpoint> maybeBusy() {
+        return Stream.concat(latest.stream(), busy.stream());
+    }
+
+    /** Those that an operator may still ask about, some of them twice. */
+    public Stream<Endpoint.Identity> recent() {
+        return Stream.concat(maybeBusy().map(Endpoint::identity), remembered.stream());
+    }
 
     DepartedEndpoints next(Collection<Pool> retired, Collection<Pool> created) {
         List<Endpoint> left = onlyIn(retired, created);
-        List<Endpoint> stillBusy = Stream.concat(latest.stream(), busy.stream())
-                .filter(endpoint -> endpoint.ownInFlight() > 0)
-                .toList();
+        List<Endpoint> stillBusy =
+                maybeBusy().filter(endpoint -> endpoint.ownInFlight() > 0).toList();
         Map<InetSocketAddress, List<Endpoint>> byAddress =
                 Stream.concat(left.stream(), stillBusy.stream()).collect(Collectors.groupingBy(Endpoint::address));
         onlyIn(created, retired)
                 .forEach(endpoint -> endpoint.succeed(byAddress.getOrDefault(endpoint.address(), List.of())));
-        return new DepartedEndpoints(left, stillBusy);
+        List<Endpoint.Identity> names = Stream.concat(left.stream().map(Endpoint::identity), remembered.stream())
+                .limit(MAX_REMEMBERED)
+                .toList();
+        return new DepartedEndpoints(left, stillBusy, names);
     }
 
     private static List<Endpoint> onlyIn(Collection<Pool> pools, Collection<Pool> otherVersions) {

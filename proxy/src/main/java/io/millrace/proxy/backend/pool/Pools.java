@@ -251,6 +251,10 @@ public final class Pools {
                 config, nextCookies, endpoints, earlier instanceof CookieAffinity same ? same : null, diff);
     }
 
+    public DepartedEndpoints departed() {
+        return departed;
+    }
+
     /** The endpoints of the previous configuration that this one no longer has. */
     public List<Endpoint> removedEndpoints() {
         return departed.latest();

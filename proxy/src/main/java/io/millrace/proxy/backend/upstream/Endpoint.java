@@ -58,6 +58,11 @@ public final class Endpoint {
             return IpLiteral.textWithPort(address);
         }
 
+        /** Its name in {@code ctl}. */
+        public String poolAndAddress() {
+            return pool + "/" + hostAndPort();
+        }
+
         /** What tells it from the others of its pool. */
         public String nameInPool() {
             return zone + "/" + hostAndPort();

@@ -188,6 +188,7 @@ final class Successor {
 
     private void disconnect() {
         channel.close();
+        inheritance.onPredecessorEnded();
         overtime = false;
         graceOver.complete(null);
     }

@@ -1,10 +1,12 @@
 package io.millrace.proxy.control.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.pool.AdminOverride;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
+import io.millrace.healthcheck.pool.OverrideEffect;
 import io.millrace.proxy.backend.health.NodeHealth;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.config.schema.Durations;
@@ -15,9 +17,14 @@ import io.millrace.proxy.net.loop.WallClock;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +40,9 @@ public final class Steering {
     /** The description of {@code force} in a request. */
     public static final String FORCE =
             "false refuses, with 422, a change that leaves a pool or DNS policy with nothing healthy; true if missing";
+
+    private static final String FORCE_OR_WAIT = "false refuses, with 422, a change that leaves a pool with nothing"
+            + " healthy or, with wait, causes a failover; if missing, false with wait and else true";
 
     private final NodeDecisions decisions;
     private final NodeHealth health;
@@ -56,7 +66,27 @@ public final class Steering {
             @JsonPropertyDescription("Clear the override after this time, such as 30m; never if missing")
             String expires,
 
-            @JsonPropertyDescription(FORCE) Boolean force,
+            @JsonProperty("wait")
+            @JsonPropertyDescription("Respond once no node has anything in flight there, or with 504 after this time,"
+                    + " such as 2m; at once if missing")
+            String waitFor,
+
+            @JsonPropertyDescription(FORCE_OR_WAIT) Boolean force,
+
+            @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
+            implements Scoped {}
+
+    /** The end of an override. */
+    public record Restore(
+            @JsonPropertyDescription("Reason for the log and events; may be missing")
+            String reason,
+
+            @JsonProperty("wait")
+            @JsonPropertyDescription("Clear it once its endpoints pass their checks, and respond once every node has"
+                    + " them UP, or with 504 after this time, such as 1m; at once if missing")
+            String waitFor,
+
+            @JsonPropertyDescription(FORCE_OR_WAIT) Boolean force,
 
             @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
             implements Scoped {}
@@ -71,39 +101,88 @@ public final class Steering {
             @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
             implements Scoped {}
 
-    /** Says what {@code call} asks for of {@code scope}. */
-    public CompletableFuture<Delivery> change(Scope scope, Call call) throws Problem {
+    /** The body of a call to {@link #change}. */
+    public Change validChange(List<Scope> scopes, Call call) throws Problem {
         Change change = call.body(Change.class);
-        Duration lasting = lastingOrNull(change.expires());
+        lastingOrNull(change.expires());
         if (change.state() == null && change.weight() == null) {
             throw refused("nothing to change (expected: state, weight or both)");
         }
-        if (change.weight() != null && scope.member() == null) {
+        if (change.weight() != null && scopes.getFirst().member() == null) {
             throw refused("a zone has no weight (expected: state)");
         }
         if (change.weight() != null && (change.weight() < 0 || change.weight() > AdminOverride.MAX_WEIGHT)) {
             throw refused("weight " + change.weight() + " (expected: 0.." + AdminOverride.MAX_WEIGHT + ")");
         }
+        origin(call, change.reason());
+        return change;
+    }
+
+    /** Sets what {@code call} asks for: on all of {@code scopes}, or if it refuses on none. */
+    public CompletableFuture<Delivery> change(List<Scope> scopes, Call call) throws Problem {
+        Change change = validChange(scopes, call);
+        Duration lasting = lastingOrNull(change.expires());
         Origin origin = origin(call, change.reason());
         List<AdminOverride> said = new ArrayList<>();
-        if (change.state() != null) {
-            said.add(new AdminOverride(scope, change.state(), null, origin, lasting));
+        for (Scope scope : scopes) {
+            if (change.state() != null) {
+                said.add(new AdminOverride(scope, change.state(), null, origin, lasting));
+            }
+            if (change.weight() != null) {
+                said.add(new AdminOverride(scope, null, change.weight(), origin, lasting));
+            }
         }
-        if (change.weight() != null) {
-            said.add(new AdminOverride(scope, null, change.weight(), origin, lasting));
-        }
-        refuseToEmpty(
-                change.force(), () -> health.preview(said).map(this::emptiedBy).orElse(List.of()));
+        refuseHarm(change.force(), change.waitFor() != null, scopes, () -> with(said));
         CompletableFuture<Delivery> delivery =
                 Scoped.make(() -> decisions.overrides().set(said, change.scope()));
         said.forEach(Steering::log);
         return delivery;
     }
 
-    private List<String> emptiedBy(List<AdminOverride> all) {
-        return health.monitor().emptiedBy(all).stream()
-                .map(pool -> "pool " + pool + " would have no healthy endpoint in service")
+    /** The pools that this state would empty or fail over, in words. Changes nothing. */
+    public List<String> harmsOfSetting(List<Scope> scopes, AdminState state) {
+        Origin origin = decisions.store().automatic("");
+        List<AdminOverride> next = scopes.stream()
+                .map(scope -> new AdminOverride(scope, state, null, origin, null))
                 .toList();
+        return harms(with(next), scopes);
+    }
+
+    /** All overrides once these are set. Without room for them, nothing would change. */
+    private List<AdminOverride> with(List<AdminOverride> next) {
+        return health.preview(next).orElseGet(health::overrides);
+    }
+
+    /** All overrides once those of {@code scopes} are cleared. */
+    public List<AdminOverride> without(List<Scope> scopes) {
+        return health.overrides().stream().filter(isOf(scopes).negate()).toList();
+    }
+
+    public List<AdminOverride> overridesOf(List<Scope> scopes) {
+        return health.overrides().stream().filter(isOf(scopes)).toList();
+    }
+
+    private static Predicate<AdminOverride> isOf(List<Scope> scopes) {
+        Set<Scope> targets = scopes.stream().map(Scope::target).collect(Collectors.toSet());
+        return override -> targets.contains(override.scope().target());
+    }
+
+    private void refuseHarm(Boolean force, boolean waits, List<Scope> scopes, Supplier<List<AdminOverride>> all)
+            throws Problem {
+        refuseToEmpty(
+                force == null ? !waits : force, () -> harms(all.get(), waits ? scopes : List.of()));
+    }
+
+    /** Failovers count only in the pools of {@code scopes}. */
+    private List<String> harms(List<AdminOverride> all, List<Scope> scopes) {
+        Set<String> pools = scopes.stream().map(Scope::pool).collect(Collectors.toCollection(HashSet::new));
+        Stream<String> emptied = health.monitor().emptiedBy(all).stream()
+                .map(pool -> "pool " + pool + " would have no healthy endpoint in service");
+        Stream<String> failedOver =
+                health.monitor().effectsOf(all, pool -> pools.contains(null) || pools.contains(pool)).stream()
+                        .filter(OverrideEffect::failsOver)
+                        .map(effect -> "pool " + effect.pool() + " would fail over to a backup zone");
+        return Stream.concat(emptied, failedOver).toList();
     }
 
     /** Errors: 422 with one line for each of the first {@code harms}, if there are any and {@code force} is false. */
@@ -130,18 +209,16 @@ public final class Steering {
         LOG.info("admin: {} is {}{}, by {}", words(override.scope()), what, until, override.origin());
     }
 
-    /** Takes back what was said of {@code scope}, so that the configuration holds again. */
-    public CompletableFuture<Delivery> restore(Scope scope, Call call) throws Problem {
-        Reason body = call.body(Reason.class);
+    /** Clears the overrides of {@code scopes}. The restore of a zone, and one that waits, may be repeated. */
+    public CompletableFuture<Delivery> restore(List<Scope> scopes, Call call) throws Problem {
+        Restore body = call.body(Restore.class);
         Origin origin = origin(call, body.reason());
-        refuseToEmpty(
-                body.force(),
-                () -> emptiedBy(health.overrides().stream()
-                        .filter(override -> !override.scope().target().equals(scope.target()))
-                        .toList()));
+        boolean waits = body.waitFor() != null;
+        boolean required = !waits && scopes.getFirst().member() != null;
+        refuseHarm(body.force(), waits, scopes, () -> without(scopes));
         CompletableFuture<Delivery> delivery =
-                Scoped.make(() -> decisions.overrides().clear(scope, origin, body.scope()));
-        LOG.info("admin: {} is as configured, by {}", words(scope), origin);
+                Scoped.make(() -> decisions.overrides().clear(scopes, required, origin, body.scope()));
+        scopes.forEach(scope -> LOG.info("admin: {} is as configured, by {}", words(scope), origin));
         return delivery;
     }
 

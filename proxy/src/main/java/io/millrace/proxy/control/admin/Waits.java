@@ -79,7 +79,7 @@ public final class Waits {
      * Runs {@code change}, unless too many calls wait, and responds when its goal is reached. A timeout gets 504.
      *
      * @param subject the target, for the event of a failure
-     * @param aftermath what a failed wait leaves behind, such as "the override stays"
+     * @param aftermath what a timeout leaves behind, such as "the override stays"
      */
     public Answer await(Deadline deadline, String subject, String aftermath, Step<Goal> change) throws Problem {
         if (!free.tryAcquire()) {
@@ -142,7 +142,7 @@ public final class Waits {
                 List<String> pending = pending();
                 requireServing();
                 if (response.isDone()) {
-                    throw fail(HttpResponseStatus.BAD_REQUEST, "the client has left");
+                    throw fail(HttpResponseStatus.BAD_REQUEST, "the client has left; " + aftermath);
                 }
                 if (pending.isEmpty()) {
                     return;
@@ -151,7 +151,7 @@ public final class Waits {
                 if (leftNanos <= 0) {
                     throw fail(
                             HttpResponseStatus.GATEWAY_TIMEOUT,
-                            "timed out after " + deadline.text() + ": " + join(pending));
+                            "timed out after " + deadline.text() + ": " + join(pending) + "; " + aftermath);
                 }
                 try {
                     TimeUnit.NANOSECONDS.sleep(Math.min(pauseNanos, leftNanos));
@@ -165,7 +165,7 @@ public final class Waits {
             try {
                 return goal.pending().run();
             } catch (Problem hopeless) {
-                throw fail(hopeless.status(), hopeless.getMessage());
+                throw fail(hopeless.status(), String.valueOf(hopeless.getMessage()));
             }
         }
 
@@ -177,8 +177,7 @@ public final class Waits {
             }
         }
 
-        private Problem fail(HttpResponseStatus status, @Nullable String reason) {
-            String text = reason + "; " + aftermath;
+        private Problem fail(HttpResponseStatus status, String text) {
             failed.increment();
             events.accept(new Change(
                     Kind.WAIT_FAILED,

@@ -15,6 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
@@ -27,6 +29,7 @@ public final class AdminClient {
 
     private static final long MAX_RESPONSE_BYTES = 1L << 30;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Pattern UNKNOWN_MEMBER = Pattern.compile("(wait|force): Unrecognized");
 
     private final URI node;
     private final String tokenOrNull;
@@ -98,7 +101,9 @@ public final class AdminClient {
         Answer answer = answer(request(path, TIMEOUT.plus(wait), MAX_RESPONSE_BYTES)
                 .postJson(ReportReader.MAPPER.valueToTree(body).toString()));
         if (answer.status() != 200) {
-            throw refused(answer);
+            // Only a change that force would allow gets 422.
+            throw CommandFailure.failed(String.valueOf(refused(answer).getMessage()).replace("\n", "; ")
+                    + "; nothing has changed (--force does it anyway)");
         }
         return answer;
     }
@@ -200,6 +205,11 @@ public final class AdminClient {
         } catch (CommandFailure ignored) {
             // No problem in the form of the API, so its status has to do.
             detail = "";
+        }
+        Matcher unknown = UNKNOWN_MEMBER.matcher(detail);
+        if (unknown.lookingAt()) {
+            return CommandFailure.failed(
+                    "the node's release is too old for --" + unknown.group(1) + "; nothing has changed");
         }
         String message =
                 detail.isEmpty() ? node + " answers with " + answer.status() + EnvironmentProxy.describe(node) : detail;

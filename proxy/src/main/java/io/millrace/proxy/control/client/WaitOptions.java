@@ -16,10 +16,11 @@ public final class WaitOptions {
             names = "--wait",
             paramLabel = "TIME",
             description = "Wait up to this long, such as 2m, for the result on all nodes."
-                    + " A timeout exits with 1 and keeps the change.")
+                    + " A timeout exits with 1 and keeps the override.")
     private @Nullable String wait;
 
-    @Option(names = "--force", description = "Make the change even if it empties a pool or causes a failover.")
+    @Option(names = "--force", description = "Make the change even if it empties a pool, causes a failover, or drains a node"
+            + " that has no ready peer.")
     private boolean force;
 
     public boolean waits() {

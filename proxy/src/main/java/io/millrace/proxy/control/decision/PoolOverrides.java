@@ -85,7 +85,7 @@ public final class PoolOverrides {
         });
     }
 
-    /** Sets the overrides of one call, which share their target and origin. */
+    /** Sets the overrides of one call, which share their origin. */
     public CompletableFuture<Delivery> set(List<AdminOverride> next, @Nullable OverrideScope requested)
             throws DecisionRefusedException {
         OverrideScope scope = decisions.scope(requested);
@@ -124,23 +124,39 @@ public final class PoolOverrides {
         return overrides.stream().map(each -> OverrideKey.of(each).target()).collect(Collectors.toSet());
     }
 
-    /** Clears the state of a zone, or the state and the weight of an endpoint. Those of other scopes stay. */
-    public CompletableFuture<Delivery> clear(Scope target, Origin origin, @Nullable OverrideScope requested)
+    /**
+     * Clears the state of zones, or the state and the weight of endpoints: of all, or if it refuses of none. Overrides
+     * of other scopes stay.
+     *
+     * @param required whether it refuses if none of the targets has an override
+     */
+    public CompletableFuture<Delivery> clear(
+            List<Scope> targets, boolean required, Origin origin, @Nullable OverrideScope requested)
             throws DecisionRefusedException {
         OverrideScope scope = decisions.scope(requested);
         return decisions.change(scope, origin, view -> {
-            Stream<RecordKey> known = applied.stream()
-                    .filter(active -> active.override().scope().target().equals(target.target()))
-                    .map(active -> active.decision().key());
-            Stream<RecordKey> named = Stream.of(OverrideKey.STATE, OverrideKey.WEIGHT)
-                    .filter(kind -> target.member() != null || kind.equals(OverrideKey.STATE))
-                    .map(kind -> new OverrideKey(kind, target).recordKey());
-            List<RecordKey> keys = Stream.concat(known, named).distinct().toList();
-            // The restore of a zone is idempotent.
-            return target.member() == null && keys.stream().allMatch(key -> view.active(key) == null)
-                    ? List.of()
-                    : Edit.clearAll(keys, scope, view);
+            List<Edit> edits = new ArrayList<>();
+            for (Scope target : targets) {
+                List<RecordKey> keys = keysOf(target);
+                if (keys.stream().anyMatch(key -> view.active(key) != null)) {
+                    edits.addAll(Edit.clearAll(keys, scope, view));
+                }
+            }
+            if (edits.isEmpty() && required) {
+                throw new DecisionRefusedException("there is no override");
+            }
+            return edits;
         });
+    }
+
+    private List<RecordKey> keysOf(Scope target) {
+        Stream<RecordKey> known = applied.stream()
+                .filter(active -> active.override().scope().target().equals(target.target()))
+                .map(active -> active.decision().key());
+        Stream<RecordKey> named = Stream.of(OverrideKey.STATE, OverrideKey.WEIGHT)
+                .filter(kind -> target.member() != null || kind.equals(OverrideKey.STATE))
+                .map(kind -> new OverrideKey(kind, target).recordKey());
+        return Stream.concat(known, named).distinct().toList();
     }
 
     /** Whether an override of this scope takes an endpoint or a zone of this pool out of service. */

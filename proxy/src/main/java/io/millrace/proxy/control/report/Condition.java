@@ -30,6 +30,9 @@ public record Condition(@Nullable Severity severity, String words) {
 
     public static Condition ofEndpoint(EndpointReport endpoint) {
         Health health = endpoint.health();
+        if (Boolean.TRUE.equals(endpoint.removed())) {
+            return new Condition(Severity.MANUAL, "removed from the pool");
+        }
         if (endpoint.state() != AdminState.READY) {
             return new Condition(Severity.MANUAL, Words.word(endpoint.state()));
         }

@@ -75,7 +75,17 @@ public record EndpointReport(
         ProbeReport probe,
 
         @JsonPropertyDescription("What clients got in the last 10 s; missing without traffic")
-        OutcomeReport recent) {
+        OutcomeReport recent,
+
+        @JsonPropertyDescription("True if it has left its pool, else missing; only state and inFlight count then")
+        Boolean removed) {
+
+    /** An endpoint that a reload or discovery has removed. */
+    public static EndpointReport ofRemoved(String name, String zone, AdminState state, int inFlight) {
+        return new EndpointReport(
+                name, zone, state, 0, null, null, Health.UNKNOWN, 0, Ejection.NONE, null, null, Availability.CLOSED,
+                0, 0, inFlight, 0, 0, 0, 0, 0, 0, null, 0, 0, null, null, true);
+    }
 
     public long failures() {
         return gatewayFailures + appFailures;

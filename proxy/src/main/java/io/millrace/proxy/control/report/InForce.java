@@ -1,5 +1,6 @@
 package io.millrace.proxy.control.report;
 
+import io.millrace.proxy.backend.pool.DepartedEndpoints;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ListenerConfig;
@@ -16,7 +17,7 @@ import java.util.function.Predicate;
  * @param listeners in the order of the configuration
  * @param pools in the order of the configuration, with addresses in place of host names
  */
-public record InForce(Config config, List<BoundListener> listeners, List<Pool> pools) {
+public record InForce(Config config, List<BoundListener> listeners, List<Pool> pools, DepartedEndpoints departed) {
 
     /** A listener with the addresses it is bound to. */
     public record BoundListener(ListenerConfig config, Listener listener, List<InetSocketAddress> addresses) {
@@ -28,6 +29,10 @@ public record InForce(Config config, List<BoundListener> listeners, List<Pool> p
     public InForce {
         listeners = List.copyOf(listeners);
         pools = List.copyOf(pools);
+    }
+
+    public InForce(Config config, List<BoundListener> listeners, List<Pool> pools) {
+        this(config, listeners, pools, DepartedEndpoints.NONE);
     }
 
     /** A note for output that covers only relayed clients; null if none of the chosen listeners forwards. */

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clears the overrides of endpoints that have left a pool with discovery, which no operator can name any more.
+ * Clears the overrides of endpoints that have left a pool with discovery.
  *
  * <p>Threading: one thread. Time: monotonic nanoseconds, as arguments.
  */
@@ -93,7 +93,7 @@ public final class DepartedOverrides {
         try {
             var unused = node.decisions()
                     .overrides()
-                    .clear(target, origin, active.decision().scope());
+                    .clear(List.of(target), true, origin, active.decision().scope());
             LOG.info("discovery of pool {}: {} has left, so its override ends", target.pool(), target.member());
         } catch (DecisionRefusedException clearedMeanwhile) {
             LOG.debug("discovery of pool {}: {}: {}", target.pool(), target.member(), clearedMeanwhile.getMessage());

@@ -20,6 +20,7 @@ public final class Inheritance {
     private InheritedSockets sockets = new InheritedSockets(List.of());
     private boolean waiting;
     private boolean shared;
+    private volatile boolean predecessorDrains;
 
     /** For a start without a predecessor. */
     public static Inheritance none() {
@@ -31,6 +32,7 @@ public final class Inheritance {
         Inheritance inheritance = new Inheritance();
         inheritance.waiting = true;
         inheritance.shared = true;
+        inheritance.predecessorDrains = true;
         offered.forEach(message -> inheritance
                 .byKind
                 .computeIfAbsent(message.kind(), kind -> new ArrayList<>())
@@ -90,6 +92,15 @@ public final class Inheritance {
             afterRelease.clear();
         }
         due.forEach(Runnable::run);
+    }
+
+    /** Whether the predecessor may still send requests to endpoints. Overrides do not reach it. */
+    public boolean predecessorDrains() {
+        return predecessorDrains;
+    }
+
+    public void onPredecessorEnded() {
+        predecessorDrains = false;
     }
 
     /** Starts what has waited, and closes the sockets that no part has taken. */

@@ -6,6 +6,7 @@ import io.millrace.proxy.control.OverrideReview;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Json;
 import io.millrace.proxy.control.admin.Problem;
+import io.millrace.proxy.control.admin.Waits.Step;
 import io.millrace.proxy.control.decision.Delivery;
 import io.millrace.proxy.control.report.DeliveryReport;
 import io.millrace.proxy.control.report.TargetReport;
@@ -35,9 +36,11 @@ final class OverrideResponses {
 
     private static final Executor WAITING = OnDemandThread.sharedPool("millrace-admin-wait", 16, 1_024);
 
-    /** A part of a call that may refuse it. */
-    interface Step<T> {
-        T run() throws Problem;
+    /** A change that is in effect on this node. {@code response} asks all nodes, so it waits. */
+    record Made(CompletableFuture<Delivery> delivery, Function<Delivery, Answer> response) {
+        Answer answer() {
+            return new Answer.Deferred(delivery.thenApplyAsync(response, WAITING));
+        }
     }
 
     private final NodeContext node;
@@ -48,21 +51,20 @@ final class OverrideResponses {
         this.survey = new TargetSurvey(node);
     }
 
-    /** Makes a change of {@code target}, and responds with its {@code report}. */
-    Answer respond(Query target, Step<CompletableFuture<Delivery>> change, Step<Object> report) throws Problem {
+    /** Makes a change of {@code target}, whose response has its {@code report}. {@code opens}: endpoints may return. */
+    Made make(EndpointFilter target, boolean opens, Step<CompletableFuture<Delivery>> change, Step<Object> report)
+            throws Problem {
         long deadlineNanos = NanoClock.now() + MAX_WAIT_NANOS;
         Function<Object, Object> review = OverrideReview.before(node, new OverrideReview.Pools(target.pool()));
         CompletableFuture<Delivery> delivery = change.run();
         Object first = report.run();
-        return new Answer.Deferred(delivery.thenApplyAsync(
-                done -> {
-                    List<TargetReport> nodes = ask(target, done, deadlineNanos);
-                    ObjectNode body = Json.tree(review.apply(target.health() ? latest(report, first) : first));
-                    warn(body, nodes, TargetReport::down, "still DOWN");
-                    warn(body, nodes, TargetReport::checking, "still being checked");
-                    return Answer.json(body.putPOJO("delivery", DeliveryReport.of(done, nodes)));
-                },
-                WAITING));
+        return new Made(delivery, done -> {
+            List<TargetReport> nodes = ask(new Query(target, opens), done, deadlineNanos);
+            ObjectNode body = Json.tree(review.apply(latest(report, first)));
+            warn(body, nodes, TargetReport::down, "still DOWN");
+            warn(body, nodes, TargetReport::checking, "still being checked");
+            return Answer.json(body.putPOJO("delivery", DeliveryReport.of(done, nodes)));
+        });
     }
 
     private List<TargetReport> ask(Query target, Delivery delivery, long deadlineNanos) {

@@ -391,7 +391,8 @@ public final class Reporter {
                 endpoint.connects().sum(),
                 endpoint.connectFailures().sum(),
                 probeOrNull(member.check()),
-                node.problems().recentIfAny(endpoint.tally().outcomes()));
+                node.problems().recentIfAny(endpoint.tally().outcomes()),
+                null);
     }
 
     private static ProbeReport probeOrNull(CheckStatus check) {

@@ -1,8 +1,6 @@
 package io.millrace.proxy.node.admin;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.millrace.healthcheck.AdminState;
-import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.schema.Extensions;
@@ -18,18 +16,15 @@ import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.admin.Scoped;
 import io.millrace.proxy.control.admin.Steering;
-import io.millrace.proxy.control.admin.Steering.Change;
 import io.millrace.proxy.control.admin.Steering.Reason;
 import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.ConfigReport;
 import io.millrace.proxy.control.report.ConnectionReport;
-import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.HealthReport;
 import io.millrace.proxy.control.report.HoldReport;
 import io.millrace.proxy.control.report.OverrideReport;
 import io.millrace.proxy.control.report.PoolReport;
-import io.millrace.proxy.control.report.PoolReport.ZoneReport;
 import io.millrace.proxy.control.report.ReadyReport;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.StatusReport;
@@ -58,7 +53,7 @@ public final class Service {
     private final ReloadRoutes reloading;
     private final Reporter reporter;
     private final Steering steering;
-    private final OverrideResponses responses;
+    private final OverrideRoutes overrides;
     private final AlarmTests alarmTests;
 
     Service(Node node, ReloadRoutes reloading) {
@@ -66,7 +61,7 @@ public final class Service {
         this.reloading = reloading;
         this.reporter = new Reporter(node, reloading);
         this.steering = node == null ? null : new Steering(node.decisions(), node.health());
-        this.responses = node == null ? null : new OverrideResponses(node.context());
+        this.overrides = node == null ? null : new OverrideRoutes(node.context(), reporter, steering);
         this.alarmTests = new AlarmTests(node);
     }
 
@@ -109,12 +104,6 @@ public final class Service {
     /** Pools in the order of the configuration. */
     public record Pools(List<PoolReport> pools) {}
 
-    /** The zones of one name, with the pools that they belong to. */
-    public record ZoneInPools(List<ZoneInPool> pools) {}
-
-    /** A zone of a pool. */
-    public record ZoneInPool(String pool, ZoneReport zone) {}
-
     /** Events, oldest first. */
     public record Events(List<EventReport> events) {}
 
@@ -151,8 +140,9 @@ public final class Service {
     List<Route> routes() {
         NodeContext context = node == null ? null : node.context();
         return Stream.concat(
-                        Stream.concat(nodeRoutes().stream(), ReloadRoutes.of(reloading).stream()),
-                        Extensions.of(Feature.class).stream().flatMap(feature -> feature.routes(context).stream()))
+                        Stream.of(nodeRoutes(), OverrideRoutes.of(() -> overrides), ReloadRoutes.of(reloading)),
+                        Extensions.of(Feature.class).stream().map(feature -> feature.routes(context)))
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -191,57 +181,6 @@ public final class Service {
                         Reason.class,
                         PoolReport.class,
                         this::failBack),
-                Route.get(
-                        "/pools/{pool}/endpoints/{endpoint}",
-                        "Show one endpoint",
-                        EndpointReport.class,
-                        call -> Answer.json(endpoint(call))),
-                Route.post(
-                        "/pools/{pool}/endpoints/{endpoint}",
-                        "Override an endpoint's state or weight",
-                        Change.class,
-                        EndpointReport.class,
-                        this::changeEndpoint),
-                Route.post(
-                        "/pools/{pool}/endpoints/{endpoint}/restore",
-                        "Clear an endpoint's override",
-                        Reason.class,
-                        EndpointReport.class,
-                        this::restoreEndpoint),
-                Route.get(
-                        "/pools/{pool}/zones/{zone}",
-                        "Show one zone of a pool",
-                        ZoneReport.class,
-                        call -> Answer.json(zone(call))),
-                Route.post(
-                        "/pools/{pool}/zones/{zone}",
-                        "Override the state of a zone in one pool",
-                        Change.class,
-                        ZoneReport.class,
-                        this::changeZone),
-                Route.post(
-                        "/pools/{pool}/zones/{zone}/restore",
-                        "Clear the override of a zone in one pool",
-                        Reason.class,
-                        ZoneReport.class,
-                        this::restoreZone),
-                Route.get(
-                        "/zones/{zone}",
-                        "Show the zones of this name in all pools",
-                        ZoneInPools.class,
-                        call -> large(pace -> zones(call, pace))),
-                Route.post(
-                        "/zones/{zone}",
-                        "Override the state of a zone in all pools",
-                        Change.class,
-                        ZoneInPools.class,
-                        this::changeZones),
-                Route.post(
-                        "/zones/{zone}/restore",
-                        "Clear the override of a zone in all pools; those of single pools stay",
-                        Reason.class,
-                        ZoneInPools.class,
-                        this::restoreZones),
                 Route.get(
                         "/overrides",
                         "List runtime overrides of the configuration",
@@ -324,92 +263,6 @@ public final class Service {
 
     private static Problem missing(String what) {
         return new Problem(HttpResponseStatus.NOT_FOUND, "no such " + what);
-    }
-
-    private EndpointReport endpoint(Call call) throws Problem {
-        return pool(call).zones().stream()
-                .flatMap(zone -> zone.endpoints().stream())
-                .filter(endpoint -> endpoint.name().equals(call.named("endpoint")))
-                .findFirst()
-                .orElseThrow(() -> missing("endpoint"));
-    }
-
-    private ZoneReport zone(Call call) throws Problem {
-        return pool(call).zones().stream()
-                .filter(zone -> zone.name().equals(call.named("zone")))
-                .findFirst()
-                .orElseThrow(() -> missing("zone"));
-    }
-
-    private ZoneInPools zones(Call call, Runnable pace) throws Problem {
-        List<ZoneInPool> found = reporter.pools(pool -> hasZone(pool, call), pace).stream()
-                .flatMap(pool -> pool.zones().stream()
-                        .filter(zone -> zone.name().equals(call.named("zone")))
-                        .map(zone -> new ZoneInPool(pool.name(), zone)))
-                .toList();
-        if (found.isEmpty()) {
-            throw missing("zone");
-        }
-        return new ZoneInPools(found);
-    }
-
-    private static boolean hasZone(Pool pool, Call call) {
-        return pool.config().zones().stream().anyMatch(zone -> zone.name().equals(call.named("zone")));
-    }
-
-    private Scope scopeOfEndpoint(Call call) throws Problem {
-        EndpointReport endpoint = endpoint(call);
-        return Scope.ofMember(call.named("pool"), endpoint.zone() + "/" + endpoint.name());
-    }
-
-    private Answer changeEndpoint(Call call) throws Problem {
-        return change(call, scopeOfEndpoint(call), () -> endpoint(call));
-    }
-
-    private Answer restoreEndpoint(Call call) throws Problem {
-        return restore(call, scopeOfEndpoint(call), () -> endpoint(call));
-    }
-
-    private Answer changeZone(Call call) throws Problem {
-        return change(call, scopeOfZone(call), () -> zone(call));
-    }
-
-    private Answer restoreZone(Call call) throws Problem {
-        return restore(call, scopeOfZone(call), () -> zone(call));
-    }
-
-    private Answer changeZones(Call call) throws Problem {
-        return change(call, scopeOfZones(call), () -> zones(call, () -> {}));
-    }
-
-    private Answer restoreZones(Call call) throws Problem {
-        return restore(call, scopeOfZones(call), () -> zones(call, () -> {}));
-    }
-
-    private Scope scopeOfZone(Call call) throws Problem {
-        return Scope.ofZone(call.named("pool"), zone(call).name());
-    }
-
-    /** Refuses a zone that no pool has. */
-    private Scope scopeOfZones(Call call) throws Problem {
-        if (node.inForce().pools().stream().noneMatch(pool -> hasZone(pool, call))) {
-            throw missing("zone");
-        }
-        return Scope.ofZoneInAllPools(call.named("zone"));
-    }
-
-    private Answer change(Call call, Scope scope, OverrideResponses.Step<Object> report) throws Problem {
-        Change change = call.body(Change.class);
-        boolean opens = change.state() == AdminState.READY || (change.weight() != null && change.weight() > 0);
-        return responses.respond(target(call, opens), () -> steering.change(scope, call), report);
-    }
-
-    private Answer restore(Call call, Scope scope, OverrideResponses.Step<Object> report) throws Problem {
-        return responses.respond(target(call, true), () -> steering.restore(scope, call), report);
-    }
-
-    private static TargetSurvey.Query target(Call call, boolean opens) {
-        return new TargetSurvey.Query(call.named("pool"), call.named("zone"), call.named("endpoint"), opens);
     }
 
     private Answer failBack(Call call) throws Problem {

@@ -2,11 +2,11 @@ package io.millrace.proxy.node.admin;
 
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.outlier.Traffic;
-import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.ClusterCall;
 import io.millrace.proxy.control.decision.Decisions;
+import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.TargetReport;
 import io.millrace.proxy.net.loop.NanoClock;
 import java.util.HashSet;
@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks all nodes what some endpoints have in flight and how their health checks end, and replies to such queries.
@@ -30,12 +29,8 @@ final class TargetSurvey {
     private static final int MAX_NAMES = 20;
     private static final long ROUND_MILLIS = 100;
 
-    /** The endpoints to report on; null matches all. {@code health} also asks for their check results. */
-    record Query(
-            @Nullable String pool,
-            @Nullable String zone,
-            @Nullable String endpoint,
-            boolean health) {}
+    /** The endpoints to report on. {@code health} also asks for their check results. */
+    record Query(EndpointFilter target, boolean health) {}
 
     private final NodeContext node;
     private final Decisions decisions;
@@ -64,20 +59,16 @@ final class TargetSurvey {
     }
 
     private TargetReport report(Query query) {
-        String name = query.pool() == null ? null : node.decisions().overrides().localName(query.pool());
-        List<Pool> pools = node.active().pools().stream()
-                .filter(pool -> matches(name, pool.name()))
-                .toList();
-        if (name != null && pools.isEmpty()) {
+        InForce active = node.active();
+        String pool = query.target().pool();
+        EndpointFilter target = query.target()
+                .inPool(pool == null ? null : node.decisions().overrides().localName(pool));
+        long inFlight = target.inFlight(active);
+        if (pool != null && inFlight == 0 && active.pools().stream().noneMatch(each -> target.hasPool(each.name()))) {
             // It may serve the same endpoints under a name that no rename links to this one.
             return TargetReport.unknown(decisions.node());
         }
-        List<Endpoint> endpoints = pools.stream()
-                .flatMap(pool -> pool.endpoints().stream())
-                .filter(each -> matches(query.zone(), each.identity().zone())
-                        && matches(query.endpoint(), each.identity().hostAndPort()))
-                .toList();
-        long inFlight = endpoints.stream().mapToLong(Endpoint::inFlight).sum();
+        List<Endpoint> endpoints = target.endpoints(active);
         Map<Traffic, Health> health = query.health()
                 ? node.health()
                         .settledHealth(endpoints.stream().map(Endpoint::traffic).toList())
@@ -89,15 +80,11 @@ final class TargetSurvey {
                 names(endpoints, health, Health.UNKNOWN));
     }
 
-    private static boolean matches(@Nullable String wanted, String name) {
-        return wanted == null || wanted.equals(name);
-    }
-
     private static List<String> names(List<Endpoint> endpoints, Map<Traffic, Health> health, Health wanted) {
         return endpoints.stream()
                 .filter(each -> health.get(each.traffic()) == wanted)
                 .limit(MAX_NAMES)
-                .map(each -> each.identity().pool() + "/" + each.identity().hostAndPort())
+                .map(each -> each.identity().poolAndAddress())
                 .toList();
     }
 }

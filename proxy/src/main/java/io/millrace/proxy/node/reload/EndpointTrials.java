@@ -1,11 +1,9 @@
 package io.millrace.proxy.node.reload;
 
 import io.millrace.healthcheck.AdminState;
-import io.millrace.healthcheck.probe.Probe;
-import io.millrace.healthcheck.probe.Target;
 import io.millrace.healthcheck.schedule.Check;
-import io.millrace.healthcheck.verdict.CheckTiming;
 import io.millrace.healthcheck.verdict.ProbeResult;
+import io.millrace.proxy.backend.health.TrialChecks;
 import io.millrace.proxy.backend.name.SingleFamilyPools;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.Config;
@@ -45,8 +43,6 @@ final class EndpointTrials {
     private static final int MAX_PROBES = 100;
     private static final Duration NAME_PATIENCE = Duration.ofSeconds(1);
     private static final Duration PROBE_PATIENCE = Duration.ofSeconds(2);
-    private static final CheckTiming CONNECT_TIMING =
-            new CheckTiming(PROBE_PATIENCE, PROBE_PATIENCE, 1, 1, 0, PROBE_PATIENCE, PROBE_PATIENCE);
 
     /** An endpoint with all that its check depends on. */
     private record Candidate(
@@ -131,7 +127,7 @@ final class EndpointTrials {
         } else if (hasRoom()) {
             ClientTls poolTls = tls.pools().get(pool.name());
             Check check = configured == null
-                    ? connect(endpoint)
+                    ? TrialChecks.connect(endpoint)
                     : configured.of(endpoint, poolTls == null ? null : new CheckMaterial(poolTls));
             String name = IpLiteral.textWithPort(endpoint.address());
             trials.add(node.health()
@@ -143,11 +139,5 @@ final class EndpointTrials {
                             2 * PROBE_PATIENCE.toMillis(),
                             TimeUnit.MILLISECONDS));
         }
-    }
-
-    private static Check connect(EndpointConfig endpoint) {
-        Target target =
-                new Target(endpoint.address(), endpoint.hostName(), null, Target.ProxyHeader.NONE, endpoint.fallback());
-        return new Check(new Probe.Tcp(), target, CONNECT_TIMING);
     }
 }

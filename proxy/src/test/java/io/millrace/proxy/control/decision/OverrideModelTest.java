@@ -127,7 +127,7 @@ class OverrideModelTest {
                                 target -> applied(target) != null && (where == OverrideScope.CLUSTER || isOwn(target)));
                 boolean needless = width < 2 && applied(state) == null;
                 StoredState before = node.decisions.state();
-                assertThat(accepts(() -> node.overrides.clear(scope, origin, where)))
+                assertThat(accepts(() -> node.overrides.clear(List.of(scope), scope.member() != null, origin, where)))
                         .isEqualTo(possible || needless);
                 if (possible) {
                     calls.putAll(Map.of(state, restore, weight, restore));

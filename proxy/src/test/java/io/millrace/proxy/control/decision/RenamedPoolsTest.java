@@ -51,7 +51,7 @@ class RenamedPoolsTest {
     }
 
     private void restore(String pool, OverrideScope scope) throws DecisionRefusedException {
-        var unused = node.overrides.clear(Scope.ofZone(pool, "default"), origin(), scope);
+        var unused = node.overrides.clear(List.of(Scope.ofZone(pool, "default")), false, origin(), scope);
     }
 
     private static String drained(OverrideNode node) {
