@@ -7,11 +7,15 @@ listeners:
 pools:
   - name: leader
     health-check: { type: http, port: 8008, path: /primary, interval: 1s, longest-interval: 1s }
-    close-on-down: true                      # a demoted leader loses its open connections
+    failover: { overprovisioning: off }      # one tier at a time, and each server is a tier
+    close-on: [ down, maintenance, failback ]  # the old leader's connections close before the new one gets any
     timeouts: { stream-idle: off }           # TCP keepalive still detects dead peers
-    endpoints: [ 10.0.0.5:5432, 10.0.0.6:5432, { address: 10.0.0.7:5432, check-port: 8009 } ]
+    zones:
+      - { name: db-1, endpoints: [ 10.0.0.5:5432 ] }
+      - { name: db-2, tier: 1, endpoints: [ 10.0.0.6:5432 ] }
+      - { name: db-3, tier: 2, endpoints: [ { address: 10.0.0.7:5432, check-port: 8009 } ] }
 
   - name: replicas
     health-check: { type: http, port: 8008, path: /replica }
-    close-on-down: true
+    close-on: [ down, maintenance ]
     endpoints: [ 10.0.0.5:5432, 10.0.0.6:5432, { address: 10.0.0.7:5432, check-port: 8009 } ]

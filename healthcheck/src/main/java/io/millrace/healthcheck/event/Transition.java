@@ -98,6 +98,8 @@ public record Transition(
         RELOAD_ROLLED_BACK(false),
         /** An admin call that waits has timed out, or cannot reach its goal. */
         WAIT_FAILED(false),
+        /** An operator ended client connections. */
+        CONNECTIONS_ENDED(false),
         /** A certificate cannot be obtained, or its renewal is overdue. */
         CERTIFICATE_FAILING(true),
         CERTIFICATE_RENEWED(false),
@@ -163,6 +165,7 @@ public record Transition(
                         RELOAD_REVERT_FAILED,
                         RELOAD_ROLLED_BACK,
                         WAIT_FAILED,
+                        CONNECTIONS_ENDED,
                         CERTIFICATE_FAILING,
                         CERTIFICATE_RENEWED,
                         DISCOVERY_STALE,

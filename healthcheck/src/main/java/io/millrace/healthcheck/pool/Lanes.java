@@ -71,6 +71,7 @@ final class Lanes {
             for (Member member : usable.get(tier).isEmpty() ? tiers.get(tier) : List.<Member>of()) {
                 routing.held().set(member.index());
                 routing.down().set(member.index(), member.health() == Health.DOWN);
+                add(routing.maintenance(), member, member.plan().admin() == AdminState.MAINTENANCE);
             }
         }
     }
@@ -94,15 +95,17 @@ final class Lanes {
         BitSet pending = new BitSet(0);
         BitSet down = new BitSet(0);
         BitSet fallback = new BitSet(0);
+        BitSet maintenance = new BitSet(0);
         for (List<Member> tier : tiers) {
             for (Member member : tier) {
                 add(keepers, member, member.plan().admin() != AdminState.MAINTENANCE && keeps(member, selection));
                 add(pending, member, member.pending());
                 add(down, member, member.health() == Health.DOWN);
                 add(fallback, member, isFallback.test(member));
+                add(maintenance, member, member.plan().admin() == AdminState.MAINTENANCE);
             }
         }
-        return new Routing(selection.mode(), serving, keepers, pending, down, fallback, new BitSet(0));
+        return new Routing(selection.mode(), serving, keepers, pending, down, fallback, new BitSet(0), maintenance);
     }
 
     private static void add(BitSet indexes, Member member, boolean wanted) {

@@ -22,12 +22,26 @@ import java.util.stream.IntStream;
  * @param fallback the members to try when all in the lanes have failed: they are in connect backoff or ejected, but not DOWN. Not
  *     to be changed
  * @param held the members that get no client until a manual failback. Not to be changed
+ * @param maintenance the members in maintenance. Not to be changed
  */
 public record Routing(
-        Mode mode, List<Lane> lanes, BitSet keepers, BitSet pending, BitSet down, BitSet fallback, BitSet held) {
+        Mode mode,
+        List<Lane> lanes,
+        BitSet keepers,
+        BitSet pending,
+        BitSet down,
+        BitSet fallback,
+        BitSet held,
+        BitSet maintenance) {
 
     public Routing {
         lanes = List.copyOf(lanes);
+    }
+
+    /** A routing without members in maintenance. */
+    public Routing(
+            Mode mode, List<Lane> lanes, BitSet keepers, BitSet pending, BitSet down, BitSet fallback, BitSet held) {
+        this(mode, lanes, keepers, pending, down, fallback, held, new BitSet(0));
     }
 
     /** A routing without pending, DOWN, fallback or held members. */

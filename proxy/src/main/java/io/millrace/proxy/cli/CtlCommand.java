@@ -23,7 +23,6 @@ import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.node.admin.AlarmTests.AlarmOutcome;
 import io.millrace.proxy.node.admin.AlarmTests.AlarmOutcomes;
 import io.millrace.proxy.node.admin.Service.ClientSession;
-import io.millrace.proxy.node.admin.Service.Connections;
 import io.millrace.proxy.node.admin.Service.Events;
 import io.millrace.proxy.node.admin.Service.Pools;
 import io.millrace.proxy.node.admin.Service.Sessions;
@@ -308,27 +307,6 @@ final class CtlCommand extends Ctl {
         } else {
             show(answer, List.of());
         }
-    }
-
-    @Command(description = "List client connections, oldest first.")
-    void connections(
-            @Option(
-                            names = "--by",
-                            paramLabel = "ORDER",
-                            defaultValue = "age",
-                            description = "Sort order: age or bytes.")
-                    String order,
-            @Option(
-                            names = "--limit",
-                            paramLabel = "N",
-                            defaultValue = "50",
-                            description = "Maximum number of connections to list.")
-                    int limit)
-            throws CommandFailure {
-        show(
-                client().get("/connections?by=" + AdminClient.encoded(order) + "&limit=" + limit),
-                Connections.class,
-                answer -> Tables.withNote(Tables.connections(answer.connections()), answer.note()));
     }
 
     @Command(name = "log-level", description = "Show the log level, or override it until the process ends.")

@@ -7,7 +7,6 @@ import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.BandwidthGroupReport;
 import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.Condition;
-import io.millrace.proxy.control.report.ConnectionReport;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.ListenerReport;
@@ -212,20 +211,5 @@ final class Tables {
             lines.addAll(digests.lines());
         }
         return lines;
-    }
-
-    static List<Line> connections(List<ConnectionReport> connections) {
-        TextTable table = new TextTable("CLIENT", "LISTENER", "ENDPOINT", "AGE", "RECEIVED", "SENT");
-        for (ConnectionReport each : connections) {
-            table.add(
-                    Tone.PLAIN,
-                    each.client(),
-                    each.listener(),
-                    each.endpoint(),
-                    Words.lasting(each.ageMillis()),
-                    Words.bytes(each.receivedBytes()),
-                    Words.bytes(each.sentBytes()));
-        }
-        return table.lines();
     }
 }

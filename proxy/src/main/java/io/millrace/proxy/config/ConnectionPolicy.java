@@ -1,6 +1,7 @@
 package io.millrace.proxy.config;
 
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param retryWindow how long after an endpoint's first refusal connects are retried; zero for never
  * @param maxWaiting requests and connections that may wait for a retry at the same time
- * @param closeOnDown whether open connections close when their endpoint goes DOWN
+ * @param closeOn the events that close open connections
  * @param limits null if endpoints take any amount of work
  * @param overload null for off
  */
@@ -17,7 +18,20 @@ import org.jspecify.annotations.Nullable;
 public record ConnectionPolicy(
         Duration retryWindow,
         int maxWaiting,
-        boolean closeOnDown,
+        Set<CloseOn> closeOn,
         TcpKeepalive keepalive,
         @Nullable EndpointLimits limits,
-        @Nullable OverloadConfig overload) {}
+        @Nullable OverloadConfig overload) {
+
+    /** An event that closes open connections. */
+    public enum CloseOn {
+        DOWN,
+        MAINTENANCE,
+        /** Any move of the traffic to another tier, so that only one tier ever has clients. */
+        FAILBACK
+    }
+
+    public boolean closeOnDown() {
+        return closeOn.contains(CloseOn.DOWN);
+    }
+}

@@ -77,6 +77,9 @@ public interface NodeContext {
 
     Workers workers();
 
+    /** The number of client connections and UDP flows of all listeners. */
+    int openConnections();
+
     /** The client for calls to other services, such as a CA or a registry. */
     OutgoingHttp http();
 

@@ -21,8 +21,6 @@ import io.millrace.proxy.control.report.WarmUpReport;
 import io.millrace.proxy.control.store.AddressFile;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.Clocks;
-import io.millrace.proxy.net.loop.ConnectionOrder;
-import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.Transport;
@@ -398,11 +396,6 @@ public final class Node {
         return admission;
     }
 
-    /** The first {@code most} client connections in an order. Threading: any thread but a worker; it may wait for seconds. */
-    public List<ConnectionStatus> connections(ConnectionOrder order, int most) {
-        return workers.connections(order, most);
-    }
-
     /** The tables of sessions in force, by the names of their pools. Threading: any thread. */
     public Map<String, List<SessionTable>> sessions() {
         return sessions.present();
@@ -479,6 +472,7 @@ public final class Node {
         List<UpgradePart> parts = new ArrayList<>(List.of(listeners.upgrade(), connections));
         parts.addAll(features.parts(UpgradePart.class));
         parts.add(new HealthUpgrade(health, hostNames));
+        parts.add(new FenceUpgrade(this::snapshot, inheritance));
         parts.add(new SecretsUpgrade(this::snapshot, active.cookieSecrets()));
         parts.add(new SessionUpgrade(sessions));
         parts.add(new DecisionUpgrade(decisions.store()));

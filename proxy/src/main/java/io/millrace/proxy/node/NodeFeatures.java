@@ -121,6 +121,11 @@ final class NodeFeatures implements NodeContext {
     }
 
     @Override
+    public int openConnections() {
+        return node.admission().open();
+    }
+
+    @Override
     public Waits waits() {
         return waits;
     }

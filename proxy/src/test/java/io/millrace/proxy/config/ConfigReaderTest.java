@@ -112,7 +112,7 @@ public final class ConfigReaderTest {
 
     private static final TcpKeepalive KEEPALIVE = new TcpKeepalive(60, 30, 8);
     private static final ConnectionPolicy CONNECTIONS =
-            new ConnectionPolicy(Duration.ofSeconds(3), 1024, false, KEEPALIVE, null, null);
+            new ConnectionPolicy(Duration.ofSeconds(3), 1024, Set.of(), KEEPALIVE, null, null);
     private static final UdpConfig UDP = new UdpConfig(Duration.ofSeconds(30), 0, 0, 10_000, 1000);
 
     @Test

@@ -57,6 +57,7 @@ class ManualExamplesTest {
                 "traffic/BANDWIDTH.md",
                 "traffic/CACHE.md",
                 "traffic/CLIENT-ADDRESSES.md",
+                "traffic/CLOSING.md",
                 "traffic/COMPRESSION.md",
                 "traffic/CONNECTIONS.md",
                 "traffic/DISCOVERY.md",

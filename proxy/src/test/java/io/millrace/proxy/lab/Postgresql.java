@@ -69,7 +69,7 @@ final class Postgresql implements AutoCloseable {
         start();
     }
 
-    private void start() throws IOException {
+    void start() throws IOException {
         String options = "-p " + port + " -h 127.0.0.1 -k '' -c fsync=off -c shared_buffers=16MB -c log_connections=on";
         run("pg_ctl", "-D", data.toString(), "-l", home.resolve("log").toString(), "-o", options, "-w", "start");
     }
@@ -81,6 +81,11 @@ final class Postgresql implements AutoCloseable {
     /** A clean shutdown, which first sends all WAL to the replica. */
     void stop() throws IOException {
         run("pg_ctl", "-D", data.toString(), "-m", "fast", "-w", "stop");
+    }
+
+    /** Stops without a checkpoint. */
+    void crash() throws IOException {
+        run("pg_ctl", "-D", data.toString(), "-m", "immediate", "-w", "stop");
     }
 
     int port() {
@@ -136,7 +141,7 @@ final class Postgresql implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (Files.exists(data.resolve("postmaster.pid"))) {
-            run("pg_ctl", "-D", data.toString(), "-m", "immediate", "-w", "stop");
+            crash();
         }
     }
 }

@@ -211,7 +211,7 @@ class MovedConnectionsIT {
         upgrade(text);
         echo(client);
 
-        assertThat(node.connections(ConnectionOrder.AGE, 5))
+        assertThat(node.workers().connections(ConnectionOrder.AGE, 5, _ -> true))
                 .extracting(ConnectionStatus::client)
                 .containsExactly("203.0.113.7:4711");
         assertThat(client.halfClose().ending()).isEqualTo(Ending.FIN);

@@ -1,6 +1,7 @@
 package io.millrace.proxy.backend.health;
 
 import io.millrace.healthcheck.pool.Routing;
+import io.millrace.proxy.backend.pool.EndpointFence;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.backend.upstream.EndpointUser;
@@ -10,6 +11,8 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -18,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands each health decision on one pool to the data path: the routing, which endpoints are DOWN, and {@code close-on-down}.
+ * Hands each health decision on one pool to the data path: the routing, which endpoints are DOWN, and {@code close-on}.
  *
  * <p>Threading: the health loop.
  */
@@ -38,9 +41,22 @@ final class RoutingUpdates implements Consumer<Routing> {
         this.probeSoon = probeSoon;
     }
 
-    /* DOWN marks are cleared before the routing changes and set after it, so that a mark never rules out what the routing offers. */
     @Override
-    public void accept(Routing routing) {
+    public void accept(Routing decided) {
+        EndpointFence fence = pool.live().fence();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        boolean closes = fence.follow(pool, decided, closed);
+        try {
+            route(fence.restrict(pool, decided));
+        } finally {
+            if (closes) {
+                var unused = close(fence::excludes, false).thenAccept(closed::complete);
+            }
+        }
+    }
+
+    /* DOWN marks are cleared before the routing changes and set after it, so that a mark never rules out what the routing offers. */
+    private void route(Routing routing) {
         List<Endpoint> endpoints = pool.endpoints();
         List<Endpoint> down = routing.down().stream().mapToObj(endpoints::get).toList();
         List<Endpoint> held = routing.held().stream().mapToObj(endpoints::get).toList();
@@ -65,27 +81,40 @@ final class RoutingUpdates implements Consumer<Routing> {
         pool.live().downEndpoints().update(down, probeSoon, nowNanos);
         pool.live().follow(pool, nowNanos);
         if (!newlyDown.isEmpty() && pool.config().connections().closeOnDown()) {
-            closeConnections(newlyDown);
+            Set<InetSocketAddress> addresses =
+                    newlyDown.stream().map(Endpoint::address).collect(Collectors.toSet());
+            var unused = close(endpoint -> addresses.contains(endpoint.address()), true);
         }
     }
 
-    /* Matches by address, because a connection may be older than the reload that made the current Endpoint. */
-    private void closeConnections(List<Endpoint> endpoints) {
+    /**
+     * Closes the pool's connections to the endpoints to {@code leave}, and completes when all workers have. It tests
+     * the endpoints of earlier configurations too, because a connection may be older than a reload.
+     */
+    private CompletableFuture<Void> close(Predicate<Endpoint> leave, boolean down) {
+        List<Endpoint> endpoints = pool.endpoints().stream().filter(leave).toList();
         for (Endpoint endpoint : endpoints) {
             long open = endpoint.connections().sum();
             if (open > 0) {
-                LOG.info("endpoint {} is DOWN: close-on-down closes its connections ({})", endpoint, open);
+                String state = down ? "is DOWN" : "is not in service";
+                LOG.info("endpoint {} {}: close-on closes its connections ({})", endpoint, state, open);
             }
         }
-        Set<InetSocketAddress> addresses =
-                endpoints.stream().map(Endpoint::address).collect(Collectors.toSet());
-        Predicate<Endpoint> down =
-                endpoint -> endpoint.identity().pool().equals(pool.name()) && addresses.contains(endpoint.address());
-        for (Worker worker : workers) {
-            worker.execute(() -> {
-                worker.traffic(EndpointUser.class).forEach(user -> user.disconnectFrom(down, true));
-                endpoints.forEach(endpoint -> endpoint.closeIdle(worker));
-            });
-        }
+        Predicate<Endpoint> ofPool = endpoint -> endpoint.identity().pool().equals(pool.name()) && leave.test(endpoint);
+        return CompletableFuture.allOf(workers.stream()
+                .map(worker -> {
+                    CompletableFuture<Void> done = new CompletableFuture<>();
+                    worker.execute(() -> {
+                        try {
+                            worker.traffic(EndpointUser.class).forEach(user -> user.disconnectFrom(ofPool, down));
+                            endpoints.forEach(endpoint -> endpoint.closeIdle(worker));
+                        } finally {
+                            // Some transports close their sockets only in the next turn.
+                            var unused = worker.loop().schedule(() -> done.complete(null), 1, TimeUnit.MILLISECONDS);
+                        }
+                    });
+                    return done;
+                })
+                .toArray(CompletableFuture<?>[]::new));
     }
 }

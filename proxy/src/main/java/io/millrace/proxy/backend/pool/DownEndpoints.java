@@ -53,11 +53,6 @@ public final class DownEndpoints {
         latest = newest == null ? null : new Latest(newest, probeSoon);
     }
 
-    /** Another object after each {@link #update}; null while no endpoint is DOWN. */
-    public @Nullable Object state() {
-        return latest;
-    }
-
     /** How much is left of the first {@code windowNanos} of the most recent outage. */
     long remainingNanos(long windowNanos, long nowNanos) {
         Latest current = latest;

@@ -161,6 +161,10 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
 
     public void next(long nowNanos) {
         Pool current = refresh();
+        if (current.live().fence().delays(current.ref())) {
+            awaitSwitch();
+            return;
+        }
         if (retryEpoch != current.live().retryEpoch()) {
             retryEpoch = current.live().retryEpoch();
             tried = null;
@@ -184,6 +188,25 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
         } else if (awaitsChecks && tryAwaitChecks()) {
             onWait("first_check");
         } else if (tryAwaitRestart(nowNanos)) {
+            onWait("connect_retry");
+        } else if (expectsSwitch(current)) {
+            awaitSwitch();
+        } else {
+            fail(Reason.NO_ENDPOINT);
+        }
+    }
+
+    /** With {@code close-on: failback}, a client cannot go to the standby by itself. */
+    private boolean expectsSwitch(Pool current) {
+        EndpointFence fence = current.live().fence();
+        return fence.delays(current.ref())
+                || (fence.hasStandby()
+                        && tried != null
+                        && tried.stream().anyMatch(each -> !each.passOver().inUse()));
+    }
+
+    private void awaitSwitch() {
+        if (tryAwaitChecks()) {
             onWait("connect_retry");
         } else {
             fail(Reason.NO_ENDPOINT);

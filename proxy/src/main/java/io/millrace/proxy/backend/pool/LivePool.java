@@ -16,6 +16,7 @@ public final class LivePool {
     private final PoolCounters counters;
     private final @Nullable Load[] loads;
     private final DownEndpoints downEndpoints = new DownEndpoints();
+    private final EndpointFence fence = new EndpointFence(this);
     private volatile PoolRef active = new PoolRef();
     private volatile int retryEpoch;
     private volatile boolean unreachable;
@@ -55,6 +56,10 @@ public final class LivePool {
             loads[worker.index()] = load;
         }
         return load;
+    }
+
+    public EndpointFence fence() {
+        return fence;
     }
 
     public DownEndpoints downEndpoints() {

@@ -348,11 +348,12 @@ public final class Pool {
     }
 
     /**
-     * Whether {@code endpoint} has gone DOWN or is held, and must not be connected to. This also holds in a version that a reload has replaced, whose
+     * Whether {@code endpoint} has gone DOWN, is held or is fenced, and must not be connected to. This also holds in a version that a reload has replaced, whose
      * routing is out of date. With manual failback, so is a removed endpoint: nothing would mark it as held.
      */
     public boolean rulesOut(Endpoint endpoint) {
         return endpoint.outage().held()
+                || live.fence().blocks(endpoint)
                 || (endpoint.retired() && config.tiers().manualFailback())
                 || (endpoint.outage().down() && !lanes.usesDown(placeOf(endpoint)));
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,8 @@ final class Successor {
     private final long predecessorPid;
     private final Optional<ProcessHandle> predecessor;
     private final CompletableFuture<Void> graceOver = new CompletableFuture<>();
+    private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private final AtomicBoolean ending = new AtomicBoolean();
     private final boolean busy;
     private volatile boolean overtime;
     private Inheritance inheritance = Inheritance.none();
@@ -118,7 +121,18 @@ final class Successor {
             offered.add(message);
         }
         inheritance = Inheritance.of(offered);
+        inheritance.predecessorEnd(this::endPredecessor);
         return inheritance;
+    }
+
+    private CompletableFuture<?> endPredecessor() {
+        if (!gone.isDone() && ending.compareAndSet(false, true)) {
+            inheritance.onceReleased(() -> {
+                LOG.info("stopping the old process {}, because a pool with close-on leaves its servers", predecessorPid);
+                predecessor.ifPresent(ProcessHandle::destroy);
+            });
+        }
+        return gone;
     }
 
     /**
@@ -191,6 +205,7 @@ final class Successor {
         inheritance.onPredecessorEnded();
         overtime = false;
         graceOver.complete(null);
+        gone.complete(null);
     }
 
     private void receiveUntil(TransferMessage.Kind end, List<UpgradePart> parts) throws IOException {

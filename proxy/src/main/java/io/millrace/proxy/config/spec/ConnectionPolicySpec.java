@@ -1,14 +1,19 @@
 package io.millrace.proxy.config.spec;
 
+import io.millrace.proxy.config.ConnectionPolicy.CloseOn;
 import io.millrace.proxy.config.ConnectionPolicy;
 import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.ListType;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.OffOr;
+import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** The pool keys that make up a {@link ConnectionPolicy}. */
@@ -37,7 +42,13 @@ final class ConnectionPolicySpec {
             "close-on-down",
             Scalars.bool(),
             "false",
-            "Close open connections and UDP flows to an endpoint when its health check marks it DOWN");
+            "Adds down to close-on");
+    static final Key<List<Located<CloseOn>>> CLOSE_ON = Key.optional(
+            "close-on",
+            new ListType<>("events", Scalars.oneOf(CloseOn.class), 0, CloseOn.values().length, true),
+            "none",
+            "Close open connections and UDP flows when their endpoint goes DOWN (down) or into maintenance"
+                    + " (maintenance), or when another tier gets the traffic (failback)");
 
     private ConnectionPolicySpec() {}
 
@@ -58,12 +69,41 @@ final class ConnectionPolicySpec {
                 : pool.withDefault(PoolSpec.TIMEOUTS, raised);
     }
 
+    /** Refuses {@code failback} in a pool that may use two tiers at once. */
+    static void check(Values pool, Reading reading) {
+        Values failover = pool.of(PoolSpec.FAILOVER);
+        for (Located<CloseOn> event : pool.items(CLOSE_ON)) {
+            if (event.value() != CloseOn.FAILBACK || failover == null) {
+                continue;
+            }
+            if (failover.of(FailoverSpec.OVERPROVISIONING) instanceof Double factor && factor > 0) {
+                reading.refuse(
+                        event.spot(),
+                        "failback needs a pool in which one tier has all traffic"
+                                + " (expected: failover: { overprovisioning: off })");
+            } else if (failover.of(FailoverSpec.PANIC_THRESHOLD) instanceof Integer percent && percent > 0) {
+                reading.refuse(
+                        event.spot(),
+                        "failback with a panic-threshold, which uses all tiers at once (expected: panic-threshold: off)");
+            }
+        }
+    }
+
+    private static Set<CloseOn> closeOn(Values pool) {
+        Set<CloseOn> events = EnumSet.noneOf(CloseOn.class);
+        pool.items(CLOSE_ON).forEach(event -> events.add(event.value()));
+        if (pool.of(CLOSE_ON_DOWN)) {
+            events.add(CloseOn.DOWN);
+        }
+        return Set.copyOf(events);
+    }
+
     static ConnectionPolicy build(Values pool) {
         Values retry = pool.of(CONNECT_RETRY);
         return new ConnectionPolicy(
                 retry == null ? Duration.ZERO : retry.of(WINDOW),
                 retry == null ? 0 : retry.of(MAX_WAITING),
-                pool.of(CLOSE_ON_DOWN),
+                closeOn(pool),
                 TcpKeepaliveSpec.build(pool.of(TcpKeepaliveSpec.OF_POOL)),
                 EndpointLimitsSpec.build(pool),
                 OverloadSpec.build(pool));

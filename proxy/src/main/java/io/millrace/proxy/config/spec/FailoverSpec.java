@@ -45,7 +45,7 @@ final class FailoverSpec {
             Scalars.oneOf(Failback.class),
             "auto",
             "Whether traffic returns by itself (auto) or only on an operator's command (manual)");
-    private static final Key<Integer> PANIC_THRESHOLD = Key.optional(
+    static final Key<Integer> PANIC_THRESHOLD = Key.optional(
             "panic-threshold",
             Portions.offOrPercent(1, 100),
             "none: a layer-4 pool never uses a DOWN endpoint; an HTTP pool fails open when no endpoint passes",

@@ -64,6 +64,7 @@ final class PoolChecks {
 
     /** The rules that involve nothing else in the file. */
     private void checkAlone(Located<Values> pool, List<Located<Values>> inPool) {
+        ConnectionPolicySpec.check(pool.value(), reading);
         checkZonesOrEndpoints(pool);
         List<Located<Values>> zones = CrossChecks.present(PoolSpec.zones(pool.value()));
         List<Located<InetSocketAddress>> addresses = CrossChecks.said(inPool, PoolSpec.ADDRESS);

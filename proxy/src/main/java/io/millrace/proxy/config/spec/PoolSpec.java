@@ -194,6 +194,7 @@ public final class PoolSpec {
                                     EJECTION,
                                     FAILOVER,
                                     ConnectionPolicySpec.CONNECT_RETRY,
+                                    ConnectionPolicySpec.CLOSE_ON,
                                     ConnectionPolicySpec.CLOSE_ON_DOWN,
                                     TcpKeepaliveSpec.OF_POOL,
                                     TransparentSpec.TRANSPARENT),

@@ -6,6 +6,9 @@ import java.util.concurrent.TimeUnit;
 
 /** A client's connection. */
 public record ConnectionReport(
+        @JsonPropertyDescription("For a disconnect on this node; an upgrade changes it")
+        Long id,
+
         String listener,
         String client,
 
@@ -22,6 +25,7 @@ public record ConnectionReport(
 
     public static ConnectionReport of(ConnectionStatus connection) {
         return new ConnectionReport(
+                connection.id(),
                 connection.listener(),
                 connection.client(),
                 connection.endpoint(),

@@ -4,11 +4,14 @@ import io.millrace.healthcheck.pool.Routing;
 import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.AccessConfig;
+import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.WallClock;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +19,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +63,7 @@ final class ForwardedService {
     private final LastRise lastOmission = new LastRise();
     private final LastRise lastRestore = new LastRise();
 
-    /** DOWN endpoints whose flows this node has closed. */
+    /** Endpoints, DOWN or in maintenance, whose flows this node has closed. */
     private final Set<InetSocketAddress> closedOnDown = new HashSet<>();
 
     /** {@link #closedOnDown} as of the last exchange with the peers. */
@@ -211,7 +216,7 @@ final class ForwardedService {
         return loaded && installation.hasRules();
     }
 
-    /** Reads the kernel's reports, and applies {@code close-on-down}. Returns whether more reports may be waiting. */
+    /** Reads the kernel's reports, and applies {@code close-on}. Returns whether more reports may be waiting. */
     boolean observe(Collection<ForwardedService> all) {
         behind = false;
         whenAttached("cannot read the flows", () -> {
@@ -256,13 +261,34 @@ final class ForwardedService {
                 ? 0
                 : flows.end(record -> down.contains(record.flow().endpoint()));
         if (closed > 0) {
-            LOG.info("forwarding {}: close-on-down ends {} flows", service, closed);
+            LOG.info("forwarding {}: close-on ends {} flows", service, closed);
             closedOnDown.addAll(down);
         }
         if (closedOnDown.retainAll(steering.placement().down())) {
             // The fault may have been this node's own. Peers that saw no failure still have the flows.
             epoch = Seeds.next();
         }
+    }
+
+    /** As {@link KernelFlows#end}. */
+    int disconnect(
+            @Nullable Predicate<InetAddress> client, @Nullable String pool, @Nullable InetSocketAddress endpoint) {
+        if (!attached || (pool != null && !pool.equals(poolName()))) {
+            return 0;
+        }
+        int[] carried = {0};
+        try {
+            flows.end(record -> {
+                boolean selected = !record.flow().isClosed()
+                        && (endpoint == null || endpoint.equals(record.flow().endpoint()))
+                        && (client == null || client.test(IpLiteral.ofBytes(record.key().address(service.ipv4()))));
+                carried[0] += selected && record.carrier() == host.carrier() ? 1 : 0;
+                return selected;
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return carried[0];
     }
 
     void onExchanged() {
@@ -275,7 +301,7 @@ final class ForwardedService {
         Routing routing = current == null ? null : current.decisionOrNull();
         return current != null
                 && routing != null
-                && !routing.down().stream()
+                && !IntStream.concat(routing.down().stream(), routing.maintenance().stream())
                         .mapToObj(index -> current.endpoints().get(index).address())
                         .toList()
                         .containsAll(closedAtExchange);

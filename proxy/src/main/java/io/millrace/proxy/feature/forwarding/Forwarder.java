@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -23,6 +24,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -120,6 +122,19 @@ final class Forwarder {
     /** While paused, the kernel's reports are left for a successor process. Peers can still read the logs. */
     void pause(boolean now) {
         paused = now;
+    }
+
+    /** Runs {@code action} for each service on the flow thread, once that knows the latest flows. */
+    CompletableFuture<Integer> sumOverServices(ToIntFunction<ForwardedService> action) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    if (closed || paused) {
+                        throw new IllegalStateException("forwarding has stopped for an upgrade or a shutdown");
+                    }
+                    poll();
+                    return services.values().stream().mapToInt(action).sum();
+                },
+                flowThread);
     }
 
     List<ServiceState> states() {

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.forwarding;
 
 import io.millrace.proxy.config.AffinityConfig;
 import io.millrace.proxy.config.Balance;
+import io.millrace.proxy.config.ConnectionPolicy.CloseOn;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.TableConfig;
@@ -145,6 +146,13 @@ final class ForwardingChecks {
             }
         } else if (value(pool, "affinity.table.size") instanceof Integer size && size > Ruleset.MAX_ELEMENTS) {
             refuse(pool.at("affinity.table.size"), "the kernel's table is smaller", "at most " + Ruleset.MAX_ELEMENTS);
+        }
+        if (value(pool, "close-on") instanceof List<?> events) {
+            for (Object each : events) {
+                if (each instanceof Located<?> event && event.value() == CloseOn.FAILBACK) {
+                    refuse(event, "the kernel cannot delay new flows until the old ones have ended", "down, maintenance");
+                }
+            }
         }
         if (!pool.says(PoolSpec.HEALTH_CHECK)) {
             reading.warn(

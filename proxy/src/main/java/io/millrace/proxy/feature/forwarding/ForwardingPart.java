@@ -16,10 +16,14 @@ import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.net.transfer.UpgradePart;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * has stopped writing. An upgrade passes nothing on, because the kernel and the peers hold all state.
  */
 @NullMarked
-final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
+final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart, KernelFlows {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardingPart.class);
 
     private final NodeContext node;
@@ -141,6 +145,15 @@ final class ForwardingPart implements FeaturePart, RollbackPart, UpgradePart {
     List<ProblemReport> hostProblems() {
         HostWatch watch = hostWatch;
         return watch == null ? List.of() : watch.problems();
+    }
+
+    @Override
+    public CompletableFuture<Integer> end(
+            @Nullable Predicate<InetAddress> client, @Nullable String pool, @Nullable InetSocketAddress endpoint) {
+        Forwarder running = forwarder;
+        return running == null
+                ? CompletableFuture.completedFuture(0)
+                : running.sumOverServices(service -> service.disconnect(client, pool, endpoint));
     }
 
     List<ServiceState> states() {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * @param shares of new flows
  * @param keepers endpoints that sessions and UDP flows may stay with
  * @param unusable endpoints whose sessions fail with {@code on-down: fail}
+ * @param down endpoints that are DOWN or in maintenance
  */
 @NullMarked
 record Placement(
@@ -58,7 +59,8 @@ record Placement(
             addresses.apply(routing.fallback()).forEach(address -> shares.put(address, 1.0));
             keepers.or(routing.fallback());
         }
-        return new Placement(
-                shares, addresses.apply(keepers), addresses.apply(unusable), addresses.apply(routing.down()));
+        BitSet down = (BitSet) routing.down().clone();
+        down.or(routing.maintenance());
+        return new Placement(shares, addresses.apply(keepers), addresses.apply(unusable), addresses.apply(down));
     }
 }

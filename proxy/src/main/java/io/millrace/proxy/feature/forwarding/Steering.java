@@ -5,6 +5,7 @@ import io.millrace.proxy.backend.balance.HashKey;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.Balance;
+import io.millrace.proxy.config.ConnectionPolicy.CloseOn;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.feature.forwarding.NftTable.Element;
 import java.io.IOException;
@@ -46,6 +47,7 @@ final class Steering {
     private final Service service;
     private final Targets targets;
     private final Set<InetSocketAddress> toClose = new HashSet<>();
+    private Set<InetSocketAddress> closed = Set.of();
     private Placement placement = Placement.NONE;
 
     /** Every endpoint that the table may send new flows to, also after a decision that was written only in part. */
@@ -102,7 +104,7 @@ final class Steering {
         return placement;
     }
 
-    /** The endpoints that have gone DOWN since the last call, in a pool with {@code close-on-down}. */
+    /** The endpoints whose flows {@code close-on} has come to end since the last call. */
     synchronized Set<InetSocketAddress> takeToClose() {
         Set<InetSocketAddress> taken = Set.copyOf(toClose);
         toClose.clear();
@@ -126,17 +128,25 @@ final class Steering {
             table.delete("serving", leaving);
             table.delete("unusable", addMissing("unusable", marks(next.unusable())));
             table.delete("keepers", addMissing("keepers", marks(next.keepers())));
-            if (pool.config().connections().closeOnDown()) {
-                next.down().stream()
-                        .filter(address -> !placement.down().contains(address))
-                        .forEach(toClose::add);
-            }
+            noteToClose(pool, routing);
             placement = next;
             placed |= !pool.endpoints().isEmpty();
             reachable.retainAll(next.keepers());
             decided = true;
         }
         applied = new Decision(pool, routing);
+    }
+
+    private void noteToClose(Pool pool, Routing routing) {
+        Set<CloseOn> closeOn = pool.config().connections().closeOn();
+        Set<InetSocketAddress> before = closed;
+        closed = IntStream.concat(
+                        routing.down().stream().filter(_ -> closeOn.contains(CloseOn.DOWN)),
+                        routing.maintenance().stream().filter(_ -> closeOn.contains(CloseOn.MAINTENANCE)))
+                .mapToObj(member -> pool.endpoints().get(member).address())
+                .filter(service::reaches)
+                .collect(Collectors.toSet());
+        closed.stream().filter(address -> !before.contains(address)).forEach(toClose::add);
     }
 
     /**

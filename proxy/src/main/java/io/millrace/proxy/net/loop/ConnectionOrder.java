@@ -15,7 +15,7 @@ public enum ConnectionOrder {
         this.comparator = rising.reversed();
     }
 
-    Comparator<ConnectionStatus> comparator() {
+    public Comparator<ConnectionStatus> comparator() {
         return comparator;
     }
 }

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * A search for the first client connections of one worker in some order.
@@ -24,13 +25,15 @@ final class ConnectionSearch implements Runnable {
     private final Worker worker;
     private final ConnectionOrder order;
     private final int most;
+    private final Predicate<DownstreamConnection> wanted;
     private final List<ConnectionStatus> best = new ArrayList<>();
     private final Promise<List<ConnectionStatus>> found;
     private ConnectionList.Walk walk;
     private volatile long steppedNanos = NanoClock.now();
     private volatile boolean givenUp;
 
-    private ConnectionSearch(Worker worker, ConnectionOrder order, int most) {
+    private ConnectionSearch(Worker worker, ConnectionOrder order, int most, Predicate<DownstreamConnection> wanted) {
+        this.wanted = wanted;
         this.worker = worker;
         this.order = order;
         this.most = most;
@@ -38,8 +41,9 @@ final class ConnectionSearch implements Runnable {
     }
 
     /** Begins to look for at most {@code most} connections. */
-    static ConnectionSearch begin(Worker worker, ConnectionOrder order, int most) {
-        ConnectionSearch search = new ConnectionSearch(worker, order, most);
+    static ConnectionSearch begin(
+            Worker worker, ConnectionOrder order, int most, Predicate<DownstreamConnection> wanted) {
+        ConnectionSearch search = new ConnectionSearch(worker, order, most, wanted);
         worker.execute(search);
         return search;
     }
@@ -77,7 +81,9 @@ final class ConnectionSearch implements Runnable {
 
     private void consider(List<DownstreamConnection> connections) {
         for (DownstreamConnection connection : connections) {
-            best.add(connection.status());
+            if (wanted.test(connection)) {
+                best.add(connection.listed());
+            }
         }
         best.sort(order.comparator());
         if (best.size() > most) {

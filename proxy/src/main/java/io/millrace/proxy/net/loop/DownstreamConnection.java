@@ -42,6 +42,12 @@ public abstract class DownstreamConnection implements MemoryHolder {
         return id;
     }
 
+    /** Its {@link #status} with an ID. */
+    final ConnectionStatus listed() {
+        id = ConnectionIds.assign(id);
+        return status().withId(id);
+    }
+
     /** Keeps the ID of the connection whose socket it takes over. */
     public final void inheritId(DownstreamConnection earlier) {
         id = earlier.id;

@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The fixed set of workers of a node. Threading: any thread. */
 public final class Workers implements AutoCloseable {
@@ -93,14 +94,15 @@ public final class Workers implements AutoCloseable {
     }
 
     /**
-     * The first {@code most} client connections in an order, those of all workers together.
+     * The first {@code most} of the {@code wanted} client connections in an order, those of all workers together.
      *
      * <p>Threading: any thread but a worker. Limits: a worker that stands still for a second is left out; see {@link ConnectionSearch} for
      * what it takes.
      */
-    public List<ConnectionStatus> connections(ConnectionOrder order, int most) {
+    public List<ConnectionStatus> connections(
+            ConnectionOrder order, int most, Predicate<DownstreamConnection> wanted) {
         List<ConnectionSearch> searches = workers.stream()
-                .map(worker -> ConnectionSearch.begin(worker, order, most))
+                .map(worker -> ConnectionSearch.begin(worker, order, most, wanted))
                 .toList();
         return searches.stream()
                 .map(ConnectionSearch::awaitOrNull)

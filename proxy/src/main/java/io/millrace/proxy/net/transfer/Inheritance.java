@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,6 +23,7 @@ public final class Inheritance {
     private boolean waiting;
     private boolean shared;
     private volatile boolean predecessorDrains;
+    private volatile Supplier<CompletableFuture<?>> predecessorEnd = () -> CompletableFuture.completedFuture(null);
 
     /** For a start without a predecessor. */
     public static Inheritance none() {
@@ -81,6 +84,16 @@ public final class Inheritance {
             }
         }
         task.run();
+    }
+
+    /** Sets what {@link #endPredecessor} does. */
+    public void predecessorEnd(Supplier<CompletableFuture<?>> end) {
+        predecessorEnd = end;
+    }
+
+    /** Cuts the predecessor's drain short. The result completes when its connections are closed. It does not block. */
+    public CompletableFuture<?> endPredecessor() {
+        return predecessorEnd.get();
     }
 
     /** The predecessor has finished its release, or is gone. */

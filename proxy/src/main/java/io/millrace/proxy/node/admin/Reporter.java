@@ -24,7 +24,6 @@ import io.millrace.proxy.control.decision.PoolOverrides;
 import io.millrace.proxy.control.report.BandwidthGroupReport;
 import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.ConfigReport;
-import io.millrace.proxy.control.report.ConnectionReport;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.EndpointReport.ProbeReport;
 import io.millrace.proxy.control.report.EventReport;
@@ -47,7 +46,6 @@ import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.StateReport;
 import io.millrace.proxy.control.report.StatusReport;
 import io.millrace.proxy.control.store.MissingStateDirectory;
-import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.quic.QuicRouter;
@@ -428,11 +426,6 @@ public final class Reporter {
                         .sum(),
                 tables.stream().mapToLong(SessionTable::evictions).sum(),
                 tables.stream().mapToLong(SessionTable::memoryBytes).sum());
-    }
-
-    /** The first {@code most} in an order. It may wait for seconds. */
-    public List<ConnectionReport> connections(ConnectionOrder order, int most) {
-        return node.connections(order, most).stream().map(ConnectionReport::of).toList();
     }
 
     /** In the order in which they were said. */

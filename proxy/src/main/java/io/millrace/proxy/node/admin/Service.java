@@ -19,7 +19,6 @@ import io.millrace.proxy.control.admin.Steering;
 import io.millrace.proxy.control.admin.Steering.Reason;
 import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.ConfigReport;
-import io.millrace.proxy.control.report.ConnectionReport;
 import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.HealthReport;
 import io.millrace.proxy.control.report.HoldReport;
@@ -28,7 +27,6 @@ import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.ReadyReport;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.StatusReport;
-import io.millrace.proxy.net.loop.ConnectionOrder;
 import io.millrace.proxy.net.loop.Pacer;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.stats.metrics.PrometheusText;
@@ -45,8 +43,6 @@ import java.util.stream.Stream;
 public final class Service {
 
     private static final int MOST_EVENTS = 1000;
-    private static final int USUAL_CONNECTIONS = 50;
-    private static final int MOST_CONNECTIONS = 1000;
     private static final String NOTE = "Says that clients which the kernel forwards are left out; may be missing";
 
     private final Node node;
@@ -106,14 +102,6 @@ public final class Service {
 
     /** Events, oldest first. */
     public record Events(List<EventReport> events) {}
-
-    /** Client connections. */
-    public record Connections(
-            @JsonPropertyDescription("Total count, including those not shown")
-            int open,
-
-            List<ConnectionReport> connections,
-            @JsonPropertyDescription(NOTE) String note) {}
 
     /** Tables of sessions. */
     public record Sessions(
@@ -196,13 +184,6 @@ public final class Service {
                                 "limit", "Maximum number of latest events; 0..1000"))
                         .thatStreams(),
                 Route.get(
-                                "/connections",
-                                "List client connections, by age or by bytes transferred",
-                                Connections.class,
-                                this::connections)
-                        .asking(Map.of("by", "age or bytes", "limit", "Maximum number of connections; 0..1000"))
-                        .thatWaits(),
-                Route.get(
                         "/sessions",
                         "List the session tables",
                         Sessions.class,
@@ -275,15 +256,6 @@ public final class Service {
         }
         int after = call.number("after", 0, Integer.MAX_VALUE);
         return Answer.json(new Events(reporter.events(after, call.number("limit", MOST_EVENTS, MOST_EVENTS))));
-    }
-
-    private Answer connections(Call call) throws Problem {
-        ConnectionOrder order = call.word("by", ConnectionOrder.class, ConnectionOrder.AGE);
-        int most = call.number("limit", USUAL_CONNECTIONS, MOST_CONNECTIONS);
-        return Answer.json(new Connections(
-                node.admission().open(),
-                reporter.connections(order, most),
-                node.inForce().forwardingNoteOrNull(listener -> true)));
     }
 
     private Answer session(Call call) throws Problem {

@@ -138,6 +138,10 @@ final class Search extends EndpointSearch {
 
     @Override
     protected void connect(Endpoint endpoint, long nowNanos) {
+        if (pool().live().fence().blocks(endpoint)) {
+            skip(endpoint);
+            return;
+        }
         exchange.attempt.begin(endpoint, slot, kind(), nowNanos);
         finder.goTo(endpoint, nowNanos);
     }

@@ -152,6 +152,8 @@ public final class MovedRelay extends DownstreamConnection
                 && pool.config().connections().closeOnDown()
                 && binding.endpoint().outage().down()) {
             relay.reset(By.BACKEND);
+        } else if (pool != null && pool.live().fence().excludes(binding.endpoint())) {
+            relay.reset(By.DISCONNECT);
         }
     }
 

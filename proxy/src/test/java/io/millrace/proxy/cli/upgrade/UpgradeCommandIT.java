@@ -10,6 +10,7 @@ import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.node.KernelFiles;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.Ending;
 import io.millrace.proxy.testing.NotifySocket;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
@@ -315,6 +316,44 @@ final class UpgradeCommandIT {
             assertThat(slow.exchange("Host: a\r\n\r\n").text()).isEqualTo("hello");
         }
         assertThat(upgrade().exitCode()).as(this::log).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("upgrade")
+    void aPoolThatLeavesItsServersEndsTheOldProcessFirst(boolean inTheUpgrade) throws Exception {
+        String admin = "127.0.0.1:" + ReservedPort.next();
+        try (RecordingBackend standby = RecordingBackend.start(BackendScript.ok("standby"))) {
+            String pool = """
+                    admin: { bind: "%s" }
+                    pools:
+                      - { name: p, failover: { overprovisioning: off }, close-on: failback, zones: [
+                          { name: a, endpoints: [ { address: "%s" } ] }, { name: b, role: backup, endpoints: [ "%s" ] } ] }
+                    """.formatted(admin, backend.address(), standby.address());
+            config = config.replaceAll("pools: .*\n", pool);
+            Files.writeString(file, config);
+            backend.script(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\npart"));
+            Process old = start(Map.of());
+            try (RawClient download = RawClient.connect(web).send(GET)) {
+                download.readExactly(12);
+                if (inTheUpgrade) {
+                    Files.writeString(file, config.replace("{ address:", "{ state: draining, address:"));
+                }
+                assertThat(upgrade().exitCode()).as(this::log).isZero();
+                if (!inTheUpgrade) {
+                    assertThat(log()).doesNotContain("stopping the old process");
+                    PrintWriter quiet = new PrintWriter(new StringWriter());
+                    assertThat(Commands.execute(quiet, quiet, "ctl", "drain", "p/a", "--address", admin))
+                            .isZero();
+                }
+
+                try (RawClient next = RawClient.connect(web)) {
+                    assertThat(next.exchange(GET).text()).as(this::log).isEqualTo("standby");
+                }
+                assertThat(log()).contains("the old process " + old.pid() + " has ended");
+                assertThat(download.ending()).isEqualTo(Ending.RESET);
+            }
+        }
     }
 
     @Test

@@ -85,6 +85,7 @@ class ForwardingChecksTest {
             false ; hash: { bounded-load: 1.25 }
             false ; limits: { per-endpoint: 5 }
             false ; tls: on
+            false ; close-on: [ down, failback ], failover: { overprovisioning: off }
             false ; proxy-protocol: v2
             false ; transparent: true
             false ; via: isp
@@ -134,6 +135,7 @@ class ForwardingChecksTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             tcp ; '' ; ''
+            tcp ; '' ; close-on: [ down, maintenance ]
             udp ; udp: { idle-timeout: 1m, responses: 0, requests: 0 } ; affinity: { table: { on: flow } }
             tcp ; access: { deny: [ 10.0.0.0/8 ] } ; close-on-down: true, timeouts: { stream-idle: 1m }, balance: round-robin
             tcp ; '' ; balance: first-available, affinity: { table: { on: source, idle: 1h, size: 1000 }, on-down: fail }
@@ -223,6 +225,6 @@ class ForwardingChecksTest {
                         name bind protocol pool split routes route-order max-connections when-full connection-limit access limits tls http3
                         proxy-protocol tcp-keepalive udp socket access-log bandwidth-group static error-pages compression
                         forwarding balance hash affinity timeouts overload health-check ejection failover connect-retry
-                        close-on-down transparent via discovery endpoint-capacity zones endpoints""".split("\\s+", -1));
+                        close-on close-on-down transparent via discovery endpoint-capacity zones endpoints""".split("\\s+", -1));
     }
 }

@@ -14,6 +14,7 @@ import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.testing.Background;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -67,6 +68,35 @@ class ForwardingIT {
             lab.awaitNewClients(TCP, 'a');
             expect(onA, '!');
             expect(onB, 'b');
+        }
+    }
+
+    @Test
+    void aDisconnectAndMaintenanceEndTheirFlows(@TempDir Path unused) throws Exception {
+        String config = config(TCP, "", QUICK_FAILBACK + "close-on: maintenance,");
+        try (ForwardingLab lab = new ForwardingLab(null)) {
+            lab.start(0, config);
+            lab.awaitNewClients(TCP, 'a');
+            List<Client> clients = lab.connect(TCP, 1, 'a');
+            lab.await(0, state -> state.flows().open() == 1);
+
+            assertThat(lab.part(0).end(null, "other", null).join()).isZero();
+            assertThat(lab.part(0).end(null, null, new InetSocketAddress("10.9.0.22", 7000)).join())
+                    .isZero();
+            assertThat(lab.part(0).end(InetAddress::isLoopbackAddress, null, null).join())
+                    .isZero();
+            expect(clients, 'a');
+            assertThat(lab.part(0)
+                            .end(client -> NetUtil.toAddressString(client).matches("10.9.0.1|fd00:9::1"), null, null)
+                            .join())
+                    .isEqualTo(clients.size());
+            expect(clients, '!');
+
+            clients = lab.connect(TCP, 1, 'a');
+            lab.await(0, state -> state.flows().open() == 1);
+            lab.reload(0, config.replaceAll("(\"[^ ]*21]?:7000\")", "{ address: $1, state: maintenance }"));
+            lab.await(0, state -> state.flows().open() == 0);
+            expect(clients, '!');
         }
     }
 

@@ -24,6 +24,7 @@ class StateCoverageTest {
             Map.entry("ConnectionTransfer", "relay"),
             Map.entry("DecisionUpgrade", "override"),
             Map.entry("DrillUpgrade", "drill"),
+            Map.entry("FenceUpgrade", "relay"),
             Map.entry("ForwardingPart", "flow"),
             Map.entry("HealthUpgrade", "health"),
             Map.entry("JwtPart", "jwt"),

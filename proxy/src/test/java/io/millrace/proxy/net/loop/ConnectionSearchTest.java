@@ -76,7 +76,7 @@ class ConnectionSearchTest {
     }
 
     private List<String> first(ConnectionOrder order, int most) {
-        return workers.connections(order, most).stream()
+        return workers.connections(order, most, _ -> true).stream()
                 .map(ConnectionStatus::client)
                 .toList();
     }

@@ -248,6 +248,27 @@ final class PoolSettings {
                 .orElse(0);
     }
 
+    /** HAProxy also marks a server down when it enters maintenance. */
+    private void closeOn(boolean checked, boolean tiers) {
+        List<String> events = new ArrayList<>();
+        if (!serversWith("on-marked-down").isEmpty()) {
+            events.addAll(checked ? List.of("down", "maintenance") : List.of("maintenance"));
+        }
+        List<ServerLine> returning = serversWith("on-marked-up");
+        if (tiers && !returning.isEmpty()) {
+            events.add("failback");
+            out.differs(
+                    returning.getFirst().line(),
+                    pool,
+                    "connections close whenever another tier gets the traffic, also in a failover or a drain");
+        }
+        pool.put("close-on", events.isEmpty() ? null : events);
+    }
+
+    private List<ServerLine> serversWith(String option) {
+        return servers.stream().filter(server -> server.has(option)).toList();
+    }
+
     private void failover() {
         ServerLine first = servers.get(0);
         boolean checked = pool.has("health-check");
@@ -259,8 +280,7 @@ final class PoolSettings {
                 .put("slow-start", several ? Words.between(Duration.ZERO, slowStart, Duration.ofHours(1)) : null)
                 .put("panic-threshold", checked && model.isHttp(backend) ? "off" : null);
         pool.put("failover", failover.isEmpty() ? null : failover);
-        List<ServerLine> observed =
-                servers.stream().filter(server -> server.has("observe")).toList();
+        List<ServerLine> observed = serversWith("observe");
         for (ServerLine server : observed) {
             server.options().hasAny("on-error|error-limit");
             out.differs(server.line(), pool, "failing traffic ejects an endpoint by Millrace's rules; see ejection");
@@ -268,16 +288,11 @@ final class PoolSettings {
         if (observed.isEmpty() && several) {
             pool.put("ejection", "off");
         }
-        if (checked && servers.stream().anyMatch(server -> server.has("on-marked-down"))) {
-            pool.put("close-on-down", true);
-        }
+        closeOn(checked, tiers);
         for (ServerLine server : servers) {
             if (server.options().hasAny("send-proxy-v2-ssl.*")) {
                 out.needsAction(
                         server.line(), pool, "the PROXY header has no TLS details; check that the server needs none");
-            }
-            if (server.has("on-marked-up")) {
-                out.differs(server.line(), pool, "connections to a backup stay open when a primary returns");
             }
             if (server.has("agent-check")) {
                 out.refusedGuard(

@@ -5,7 +5,9 @@ import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.value.ClientAddress;
 import io.millrace.proxy.net.loop.ConnectionIds;
+import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.MovableUdpSocket;
 import io.millrace.proxy.net.socket.UdpLink;
@@ -110,8 +112,25 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
         return endpoint;
     }
 
-    boolean matches(ConnectionFilter filter, String listener) {
-        return filter.matches(id, listener, client.getAddress(), endpoint);
+    boolean matches(ConnectionFilter filter) {
+        return filter.matches(id, relay.name(), client.getAddress(), endpoint);
+    }
+
+    long bytes() {
+        return reportedTo + bytesTo + reportedFrom + bytesFrom;
+    }
+
+    /** Its status with an ID. */
+    ConnectionStatus listed() {
+        id = ConnectionIds.assign(id);
+        return new ConnectionStatus(
+                id,
+                relay.name(),
+                ClientAddress.textWithPort(client),
+                endpoint.identity().hostAndPort(),
+                worker.coarseNanos() - begunNanos(),
+                reportedTo + bytesTo,
+                reportedFrom + bytesFrom);
     }
 
     UdpPort port() {

@@ -14,7 +14,6 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.UdpPort;
 import io.millrace.proxy.net.transfer.TransferMessage;
-import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +75,6 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     private final Looking looking = new Looking();
     private final HeldDatagrams held;
     private FlowLimits limits;
-    private Object seenDownState;
     private boolean lookSet;
     private boolean stopping;
 
@@ -409,10 +408,14 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     }
 
     /** Ends the selected flows and counts them. Flows that are moving to a successor are left out. */
-    int disconnect(ConnectionFilter filter) {
+    int end(FlowEnd reason, Predicate<UdpFlow> selected) {
         int before = table.size();
-        table.endAll(FlowEnd.DISCONNECTED, flow -> flow.matches(filter, name) && !isPaused(flow.port()));
+        table.endAll(reason, flow -> selected.test(flow) && !isPaused(flow.port()));
         return before - table.size();
+    }
+
+    String name() {
+        return name;
     }
 
     Pool pool() {
@@ -420,7 +423,11 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     }
 
     List<UdpFlow> flowsOf(UdpPort port) {
-        return table.inOrder(flow -> flow.port() == port);
+        return flows(flow -> flow.port() == port);
+    }
+
+    List<UdpFlow> flows(Predicate<UdpFlow> selected) {
+        return table.inOrder(selected);
     }
 
     void pause(UdpPort port, boolean wanted) {
@@ -467,22 +474,12 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         }
     }
 
-    private void endFlowsToDownEndpoints() {
-        Pool pool = settings.get().pool();
-        Object state = pool.live().downEndpoints().state();
-        if (state != seenDownState && pool.config().connections().closeOnDown()) {
-            seenDownState = state;
-            table.endAll(FlowEnd.ENDPOINT_LOST, flow -> flow.endpoint().outage().down());
-        }
-    }
-
     private void look() {
         lookSet = false;
         if (!paused.isEmpty() && table.size() > 0) {
             lookLater();
             return;
         }
-        endFlowsToDownEndpoints();
         if (table.expire(worker.coarseNanos(), settings.get().silenceNanos(), MOST_EXPIRED_AT_ONCE)) {
             lookSet = true;
             worker.loop().schedule(this::look, 0, TimeUnit.NANOSECONDS);

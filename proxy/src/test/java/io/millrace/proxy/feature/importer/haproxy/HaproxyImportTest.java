@@ -39,6 +39,21 @@ class HaproxyImportTest {
     }
 
     @Test
+    void mapsTheShutdownOfSessionsToCloseOn() throws Exception {
+        String source = """
+                listen db
+                  bind :5432
+                  default-server check on-marked-down shutdown-sessions
+                  server a 10.0.0.5:5432 on-marked-up shutdown-backup-sessions
+                  server b 10.0.0.6:5432 backup
+                """;
+        assertThat(yaml(source)).contains("close-on: [ down, maintenance, failback ]", "overprovisioning: off");
+        assertThat(yaml(source.replace(" backup\n", "\n"))).contains("close-on: [ down, maintenance ]");
+        assertThat(yaml(source.replace("check ", ""))).contains("close-on: [ maintenance, failback ]");
+        assertThat(yaml(source.replace("on-marked-down shutdown-sessions", ""))).contains("close-on: [ failback ]");
+    }
+
+    @Test
     void inheritsFromTheLatestOrTheNamedDefaults() throws Exception {
         assertThat(yaml("""
                         defaults base
