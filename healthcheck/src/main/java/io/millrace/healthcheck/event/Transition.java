@@ -74,6 +74,9 @@ public record Transition(
         LINK_DOWN(true),
         /** Its hold-down ended. */
         LINK_UP(false),
+        /** A link's loss or delay is beyond its limit. */
+        LINK_DEGRADED(true),
+        LINK_RECOVERED(false),
         /** A zone moved to its backup links. */
         LINK_FAILOVER(true),
         LINK_FAILBACK(false),
@@ -150,6 +153,8 @@ public record Transition(
                         GEOIP_RELOADED,
                         LINK_DOWN,
                         LINK_UP,
+                        LINK_DEGRADED,
+                        LINK_RECOVERED,
                         LINK_FAILOVER,
                         LINK_FAILBACK,
                         LINK_CAPACITY_LOW,

@@ -41,6 +41,12 @@ public final class LinkAwareChecker {
         /** The set of checks was replaced. */
         void onChecks(Map<Check, MultiLinkCheck> checks);
 
+        /** A probe over one link has started. */
+        void onStart(Check check, long startedNanos);
+
+        /** A probe over one link has ended. {@code status} is that of its check afterwards. */
+        void onResult(LinkResults results, ProbeResult result, long startedNanos, CheckStatus status);
+
         /** Something that decisions read has changed. */
         void onChange(MultiLinkCheck check);
 
@@ -214,7 +220,11 @@ public final class LinkAwareChecker {
         /* An unanswered probe says something about its link only when compared with a later one over another link. */
         @Override
         public void onStart(Check check, long startedNanos) {
-            for (Use use : usesOf(check)) {
+            List<Use> users = usesOf(check);
+            if (!users.isEmpty()) {
+                observer.onStart(check, startedNanos);
+            }
+            for (Use use : users) {
                 if (use.results().started(startedNanos) && !use.results().suspect()) {
                     suspect(use.check().check());
                 }
@@ -244,6 +254,10 @@ public final class LinkAwareChecker {
                 if (summary(use.check()) != before) {
                     observer.onChange(use.check());
                 }
+            }
+            CheckStatus status = users.isEmpty() ? null : checker.statusOrNull(check);
+            if (status != null) {
+                observer.onResult(users.getFirst().results(), result, startedNanos, status);
             }
         }
 

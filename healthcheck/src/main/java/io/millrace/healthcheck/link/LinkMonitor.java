@@ -3,7 +3,9 @@ package io.millrace.healthcheck.link;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.schedule.Check;
+import io.millrace.healthcheck.schedule.CheckStatus;
 import io.millrace.healthcheck.schedule.Checker;
+import io.millrace.healthcheck.verdict.ProbeResult;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -47,6 +50,7 @@ public final class LinkMonitor {
     private final LongSupplier nanoClock;
     private final Journal journal;
     private final LinkAwareChecker checker;
+    private final LinkQualities qualities;
     private List<LinkPlan> linkPlans = List.of();
     private List<ZonePlan> zonePlans = List.of();
     private Overrides overrides = Overrides.NONE;
@@ -59,6 +63,7 @@ public final class LinkMonitor {
     private @Nullable ScheduledFuture<?> holdDownTimer;
     private final Map<PathKey, SavedLinks.OfPath> inheritedPaths = new HashMap<>();
     private List<SavedLinks.OfZone> inheritedZones = List.of();
+    private List<SavedLinks.OfLink> inheritedQualities = List.of();
 
     /**
      * @param newChecker makes the checker that runs the probes
@@ -73,6 +78,7 @@ public final class LinkMonitor {
         this.loop = loop;
         this.nanoClock = nanoClock;
         this.journal = journal;
+        this.qualities = new LinkQualities(journal);
         this.checker = new LinkAwareChecker(newChecker, listener, new Observer(), nanoClock);
     }
 
@@ -89,14 +95,11 @@ public final class LinkMonitor {
     public void plan(List<LinkPlan> nextLinks, List<ZonePlan> nextZones) {
         Set<String> used = new HashSet<>();
         List<ZonePlan> all = new ArrayList<>(nextZones);
-        for (ZonePlan zone : nextZones) {
-            used.addAll(zone.primary());
-            used.addAll(zone.backup());
-        }
+        nextZones.forEach(zone -> zone.levels().forEach(used::addAll));
         nextLinks.stream()
                 .filter(link -> !used.contains(link.name()))
                 .forEach(link ->
-                        all.add(new ZonePlan(poolOf(link.name()), "", List.of(link.name()), List.of(), List.of())));
+                        all.add(new ZonePlan(poolOf(link.name()), "", List.of(List.of(link.name())), List.of())));
         linkPlans = List.copyOf(nextLinks);
         zonePlans = all;
     }
@@ -108,7 +111,8 @@ public final class LinkMonitor {
                         .flatMap(check -> check.results().stream())
                         .map(LinkResults::save)
                         .toList(),
-                zones.values().stream().flatMap(ZoneLinks::save).toList());
+                zones.values().stream().flatMap(ZoneLinks::save).toList(),
+                qualities.save());
     }
 
     /** Has the first plan with links start from what another monitor has saved. */
@@ -119,9 +123,11 @@ public final class LinkMonitor {
                         path,
                         (one, other) -> one.health() == Health.DOWN ? other : one));
         inheritedZones = saved.zones();
+        inheritedQualities = Objects.requireNonNullElse(saved.qualities(), List.of());
     }
 
-    private void restoreZones() {
+    private void restore() {
+        inheritedQualities.forEach(saved -> qualities.of(saved.link()).restore(saved));
         for (SavedLinks.OfZone saved : inheritedZones) {
             ZoneLinks zone = zones.get(new ZoneKey(saved.pool(), saved.zone()));
             if (zone != null) {
@@ -129,6 +135,7 @@ public final class LinkMonitor {
             }
         }
         inheritedZones = List.of();
+        inheritedQualities = List.of();
         inheritedPaths.clear();
     }
 
@@ -169,11 +176,18 @@ public final class LinkMonitor {
         return zones.values().stream().flatMap(zone -> zone.status(nowNanos)).toList();
     }
 
+    /** The loss and delay of a link. */
+    public QualityStatus quality(String link) {
+        MonitoredLink found = links.get(link);
+        return found == null ? QualityStatus.UNKNOWN : found.quality().status();
+    }
+
     private void configure() {
         Map<String, MonitoredLink> nextLinks = new HashMap<>();
         for (LinkPlan plan : linkPlans) {
             MultiLinkCheck own = plan.check() == null ? null : checks.get(plan.check());
-            nextLinks.put(plan.name(), new MonitoredLink(plan, own == null ? null : own.over(plan.name()), overrides));
+            LinkResults results = own == null ? null : own.over(plan.name());
+            nextLinks.put(plan.name(), new MonitoredLink(plan, results, qualities.of(plan.name()), overrides));
         }
         links = nextLinks;
         Map<ZoneKey, ZoneLinks> nextZones = new LinkedHashMap<>();
@@ -261,9 +275,22 @@ public final class LinkMonitor {
             checks = next;
             configure();
             if (!linkPlans.isEmpty()) {
-                restoreZones();
+                restore();
             }
+            qualities.configure(linkPlans, checks.values(), nanoClock.getAsLong());
             decideAll();
+        }
+
+        @Override
+        public void onStart(Check check, long startedNanos) {
+            qualities.started(check, startedNanos);
+        }
+
+        @Override
+        public void onResult(LinkResults results, ProbeResult result, long startedNanos, CheckStatus status) {
+            if (qualities.ended(results, result, startedNanos, status, nanoClock.getAsLong())) {
+                decideAll();
+            }
         }
 
         /* All changes of one turn of the loop make one decision. */

@@ -6,6 +6,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public enum LinkState {
     UP,
+    /** It works, with too much loss or delay. It is used only while no better link works. */
+    DEGRADED,
     DOWN,
     /** It works again, and traffic returns when its hold-down ends. */
     HOLD_DOWN,

@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What applies to a link in all zones: its own check, a drain and a drill. */
+/** What applies to a link in all zones: its own check, its quality, a drain and a drill. */
 @NullMarked
-record MonitoredLink(LinkPlan plan, @Nullable LinkResults own, LinkMonitor.Overrides overrides) {
+record MonitoredLink(LinkPlan plan, @Nullable LinkResults own, LinkQuality quality, LinkMonitor.Overrides overrides) {
 
     String name() {
         return plan.name();

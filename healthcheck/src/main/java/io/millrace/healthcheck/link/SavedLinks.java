@@ -5,9 +5,33 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link LinkMonitor} knows, for the monitor of another process with the same monotonic clock. */
+/**
+ * What a {@link LinkMonitor} knows, for the monitor of another process with the same monotonic clock.
+ *
+ * @param qualities null from release 0.5.0
+ */
 @NullMarked
-public record SavedLinks(List<OfPath> paths, List<OfZone> zones) {
+public record SavedLinks(List<OfPath> paths, List<OfZone> zones, @Nullable List<OfLink> qualities) {
+
+    /**
+     * The loss and delay of one link, and the verdict on them.
+     *
+     * @param source what was probed
+     * @param roundTripsNanos of the last checks, oldest first; -1 for a lost one
+     * @param excess the evidence so far that it is beyond a limit
+     * @param factor by which flapping has multiplied the hold-down
+     * @param goodSinceNanos the start of the running hold-down; null for none
+     * @param returnedNanos when it last ceased to be degraded; null if it never did
+     */
+    public record OfLink(
+            String link,
+            String source,
+            List<Long> roundTripsNanos,
+            long excess,
+            boolean degraded,
+            int factor,
+            @Nullable Long goodSinceNanos,
+            @Nullable Long returnedNanos) {}
 
     /**
      * The verdict on one target over one link.

@@ -13,7 +13,7 @@ final class ZoneLink {
 
     private final HoldDown holdDown = new HoldDown();
     private MonitoredLink link;
-    private boolean backup;
+    private int level;
     private List<LinkResults> results = List.of();
 
     /** The results that showed the link to be at fault; null while the endpoints' checks do not. */
@@ -27,9 +27,9 @@ final class ZoneLink {
         this.link = link;
     }
 
-    void configure(MonitoredLink next, boolean isBackup, List<LinkResults> ofEndpoints) {
+    void configure(MonitoredLink next, int nextLevel, List<LinkResults> ofEndpoints) {
         link = next;
-        backup = isBackup;
+        level = nextLevel;
         results = ofEndpoints;
     }
 
@@ -55,8 +55,12 @@ final class ZoneLink {
         return link;
     }
 
-    boolean backup() {
-        return backup;
+    int level() {
+        return level;
+    }
+
+    boolean degraded() {
+        return link.quality().degraded();
     }
 
     List<LinkResults> results() {
@@ -133,6 +137,9 @@ final class ZoneLink {
     }
 
     LinkState state() {
+        if (degraded() && !failed()) {
+            return LinkState.DEGRADED;
+        }
         LinkResults own = link.own();
         boolean answers = (own != null && own.alive()) || results.stream().anyMatch(LinkResults::answers);
         return failed() || answers ? holdDown.state() : LinkState.UNKNOWN;
@@ -141,6 +148,7 @@ final class ZoneLink {
     String cause() {
         return switch (state()) {
             case UP -> "";
+            case DEGRADED -> link.quality().cause();
             case DOWN, HOLD_DOWN -> cause;
             case UNKNOWN -> results.isEmpty() && link.own() == null ? "it has no check" : "no check is answered";
         };
@@ -163,6 +171,9 @@ final class ZoneLink {
         }
         if (failed() || (ofEndpoint != null && ofEndpoint.blamed())) {
             return Condition.HELD_DOWN;
+        }
+        if (degraded()) {
+            return Condition.DEGRADED;
         }
         LinkResults own = link.own();
         boolean suspect = (ofEndpoint != null && ofEndpoint.suspect()) || (own != null && own.suspect());

@@ -6,6 +6,7 @@ import org.jspecify.annotations.NullMarked;
  * The status of one link towards one zone.
  *
  * @param zone empty for a link that no zone uses; {@code pool} is then {@link LinkMonitor#poolOf}
+ * @param level 0 for a primary link; backups follow in their order of preference
  * @param active whether it gets new connections
  * @param drilled whether a drill has taken it out; {@code state} is still the real one
  * @param cause why it is not UP; empty otherwise
@@ -17,7 +18,7 @@ public record ZoneLinkStatus(
         String link,
         String pool,
         String zone,
-        boolean backup,
+        int level,
         LinkState state,
         boolean active,
         boolean drained,
@@ -25,6 +26,14 @@ public record ZoneLinkStatus(
         String cause,
         long holdDownNanos,
         boolean onBackup) {
+
+    public boolean backup() {
+        return level > 0;
+    }
+
+    public boolean degraded() {
+        return state == LinkState.DEGRADED;
+    }
 
     /** Whether it has failed and traffic has not yet returned. */
     public boolean failed() {

@@ -8,6 +8,7 @@ import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.schedule.Check;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,17 +61,19 @@ final class ZoneLinks {
                 .map(each -> new Member(each, each.check() == null ? null : checks.get(each.check())))
                 .toList();
         Map<String, ZoneLink> next = new LinkedHashMap<>();
-        Stream.concat(plan.primary().stream(), plan.backup().stream()).forEach(name -> {
-            MonitoredLink link = Objects.requireNonNull(byName.get(name), name);
-            ZoneLink known = links.get(name);
-            ZoneLink zoneLink = known == null ? new ZoneLink(link) : known;
-            List<LinkResults> results = members.stream()
-                    .map(member -> member.over(name))
-                    .filter(Objects::nonNull)
-                    .toList();
-            zoneLink.configure(link, plan.backup().contains(name), results);
-            next.put(name, zoneLink);
-        });
+        for (int level = 0; level < plan.levels().size(); level++) {
+            for (String name : plan.levels().get(level)) {
+                MonitoredLink link = Objects.requireNonNull(byName.get(name), name);
+                ZoneLink known = links.get(name);
+                ZoneLink zoneLink = known == null ? new ZoneLink(link) : known;
+                List<LinkResults> results = members.stream()
+                        .map(member -> member.over(name))
+                        .filter(Objects::nonNull)
+                        .toList();
+                zoneLink.configure(link, level, results);
+                next.put(name, zoneLink);
+            }
+        }
         links = next;
         reportedDown.keySet().retainAll(next.keySet());
     }
@@ -110,7 +113,7 @@ final class ZoneLinks {
         List<LinkChoice.Candidate> candidates = new ArrayList<>(links.size());
         links.forEach((name, link) -> {
             if (member.plan.links().contains(name)) {
-                candidates.add(new LinkChoice.Candidate(name, link.backup(), link.condition(member.over(name))));
+                candidates.add(new LinkChoice.Candidate(name, link.level(), link.condition(member.over(name))));
             }
         });
         LinkChoice choice = LinkChoice.of(candidates);
@@ -138,13 +141,20 @@ final class ZoneLinks {
     }
 
     private void recordRole(long nowNanos) {
-        List<ZoneLink> primary =
-                links.values().stream().filter(link -> !link.backup()).toList();
-        boolean primaryUsable = primary.stream().anyMatch(ZoneLink::usable);
-        if (failover.isEmpty() && !primaryUsable && links.values().stream().anyMatch(ZoneLink::usable)) {
-            failover = primary.stream().map(ZoneLinks::whyUnusable).toList();
+        ZoneLink best = links.values().stream()
+                .filter(ZoneLink::usable)
+                .min(Comparator.comparing(ZoneLink::degraded).thenComparingInt(ZoneLink::level))
+                .orElse(null);
+        if (best == null) {
+            return;
+        }
+        if (failover.isEmpty() && best.level() > 0) {
+            failover = links.values().stream()
+                    .filter(link -> link.level() == 0)
+                    .map(ZoneLinks::whyUnusable)
+                    .toList();
             record(Kind.LINK_FAILOVER, "zone " + zone, "primary links", "backup links", failover, nowNanos);
-        } else if (!failover.isEmpty() && primaryUsable) {
+        } else if (!failover.isEmpty() && best.level() == 0) {
             record(Kind.LINK_FAILBACK, "zone " + zone, "backup links", "primary links", endOfDrill(failover), nowNanos);
             failover = List.of();
         }
@@ -155,9 +165,10 @@ final class ZoneLinks {
         if (link.failed()) {
             return Cause.seen(name + ": " + link.cause());
         }
-        return link.drilled()
-                ? Cause.ofDrill(link.link().overrides().drill(), name + " is taken out")
-                : Cause.seen(name + " is drained");
+        if (link.drilled()) {
+            return Cause.ofDrill(link.link().overrides().drill(), name + " is taken out");
+        }
+        return Cause.seen(name + (link.link().drained() ? " is drained" : " is degraded: " + link.cause()));
     }
 
     /** Marks a recovery as part of the drill that caused the failure, if one did. */
@@ -179,13 +190,15 @@ final class ZoneLinks {
                         link.link().name(),
                         pool,
                         zone,
-                        link.backup(),
+                        link.level(),
                         link.state(),
                         isActive(link.link().name()),
                         link.link().drained(),
                         link.drilled(),
                         link.cause(),
-                        link.remainingHoldDownNanos(nowNanos),
+                        link.failed()
+                                ? link.remainingHoldDownNanos(nowNanos)
+                                : link.link().quality().remainingNanos(nowNanos),
                         !failover.isEmpty()));
     }
 

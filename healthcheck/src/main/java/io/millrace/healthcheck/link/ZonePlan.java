@@ -6,9 +6,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A zone that is reached over links. {@code primary} and {@code backup} hold the names of links. */
+/**
+ * A zone that is reached over links.
+ *
+ * @param levels the names of the primary links, then those of each level of backups
+ */
 @NullMarked
-public record ZonePlan(String pool, String zone, List<String> primary, List<String> backup, List<Endpoint> endpoints) {
+public record ZonePlan(String pool, String zone, List<List<String>> levels, List<Endpoint> endpoints) {
 
     /**
      * One endpoint of the zone.
@@ -22,8 +26,7 @@ public record ZonePlan(String pool, String zone, List<String> primary, List<Stri
             List<String> links, @Nullable Check check, boolean healthCheck, Consumer<LinkChoice> onChoice) {}
 
     public ZonePlan {
-        primary = List.copyOf(primary);
-        backup = List.copyOf(backup);
+        levels = List.copyOf(levels);
         endpoints = List.copyOf(endpoints);
     }
 }

@@ -32,8 +32,8 @@ class LinkMonitorTest {
 
             LinkRig next = old.successor(100, 100);
             for (int step = 0; step < 50; step++) {
-                assertThat(next.choice(1)).isEqualTo(new LinkChoice(Set.of("two"), Set.of("vpn"), Set.of("one")));
-                assertThat(next.choice(3)).isEqualTo(new LinkChoice(Set.of("vpn"), Set.of(), Set.of("one", "two")));
+                assertThat(next.choice(1)).isEqualTo(new LinkChoice(Set.of("two"), Set.of("vpn"), Set.of(), Set.of("one")));
+                assertThat(next.choice(3)).isEqualTo(new LinkChoice(Set.of("vpn"), Set.of(), Set.of(), Set.of("one", "two")));
                 next.run(10);
             }
             next.deadLinks.clear();
@@ -122,7 +122,7 @@ class LinkMonitorTest {
     void trafficMovesToTheBackupAndReturnsAfterTheHoldDown() {
         rig.apply(100, 100).deadLinks.add("one");
         rig.run(500);
-        assertThat(rig.choice(1)).isEqualTo(new LinkChoice(Set.of("two"), Set.of("vpn"), Set.of("one")));
+        assertThat(rig.choice(1)).isEqualTo(new LinkChoice(Set.of("two"), Set.of("vpn"), Set.of(), Set.of("one")));
         rig.deadLinks.add("two");
         rig.run(500);
         assertThat(rig.active(1)).containsOnly("vpn");
@@ -248,7 +248,7 @@ class LinkMonitorTest {
     @Test
     void aDrainedLinkIsOnlyALastResort() {
         rig.apply(100, 100).override(new Overrides(Set.of("one", "two"), "", Set.of(), Set.of()));
-        assertThat(rig.choice(1)).isEqualTo(new LinkChoice(Set.of("vpn"), Set.of(), Set.of()));
+        assertThat(rig.choice(1)).isEqualTo(new LinkChoice(Set.of("vpn"), Set.of(), Set.of(), Set.of()));
         rig.deadLinks.add("vpn");
         rig.run(600);
         assertThat(rig.active(1)).containsOnly("one", "two");
@@ -260,7 +260,7 @@ class LinkMonitorTest {
         rig.run(800);
         assertThat(rig.active(1)).containsOnly("one", "two");
         rig.run(2600);
-        assertThat(rig.choice(1)).isEqualTo(new LinkChoice(Set.of("two"), Set.of("vpn"), Set.of()));
+        assertThat(rig.choice(1)).isEqualTo(new LinkChoice(Set.of("two"), Set.of("vpn"), Set.of(), Set.of()));
         assertThat(rig.state("one", "a")).isEqualTo(LinkState.UP);
         rig.override(Overrides.NONE);
         assertThat(rig.active(1)).containsOnly("one", "two");

@@ -61,6 +61,14 @@ final class LinkRig {
     final Set<Integer> refusingEndpoints = new HashSet<>();
     BiPredicate<String, Integer> dropped = (link, endpoint) -> false;
     boolean ownCheck;
+    int ownIntervalMillis = 50;
+    int ownTimeoutMillis = 50;
+    QualityLimits limits = QualityLimits.NONE;
+    List<List<String>> levels = List.of(List.of("one", "two"), List.of("vpn"));
+    final Map<String, Integer> delayMillis = new HashMap<>(Map.of("vpn", 40));
+
+    /** Whether an unanswered probe tries again after a second, as TCP does. */
+    boolean retransmits;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Map<Integer, LinkChoice> choices = new HashMap<>();
@@ -96,11 +104,14 @@ final class LinkRig {
                         "e" + endpoint, zone, 0, 1, AdminState.READY, check, new PassOver(), new Traffic(1)));
                 endpoints.add(new ZonePlan.Endpoint(LINKS, check, true, choice -> choices.put(endpoint, choice)));
             }
-            zones.add(new ZonePlan("web", zone, List.of("one", "two"), List.of("vpn"), endpoints));
+            zones.add(new ZonePlan("web", zone, levels, endpoints));
         }
         List<LinkPlan> links = LINKS.stream()
                 .map(link -> new LinkPlan(
-                        link, ownCheck ? check(ROUTER, List.of(link), 50, 50) : null, Duration.ofSeconds(2)))
+                        link,
+                        ownCheck ? check(ROUTER, List.of(link), ownIntervalMillis, ownTimeoutMillis) : null,
+                        limits,
+                        Duration.ofSeconds(2)))
                 .toList();
         PoolPlan pool = new PoolPlan("web", null, TIERS, Duration.ZERO, null, members);
         monitor.apply(List.of(new WatchedPool(pool, routing -> {}, null)), links, zones);
@@ -134,7 +145,12 @@ final class LinkRig {
                     ? ProbeResult.failed(Layer.L4, Reason.REFUSED, "")
                     : ProbeResult.passed(Layer.L4);
             Runnable answer = () -> waiting.forEach(each -> each.onResult(result));
-            var unused = channel.eventLoop().schedule(answer, link.equals("vpn") ? 40 : 1, TimeUnit.MILLISECONDS);
+            var unused = channel.eventLoop().schedule(answer, delayMillis.getOrDefault(link, 1), TimeUnit.MILLISECONDS);
+        } else if (retransmits) {
+            Runnable answer = () -> waiting.stream()
+                    .filter(each -> !deadLinks.contains(link))
+                    .forEach(each -> each.onResult(ProbeResult.passed(Layer.L4)));
+            var unused = channel.eventLoop().schedule(answer, 1001, TimeUnit.MILLISECONDS);
         }
         return new Attempt() {
             @Override
@@ -157,11 +173,19 @@ final class LinkRig {
         }
     }
 
+    /** Lets time pass in which the process does not run. */
+    void pause(int millis) {
+        nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+        channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
+    }
+
     /** Another monitor at the same instant and on the same network, which has yet to run a probe. */
     LinkRig successor(int intervalMillis, int timeoutMillis) {
         LinkRig next = new LinkRig(2);
         next.nanos = nanos;
         next.ownCheck = ownCheck;
+        next.limits = limits;
+        next.levels = levels;
         next.dropped = dropped;
         next.deadLinks.addAll(deadLinks);
         SavedLinks saved = monitor.withLinks(LinkMonitor::save, null);
@@ -204,6 +228,10 @@ final class LinkRig {
                 .findFirst()
                 .orElseThrow()
                 .state();
+    }
+
+    QualityStatus quality(String link) {
+        return monitor.withLinks(links -> links.quality(link), QualityStatus.UNKNOWN);
     }
 
     Health health(int endpoint) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.config;
 
+import io.millrace.healthcheck.link.QualityLimits;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.proxy.config.schema.Origin;
 import java.net.InetAddress;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param mark the firewall mark, as an unsigned number
  * @param bitsPerSecond the capacity in each direction; 0 if it is not configured
  * @param healthCheck the link's own check, not yet bound to the link
+ * @param limits apply to that check
  */
 @NullMarked
 public record LinkConfig(
@@ -25,7 +27,8 @@ public record LinkConfig(
         @Nullable Setting<Integer> mark,
         long bitsPerSecond,
         Duration holdDown,
-        @Nullable Check healthCheck) {
+        @Nullable Check healthCheck,
+        QualityLimits limits) {
 
     /** A value that this machine may reject at start, with its place in the file. */
     public record Setting<T>(T value, Origin origin) {}

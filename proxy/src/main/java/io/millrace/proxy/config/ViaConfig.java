@@ -9,12 +9,13 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param primary share new connections by bandwidth
  * @param backup are used only when no primary link works
+ * @param listed whether each backup waits behind the one before it; otherwise they share like primary links
  */
 @NullMarked
-public record ViaConfig(List<String> primary, List<String> backup) {
+public record ViaConfig(List<String> primary, List<String> backup, boolean listed) {
 
     /** For a zone that uses the default routes. */
-    public static final ViaConfig NONE = new ViaConfig(List.of(), List.of());
+    public static final ViaConfig NONE = new ViaConfig(List.of(), List.of(), false);
 
     public ViaConfig {
         primary = List.copyOf(primary);
@@ -23,6 +24,14 @@ public record ViaConfig(List<String> primary, List<String> backup) {
 
     public boolean isEmpty() {
         return primary.isEmpty();
+    }
+
+    /** The links that share connections, in the order of preference: the primary ones, then each level of backups. */
+    public List<List<String>> levels() {
+        Stream<List<String>> backups = listed ? backup.stream().map(List::of) : Stream.of(backup);
+        return Stream.concat(Stream.of(primary), backups)
+                .filter(level -> !level.isEmpty())
+                .toList();
     }
 
     /** The primary links, then the backups. */

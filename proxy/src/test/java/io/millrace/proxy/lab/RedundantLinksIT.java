@@ -108,7 +108,14 @@ class RedundantLinksIT {
         }
     }
 
-    private static String[] inNamespace(String flags, Class<?> main) {
+    static void shell(String script, String argument) throws Exception {
+        Map<String, String> path = Map.of("PATH", System.getenv("PATH") + ":/usr/sbin:/sbin");
+        try (ChildProcess shell = new ChildProcess(path, "bash", "-ec", script, "bash", argument)) {
+            assertThat(shell.awaitExit()).as("%s", shell.lines()).isZero();
+        }
+    }
+
+    static String[] inNamespace(String flags, Class<?> main) {
         return new String[] {
             "unshare",
             flags,
@@ -296,13 +303,6 @@ class RedundantLinksIT {
 
         private void nft(String command) throws Exception {
             shell("nsenter -t \"$1\" -n nft " + command, dataCenter);
-        }
-
-        private static void shell(String script, String argument) throws Exception {
-            Map<String, String> path = Map.of("PATH", System.getenv("PATH") + ":/usr/sbin:/sbin");
-            try (ChildProcess shell = new ChildProcess(path, "bash", "-ec", script, "bash", argument)) {
-                assertThat(shell.awaitExit()).as("%s", shell.lines()).isZero();
-            }
         }
     }
 }

@@ -41,6 +41,7 @@ public final class LinkPlans {
         return new LinkPlan(
                 link.name(),
                 own == null ? null : over(own, List.of(link)),
+                link.config().limits(),
                 link.config().holdDown());
     }
 
@@ -83,8 +84,7 @@ public final class LinkPlans {
                         choice -> links.publish(link -> use(choice, link.name()))));
             }
         }
-        return new ZonePlan(
-                pool.name(), zone.name(), zone.via().primary(), zone.via().backup(), endpoints);
+        return new ZonePlan(pool.name(), zone.name(), zone.via().levels(), endpoints);
     }
 
     /** Null if the endpoint has no links, or no check that uses the network. */
@@ -138,6 +138,9 @@ public final class LinkPlans {
         }
         if (choice.standby().contains(link)) {
             return LinkUse.STANDBY;
+        }
+        if (choice.degraded().contains(link)) {
+            return LinkUse.DEGRADED;
         }
         return choice.down().contains(link) ? LinkUse.DOWN : LinkUse.DRAINED;
     }

@@ -23,11 +23,21 @@ import org.snakeyaml.engine.v2.nodes.Node;
 public final class ViaSpec implements ValueType<Values> {
     private static final int MAX_LINKS = 16;
 
+    private enum BackupOrder {
+        SHARED,
+        LISTED
+    }
+
     public static final Key<List<Located<String>>> PRIMARY =
             Key.required("primary", names(1), "Links that share new connections by bandwidth");
     public static final Key<List<Located<String>>> BACKUP =
             Key.optional("backup", names(0), "none", "Links that are used only when no primary link works");
-    private static final Section SECTION = new Section(List.of(PRIMARY, BACKUP));
+    private static final Key<BackupOrder> BACKUP_ORDER = Key.withDefault(
+            "backup-order",
+            Scalars.oneOf(BackupOrder.class),
+            "shared",
+            "Whether backup links share new connections by bandwidth, or each waits behind the one listed before it");
+    private static final Section SECTION = new Section(List.of(PRIMARY, BACKUP, BACKUP_ORDER));
 
     public static final Key<Values> OF_ZONE = Key.optional(
             "via",
@@ -50,7 +60,11 @@ public final class ViaSpec implements ValueType<Values> {
 
     public static ViaConfig build(Values pool, Values zone) {
         Values via = of(pool, zone);
-        return via == null ? ViaConfig.NONE : new ViaConfig(values(via, PRIMARY), values(via, BACKUP));
+        return via == null ? ViaConfig.NONE : new ViaConfig(values(via, PRIMARY), values(via, BACKUP), listed(via));
+    }
+
+    public static boolean listed(Values via) {
+        return via.of(BACKUP_ORDER) == BackupOrder.LISTED;
     }
 
     private static List<String> values(Values via, Key<List<Located<String>>> key) {

@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.drill;
 
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.event.Transition;
+import io.millrace.healthcheck.link.LinkMonitor;
 import io.millrace.healthcheck.link.ZoneLinkStatus;
 import io.millrace.proxy.feature.links.LinkHealth;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the links of a drill out, and reports the real failure of a link that stands in for them. */
+/** Takes the links of a drill out, and reports when a link that stands in for them really fails or degrades. */
 @NullMarked
 final class LinkDrill implements Journal.Listener {
 
@@ -42,17 +43,24 @@ final class LinkDrill implements Journal.Listener {
     @Override
     public void onTransition(Transition event) {
         Running now = running;
-        if (now == null || event.kind() != Transition.Kind.LINK_DOWN || event.drill() != null) {
+        boolean degraded = event.kind() == Transition.Kind.LINK_DEGRADED;
+        if (now == null || !(degraded || event.kind() == Transition.Kind.LINK_DOWN) || event.drill() != null) {
             return;
         }
-        List<ZoneLinkStatus> ofPool = health.zonesOf(event.pool());
-        for (ZoneLinkStatus failed : ofPool) {
-            if (failed.subject().equals(event.subject())
+        List<ZoneLinkStatus> all = health.zones();
+        for (ZoneLinkStatus failed : all) {
+            boolean affected = degraded
+                    ? LinkMonitor.poolOf(failed.link()).equals(event.pool())
+                    : failed.pool().equals(event.pool()) && failed.subject().equals(event.subject());
+            if (affected
                     && !now.links().contains(failed.link())
-                    && ofPool.stream()
-                            .anyMatch(other -> other.zone().equals(failed.zone())
+                    && all.stream()
+                            .anyMatch(other -> other.pool().equals(failed.pool())
+                                    && other.zone().equals(failed.zone())
                                     && now.links().contains(other.link()))) {
-                now.onRealFailure().accept(failed.subject() + " of pool " + failed.pool() + " has really failed");
+                String what = degraded ? " is degraded" : " has really failed";
+                now.onRealFailure().accept(failed.subject() + " of pool " + failed.pool() + what);
+                return;
             }
         }
     }

@@ -1,11 +1,13 @@
 package io.millrace.proxy.feature.links;
 
+import io.millrace.healthcheck.link.QualityLimits;
 import io.millrace.healthcheck.probe.IcmpPermit;
 import io.millrace.healthcheck.probe.Probe;
 import io.millrace.healthcheck.probe.Target;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.verdict.CheckTiming;
 import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Portions;
 import io.millrace.proxy.config.schema.Reading;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
@@ -43,10 +45,20 @@ final class LinkCheckSpec {
             Key.withDefault("rise", Scalars.whole(1, 100), "2", "Consecutive passes that start the hold-down");
     private static final Key<Integer> FALL =
             Key.withDefault("fall", Scalars.whole(1, 100), "3", "Consecutive failures that mark the link DOWN");
+    private static final Key<Integer> MAX_LOSS = Key.optional(
+            "max-loss",
+            Portions.percent(1, 50),
+            "none",
+            "Lost checks among the last 100, above which the link is degraded");
+    private static final Key<Duration> MAX_DELAY = Key.optional(
+            "max-delay",
+            Scalars.duration("1ms", "1s"),
+            "none",
+            "Median round trip of the last 100 checks, above which the link is degraded");
 
     static final Key<Values> HEALTH_CHECK = Key.optional(
             "health-check",
-            new Section(List.of(TYPE, ADDRESS, PORT, INTERVAL, TIMEOUT, RISE, FALL)),
+            new Section(List.of(TYPE, ADDRESS, PORT, INTERVAL, TIMEOUT, RISE, FALL, MAX_LOSS, MAX_DELAY)),
             "none",
             "The link's own check, in addition to the endpoints' checks. If it fails, the link is DOWN for all zones");
 
@@ -75,6 +87,38 @@ final class LinkCheckSpec {
                     check.located(ADDRESS).spot(),
                     "the link cannot reach this address (expected: the address family of one of its source addresses)");
         }
+        if (type != null) {
+            checkMaxDelay(check, type, reading);
+        }
+    }
+
+    /** A check that takes as long as its timeout or a retransmission is lost, so it cannot show a delay. */
+    private static void checkMaxDelay(Values check, Type type, Reading reading) {
+        Duration maxDelay = check.of(MAX_DELAY);
+        Duration timeout = check.of(TIMEOUT);
+        if (maxDelay == null || timeout == null) {
+            return;
+        }
+        Duration longest = Objects.requireNonNull(QualityLimits.retransmissionTime(probe(type)));
+        if (maxDelay.compareTo(longest) >= 0) {
+            reading.refuse(
+                    check.located(MAX_DELAY).spot(),
+                    "this type of check cannot measure such a delay (expected: less than " + longest.toMillis() + "ms"
+                            + (type == Type.ICMP ? ", or type tcp)" : ")"));
+        } else if (maxDelay.compareTo(timeout) >= 0) {
+            reading.refuse(
+                    check.located(MAX_DELAY).spot(),
+                    "the check would time out first (expected: less than its timeout of " + timeout.toMillis() + "ms)");
+        }
+    }
+
+    private static Probe probe(Type type) {
+        return type == Type.TCP ? new Probe.Tcp() : new Probe.Icmp();
+    }
+
+    static QualityLimits limits(Values link) {
+        Values check = link.of(HEALTH_CHECK);
+        return check == null ? QualityLimits.NONE : new QualityLimits(check.of(MAX_LOSS), check.of(MAX_DELAY));
     }
 
     static @Nullable Check build(Values link) {
@@ -86,7 +130,7 @@ final class LinkCheckSpec {
         InetSocketAddress address =
                 new InetSocketAddress(check.of(ADDRESS), Objects.requireNonNullElse(check.of(PORT), 0));
         return new Check(
-                check.of(TYPE) == Type.TCP ? new Probe.Tcp() : new Probe.Icmp(),
+                probe(check.of(TYPE)),
                 new Target(address, null, null, Target.ProxyHeader.NONE),
                 new CheckTiming(
                         interval,

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -31,27 +32,26 @@ public final class LinkHeadroom {
             .thenComparingDouble(loss -> loss.bitsPerSecond() == 0 ? -1 : loss.load())
             .reversed();
 
-    /** All links of a zone, and those of each role that are usable now. */
-    private record Via(List<String> all, List<String> primary, List<String> backup) {
+    /** All links of a zone, and the groups of usable ones that share its connections, best first. */
+    private record Via(List<String> all, List<List<String>> groups) {
 
         static Via of(List<ZoneLinkStatus> links) {
-            return new Via(
-                    names(links, link -> true),
-                    names(links, link -> link.usable() && !link.backup()),
-                    names(links, link -> link.usable() && link.backup()));
-        }
-
-        private static List<String> names(List<ZoneLinkStatus> links, Predicate<ZoneLinkStatus> wanted) {
-            return links.stream().filter(wanted).map(ZoneLinkStatus::link).toList();
+            Map<ZoneLinkStatus, List<String>> groups = new TreeMap<>(
+                    Comparator.comparing(ZoneLinkStatus::degraded).thenComparingInt(ZoneLinkStatus::level));
+            links.stream()
+                    .filter(ZoneLinkStatus::usable)
+                    .forEach(link ->
+                            groups.computeIfAbsent(link, _ -> new ArrayList<>()).add(link.link()));
+            return new Via(links.stream().map(ZoneLinkStatus::link).toList(), List.copyOf(groups.values()));
         }
 
         List<String> activeWithout(Set<String> lost) {
-            List<String> left = without(primary, lost);
-            return left.isEmpty() ? without(backup, lost) : left;
-        }
-
-        private static List<String> without(List<String> links, Set<String> lost) {
-            return links.stream().filter(link -> !lost.contains(link)).toList();
+            return groups.stream()
+                    .map(group ->
+                            group.stream().filter(link -> !lost.contains(link)).toList())
+                    .filter(left -> !left.isEmpty())
+                    .findFirst()
+                    .orElse(List.of());
         }
     }
 

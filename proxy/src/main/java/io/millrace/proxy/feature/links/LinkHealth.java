@@ -223,6 +223,7 @@ public final class LinkHealth {
                     return new LinkStatus(
                             link,
                             byLink.getOrDefault(link.name(), List.of()),
+                            monitored.quality(link.name()),
                             now.sent(),
                             now.received(),
                             peak.sent(),
@@ -264,9 +265,9 @@ public final class LinkHealth {
         }
     }
 
-    /** A link that is out has no load to lose, which must not be reported as regained redundancy. */
+    /** A link that is out or degraded has no load to lose, which must not be reported as regained redundancy. */
     private static boolean isOut(LinkStatus status) {
-        return status.zones().stream().noneMatch(ZoneLinkStatus::usable);
+        return status.zones().stream().noneMatch(zone -> zone.usable() && !zone.degraded());
     }
 
     private void record(Kind kind, String link, String before, String after, List<Cause> causes, long nowNanos) {
@@ -282,6 +283,10 @@ public final class LinkHealth {
                 zonesOf(event.pool()).stream()
                         .anyMatch(zone -> (zone.failed() || zone.drilled())
                                 && zone.subject().equals(event.subject()));
+            case LINK_DEGRADED ->
+                status().stream()
+                        .anyMatch(status -> status.quality().degraded()
+                                && LinkMonitor.poolOf(status.link().name()).equals(event.pool()));
             case LINK_FAILOVER ->
                 zonesOf(event.pool()).stream()
                         .anyMatch(zone -> zone.onBackup() && event.subject().equals("zone " + zone.zone()));
@@ -291,9 +296,12 @@ public final class LinkHealth {
         };
     }
 
-    public List<ZoneLinkStatus> zonesOf(String pool) {
-        return monitor.withLinks(LinkMonitor::status, List.<ZoneLinkStatus>of()).stream()
-                .filter(zone -> zone.pool().equals(pool))
-                .toList();
+    private List<ZoneLinkStatus> zonesOf(String pool) {
+        return zones().stream().filter(zone -> zone.pool().equals(pool)).toList();
+    }
+
+    /** Each link towards each of its zones. */
+    public List<ZoneLinkStatus> zones() {
+        return monitor.withLinks(LinkMonitor::status, List.of());
     }
 }

@@ -55,6 +55,17 @@ final class LinkHealthMetrics {
                 "0 while the link is DOWN or in hold-down and works towards no zone, otherwise 1",
                 tags,
                 status -> status.state() != LinkStatus.State.DOWN && status.state() != LinkStatus.State.HOLD_DOWN);
+        flag(
+                "millrace.link.degraded",
+                "1 while the link is degraded by its loss or delay",
+                tags,
+                status -> status.quality().degraded());
+        gauge("millrace.link.loss.ratio", "Share of the link's last 100 checks that were lost", tags, LinkStatus::loss);
+        gauge(
+                "millrace.link.delay.seconds",
+                "Median round trip of the link's last 100 checks",
+                tags,
+                LinkStatus::delaySeconds);
         flag("millrace.link.drained", "1 while an operator has drained the link", tags, LinkStatus::drained);
         flag(
                 "millrace.link.capacity.low",

@@ -53,9 +53,10 @@ public final class LinkProblems {
         return found;
     }
 
+    /** A degraded link still reaches its zones, so it does not explain their failure. */
     private static List<Topic> paths(LinkReport link) {
         return link.zones().stream()
-                .filter(zone -> link.drained() || zone.state() != LinkState.UP)
+                .filter(zone -> link.drained() || (zone.state() != LinkState.UP && zone.state() != LinkState.DEGRADED))
                 .map(zone -> Topic.Kind.LINK_TO_ZONE_LOST.of(zoneName(zone)))
                 .toList();
     }
@@ -66,9 +67,11 @@ public final class LinkProblems {
 
     private static String failure(LinkReport link) {
         String state = link.state() == LinkStatus.State.HOLD_DOWN ? "recovered, in hold-down" : "DOWN";
-        if (link.state() == LinkStatus.State.PARTIAL) {
+        if (link.state() == LinkStatus.State.DEGRADED) {
+            state = "degraded";
+        } else if (link.state() == LinkStatus.State.PARTIAL) {
             state = link.zones().stream()
-                    .filter(zone -> zone.state() != LinkState.UP && zone.state() != LinkState.UNKNOWN)
+                    .filter(zone -> zone.state() == LinkState.DOWN || zone.state() == LinkState.HOLD_DOWN)
                     .map(LinkProblems::zoneName)
                     .collect(Collectors.joining(", ", "failed towards ", ""));
         }

@@ -25,6 +25,12 @@ public record LinkReport(
         @JsonPropertyDescription("Why it is not up; missing otherwise") @Nullable
         String cause,
 
+        @JsonPropertyDescription("Share of the last 100 checks that were lost; missing if none is measured") @Nullable
+        Double loss,
+
+        @JsonPropertyDescription("Median round trip of the last 100 checks; missing if none is measured") @Nullable
+        Double delayMillis,
+
         boolean drained,
 
         @JsonPropertyDescription("Missing unless it is drained") @Nullable
@@ -84,7 +90,7 @@ public record LinkReport(
                     zone.active(),
                     zone.drilled(),
                     zone.cause().isEmpty() ? null : zone.cause(),
-                    zone.state() == LinkState.HOLD_DOWN
+                    zone.state() == LinkState.HOLD_DOWN || zone.holdDownNanos() > 0
                             ? (Long) TimeUnit.NANOSECONDS.toMillis(zone.holdDownNanos())
                             : null);
         }
@@ -144,6 +150,8 @@ public record LinkReport(
                 status.link().name(),
                 status.state(),
                 cause,
+                Double.isNaN(status.loss()) ? null : (Double) status.loss(),
+                Double.isNaN(status.delaySeconds()) ? null : (Double) (Math.round(status.delaySeconds() * 1e6) / 1e3),
                 status.drained(),
                 drain == null ? null : LinkDrain.of(drain),
                 bandwidth == 0 ? null : (Long) bandwidth,

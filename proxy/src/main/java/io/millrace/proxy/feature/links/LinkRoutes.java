@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.links;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.healthcheck.link.ZoneLinkStatus;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.NodeContext;
@@ -14,6 +15,7 @@ import io.millrace.proxy.control.decision.Delivery;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -114,10 +116,21 @@ public final class LinkRoutes {
     }
 
     private List<String> warnings(String name) {
-        return node.part(NodeLinks.class).health().headroom().without(Set.of(name)).stream()
-                .filter(loss -> loss.overloads() || loss.remaining().isEmpty())
-                .map(loss -> warning(name, loss))
+        LinkHealth health = node.part(NodeLinks.class).health();
+        List<String> degraded = health.zones().stream()
+                .filter(ZoneLinkStatus::degraded)
+                .map(ZoneLinkStatus::link)
                 .toList();
+        List<String> warnings = new ArrayList<>();
+        for (LinkLoss loss : health.headroom().without(Set.of(name))) {
+            if (loss.overloads() || loss.remaining().isEmpty()) {
+                warnings.add(warning(name, loss));
+            }
+            if (loss.remaining().stream().anyMatch(degraded::contains)) {
+                warnings.add("without " + name + ", " + loss.describeZones() + " has only degraded links");
+            }
+        }
+        return warnings;
     }
 
     private static String warning(String name, LinkLoss loss) {

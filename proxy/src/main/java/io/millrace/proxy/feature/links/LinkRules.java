@@ -82,7 +82,9 @@ final class LinkRules {
                 .filter(name -> allNamed && !links.containsKey(name.value()))
                 .forEach(name -> reading.refuse(name.spot(), unknown, name.value()));
         warnOfMixedBandwidths(via, ViaSpec.PRIMARY);
-        warnOfMixedBandwidths(via, ViaSpec.BACKUP);
+        if (!ViaSpec.listed(via)) {
+            warnOfMixedBandwidths(via, ViaSpec.BACKUP);
+        }
     }
 
     private void warnOfMixedBandwidths(Values via, Key<List<Located<String>>> role) {

@@ -62,7 +62,7 @@ final class LinkSpec {
             "hold-down",
             Scalars.duration("0s", "24h"),
             "10s",
-            "How long a failed link must work again before traffic returns; up to 8 times as long if it flaps");
+            "How long a failed or degraded link must be good again before traffic returns; longer if it flaps");
 
     static final Section SECTION =
             new Section(List.of(NAME, SOURCE, INTERFACE, MARK, BANDWIDTH, HOLD_DOWN, LinkCheckSpec.HEALTH_CHECK));
@@ -98,7 +98,8 @@ final class LinkSpec {
                 setting(link, MARK, reading),
                 Objects.requireNonNullElse(link.of(BANDWIDTH), 0L),
                 link.of(HOLD_DOWN),
-                LinkCheckSpec.build(link));
+                LinkCheckSpec.build(link),
+                LinkCheckSpec.limits(link));
     }
 
     private static <T> LinkConfig.@Nullable Setting<T> setting(Values link, Key<T> key, Reading reading) {

@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.links;
 
 import io.millrace.healthcheck.link.LinkState;
+import io.millrace.healthcheck.link.QualityStatus;
 import io.millrace.healthcheck.link.ZoneLinkStatus;
 import io.millrace.proxy.net.egress.Link;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record LinkStatus(
         Link link,
         List<ZoneLinkStatus> zones,
+        QualityStatus quality,
         long sent,
         long received,
         long peakSent,
@@ -26,8 +28,9 @@ public record LinkStatus(
     /** A link's state over all of its zones. */
     public enum State {
         UP,
+        DEGRADED,
         DOWN,
-        /** Failed towards some zones, and UP towards others. */
+        /** Failed towards some zones, and working towards others. */
         PARTIAL,
         HOLD_DOWN,
         UNKNOWN
@@ -35,8 +38,9 @@ public record LinkStatus(
 
     /** Zones that say nothing about the link do not count. */
     public State state() {
-        if (any(LinkState.UP)) {
-            return any(LinkState.DOWN) || any(LinkState.HOLD_DOWN) ? State.PARTIAL : State.UP;
+        if (any(LinkState.UP) || any(LinkState.DEGRADED)) {
+            State working = any(LinkState.DEGRADED) ? State.DEGRADED : State.UP;
+            return any(LinkState.DOWN) || any(LinkState.HOLD_DOWN) ? State.PARTIAL : working;
         }
         if (any(LinkState.DOWN)) {
             return State.DOWN;
@@ -46,6 +50,21 @@ public record LinkStatus(
 
     private boolean any(LinkState state) {
         return zones.stream().anyMatch(zone -> zone.state() == state);
+    }
+
+    /** The share of its last checks that were lost; NaN if none is measured. */
+    double loss() {
+        return answers() ? quality.loss() : Double.NaN;
+    }
+
+    /** The median round trip of its last checks; NaN if none is measured. */
+    double delaySeconds() {
+        return answers() ? quality.delaySeconds() : Double.NaN;
+    }
+
+    /** The figures of a silent link are those from before its outage. */
+    private boolean answers() {
+        return state() != State.DOWN && state() != State.UNKNOWN;
     }
 
     public boolean drained() {

@@ -17,8 +17,8 @@ final class LinkTables {
     private LinkTables() {}
 
     static List<Line> links(List<LinkReport> links) {
-        TextTable table =
-                new TextTable("LINK", "STATE", "ZONES", "CONNECTIONS", "SENT/S", "RECEIVED/S", "BANDWIDTH", "IF LOST");
+        TextTable table = new TextTable(
+                "LINK", "STATE", "ZONES", "LOSS", "DELAY", "CONNECTIONS", "SENT/S", "RECEIVED/S", "BANDWIDTH", "IF LOST");
         for (LinkReport link : links) {
             long active =
                     link.zones().stream().filter(LinkReport.LinkToZone::active).count();
@@ -27,11 +27,13 @@ final class LinkTables {
                     link.name(),
                     Words.word(link.state()) + (link.drained() ? ", drained" : ""),
                     active + " of " + link.zones().size(),
+                    percent(link.loss()),
+                    link.delayMillis() != null ? Words.millis(link.delayMillis()) : "",
                     link.connections(),
                     rate(link.sent()),
                     rate(link.received()),
                     rate(link.bandwidth()),
-                    link.loadIfLost() != null ? Math.round(100 * link.loadIfLost()) + " %" : "");
+                    percent(link.loadIfLost()));
         }
         return table.lines();
     }
@@ -46,6 +48,10 @@ final class LinkTables {
             return Tone.WARN;
         }
         return link.drained() ? Tone.HAND : Tone.PLAIN;
+    }
+
+    private static String percent(@Nullable Double share) {
+        return share == null ? "" : Math.round(100 * share) + " %";
     }
 
     private static String rate(@Nullable Long bitsPerSecond) {

@@ -82,9 +82,13 @@ public final class PortBudget {
             return;
         }
         int before = warnings.size();
-        check(pool, zone, addresses(zone, zone.via().primary()), "its primary links");
-        if (warnings.size() == before && !zone.via().backup().isEmpty()) {
-            check(pool, zone, addresses(zone, zone.via().backup()), "its backup links");
+        List<List<String>> levels = zone.via().levels();
+        check(pool, zone, addresses(zone, levels.getFirst()), "its primary links");
+        for (List<String> backup : levels.subList(1, levels.size())) {
+            if (warnings.size() == before) {
+                String owner = zone.via().listed() ? "its backup link " + backup.getFirst() : "its backup links";
+                check(pool, zone, addresses(zone, backup), owner);
+            }
         }
     }
 

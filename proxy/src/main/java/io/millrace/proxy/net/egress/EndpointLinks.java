@@ -35,6 +35,7 @@ public final class EndpointLinks {
     private volatile List<Link> backup = List.of();
     private volatile LinkSelection selection = LinkSelection.EMPTY;
     private volatile boolean closeOnDown;
+    private List<List<Link>> levels = List.of();
     private boolean published;
 
     public EndpointLinks(Links links, InetSocketAddress address) {
@@ -81,7 +82,9 @@ public final class EndpointLinks {
             boolean sameRole = (isPrimary ? primary : backup).contains(link);
             uses.put(path, published && sameRole ? use(link) : isPrimary ? LinkUse.ACTIVE : LinkUse.STANDBY);
         }
-        boolean rolesChanged = !nextPrimary.equals(primary);
+        List<List<Link>> nextLevels = via.levels().stream().map(this::reaching).toList();
+        boolean rolesChanged = !nextLevels.equals(levels);
+        levels = nextLevels;
         primary = nextPrimary;
         backup = nextBackup;
         if (sourcesChanged || rolesChanged || !uses.equals(selection.published())) {
@@ -145,7 +148,7 @@ public final class EndpointLinks {
     /** When a link joins the preferred ones, all keep-alive connections are retired, or it would get no traffic. */
     private void switchTo(Map<LinkPath, LinkUse> uses) {
         LinkSelection before = selection;
-        LinkSelection next = new LinkSelection(uses, primary);
+        LinkSelection next = new LinkSelection(uses, levels);
         List<LinkPath> joined = next.preferred().stream()
                 .filter(path -> !before.preferred().contains(path))
                 .toList();

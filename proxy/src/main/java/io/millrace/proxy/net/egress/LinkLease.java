@@ -146,7 +146,7 @@ public final class LinkLease implements SocketAccount {
         socket = connected;
         user = null;
         LinkSelection selection = endpoint.selection();
-        detour = selection.degraded() || !selection.preferred().contains(path);
+        detour = selection.inBackoff() || !selection.preferred().contains(path);
     }
 
     /** Notes a failed connect. Returns whether the source address is the cause, so that another one may work. */

@@ -18,16 +18,17 @@ final class LinkSelection {
 
     private final Map<LinkPath, LinkUse> published;
 
-    /** The usable links in order of preference: the active ones, the primary ones on standby, the backups on standby. */
+    /** The usable links in order of preference: the active ones, those on standby by level, the degraded ones by level. */
     private final List<List<LinkPath>> groups = new ArrayList<>();
 
-    /** @param published in the order of the configuration */
-    LinkSelection(Map<LinkPath, LinkUse> published, List<Link> primary) {
+    /** Both arguments are in the order of the configuration. */
+    LinkSelection(Map<LinkPath, LinkUse> published, List<List<Link>> levels) {
         this.published = new LinkedHashMap<>(published);
         addGroup(LinkUse.ACTIVE, link -> true);
-        LinkUse next = published.values().stream().anyMatch(LinkUse::usable) ? LinkUse.STANDBY : LinkUse.DOWN;
-        addGroup(next, primary::contains);
-        addGroup(next, link -> !primary.contains(link));
+        boolean anyUsable = published.values().stream().anyMatch(LinkUse::usable);
+        for (LinkUse use : anyUsable ? List.of(LinkUse.STANDBY, LinkUse.DEGRADED) : List.of(LinkUse.DOWN)) {
+            levels.forEach(level -> addGroup(use, level::contains));
+        }
     }
 
     private void addGroup(LinkUse use, Predicate<Link> member) {
@@ -69,7 +70,7 @@ final class LinkSelection {
     }
 
     /** Whether a preferred link is in connect backoff, so that the others get more than their share. */
-    boolean degraded() {
+    boolean inBackoff() {
         for (LinkPath path : preferred()) {
             if (!path.backoff().inUse()) {
                 return true;

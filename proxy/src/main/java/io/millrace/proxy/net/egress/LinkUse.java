@@ -9,12 +9,14 @@ public enum LinkUse {
     ACTIVE,
     /** Tried only when the active links fail to connect. Its keep-alive connections are retired gracefully. */
     STANDBY,
+    /** The same, but tried after those on standby. */
+    DEGRADED,
     /** Gets no new connections. Its keep-alive connections are retired gracefully. */
     DRAINED,
     /** Gets no new connections. Its pooled connections are dropped, and idempotent requests on them are retried. */
     DOWN;
 
     boolean usable() {
-        return this == ACTIVE || this == STANDBY;
+        return this == ACTIVE || this == STANDBY || this == DEGRADED;
     }
 }

@@ -149,7 +149,7 @@ final class DrillUpgradeIT {
             node.upgrade();
 
             assertThat(node.get()).isEqualTo("backup");
-            assertThat(node.part(NodeLinks.class).health().zonesOf("app"))
+            assertThat(node.part(NodeLinks.class).health().zones())
                     .filteredOn(link -> link.active())
                     .extracting(link -> link.link())
                     .containsOnly("vpn");

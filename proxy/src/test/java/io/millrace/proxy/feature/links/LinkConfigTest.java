@@ -36,9 +36,9 @@ class LinkConfigTest {
         assertThat(config.pools().get(0).zones())
                 .extracting(ZoneConfig::via)
                 .containsExactly(
-                        new ViaConfig(List.of("a"), List.of()),
-                        new ViaConfig(List.of("a", "b"), List.of()),
-                        new ViaConfig(List.of("b"), List.of("a")));
+                        new ViaConfig(List.of("a"), List.of(), false),
+                        new ViaConfig(List.of("a", "b"), List.of(), false),
+                        new ViaConfig(List.of("b"), List.of("a"), false));
         assertThat(LinksFeature.linksOf(config).get(0).bitsPerSecond()).isEqualTo(1_000_000_000);
         assertThat(LinksFeature.linksOf(config).get(1).mark().value()).isEqualTo(-1);
     }
@@ -62,11 +62,34 @@ class LinkConfigTest {
                         each -> assertThat(each).startsWith("t.yaml:7:42:").contains("IPv6 source address"));
     }
 
+    private static List<String> problemsOfCheck(String keys) {
+        return problems("""
+                links: [ { name: a, health-check: { type: tcp, address: 10.0.0.1, port: 22, %s } } ]
+                pools: [ { name: app, via: a, endpoints: 10.1.0.1:80 } ]
+                """.formatted(keys));
+    }
+
+    @Test
+    void refusesLimitsThatTheCheckCannotMeasure() {
+        assertThat(problemsOfCheck("max-delay: 300ms")).singleElement().asString().contains("timeout of 300ms");
+        assertThat(problemsOfCheck("max-delay: 1s, timeout: 3s"))
+                .singleElement()
+                .asString()
+                .contains("less than 1000ms");
+        for (String share : List.of("0.5%", "3", "0%", "51%")) {
+            assertThat(problemsOfCheck("max-loss: " + share))
+                    .singleElement()
+                    .asString()
+                    .contains("1%..50%");
+        }
+    }
+
     private static List<String> portWarnings(String listener, String pool) {
         return PortBudget.warnings(TestNode.config(1, """
                 links:
                   - { name: two, source: [ 10.0.0.1, 10.0.0.2, "2001:db8::2" ] }
                   - { name: vpn, interface: tun0 }
+                  - { name: other, interface: tun1 }
                 listeners: [ { name: in, bind: 80, pool: app, %s } ]
                 pools: [ { name: app, %s } ]
                 """.formatted(listener, pool)), 1000);
@@ -94,5 +117,12 @@ class LinkConfigTest {
                 .singleElement()
                 .asString()
                 .contains("backup links");
+        String backups = "via: { primary: two, backup: [ vpn, other ]%s }, " + one;
+        assertThat(portWarnings("protocol: tcp, max-connections: 1500", backups.formatted("")))
+                .isEmpty();
+        assertThat(portWarnings("protocol: tcp, max-connections: 1500", backups.formatted(", backup-order: listed")))
+                .singleElement()
+                .asString()
+                .contains("backup link vpn");
     }
 }

@@ -114,6 +114,21 @@ class LinkDataPathIT {
     }
 
     @Test
+    void withoutAnActiveLinkListedBackupsAreTriedInOrderAndDegradedLinksLast() throws Exception {
+        String via = "via: { primary: one, backup: [ vpn, two ], backup-order: listed }";
+        try (RecordingBackend backend = backend();
+                TestNode node = TestNode.start(config("tcp", via, backend.address()))) {
+            Await.until("the first checks", () -> LinkReport.of(node.node().context()).stream()
+                    .limit(3)
+                    .allMatch(link -> link.state() == LinkStatus.State.UP));
+            publish(node, Map.of("one", LinkUse.DEGRADED, "vpn", LinkUse.STANDBY, "two", LinkUse.STANDBY));
+            assertThat(sources(node, 4)).containsOnly(VPN);
+            publish(node, Map.of("one", LinkUse.DEGRADED, "vpn", LinkUse.DOWN, "two", LinkUse.DOWN));
+            assertThat(sources(node, 4)).containsOnly(ONE);
+        }
+    }
+
+    @Test
     void countsEveryByteOfALargeRelay() throws Exception {
         byte[] payload = new byte[4 << 20];
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.echo());

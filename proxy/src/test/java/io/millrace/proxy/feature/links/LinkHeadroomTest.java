@@ -17,7 +17,7 @@ class LinkHeadroomTest {
     private static final Map<String, Long> BANDWIDTHS = Map.of("one", 1000L, "two", 1000L, "vpn", 200L);
 
     private static ZoneLinkStatus link(String name, LinkState state) {
-        return new ZoneLinkStatus(name, "erp", "dc", name.equals("vpn"), state, true, false, false, "", 0, false);
+        return new ZoneLinkStatus(name, "erp", "dc", name.equals("vpn") ? 1 : 0, state, true, false, false, "", 0, false);
     }
 
     private static LinkHeadroom headroom(LinkState ofOne, List<Map<String, Traffic>> samples) {
@@ -52,10 +52,26 @@ class LinkHeadroomTest {
         assertThat(headroom.without(Set.of("two", "vpn")).get(0).describe()).contains("erp/dc would have no link");
     }
 
+    @Test
+    void onlyTheNextListedBackupTakesOverAndADegradedLinkComesLast() {
+        LinkHeadroom headroom = new LinkHeadroom(
+                List.of(
+                        link("one", LinkState.DEGRADED),
+                        link("vpn", LinkState.UP),
+                        new ZoneLinkStatus("two", "erp", "dc", 2, LinkState.UP, false, false, false, "", 0, true)),
+                BANDWIDTHS,
+                List.of(Map.of("vpn", new Traffic(100, 0))));
+        assertThat(headroom.activeLinks()).containsExactly("vpn");
+        assertThat(headroom.without(Set.of("one"))).isEmpty();
+        assertThat(headroom.without(Set.of("vpn")).get(0).remaining()).containsExactly("two");
+        assertThat(headroom.without(Set.of("vpn", "two")))
+                .containsExactly(new LinkLoss(List.of("erp/dc"), List.of("one"), true, 100, 0, 1000));
+    }
+
     private static Stream<ZoneLinkStatus> zone(String name, String... links) {
         return Stream.of(links)
                 .map(link -> new ZoneLinkStatus(
-                        link, "erp", name, link.equals("vpn"), LinkState.UP, true, false, false, "", 0, false));
+                        link, "erp", name, link.equals("vpn") ? 1 : 0, LinkState.UP, true, false, false, "", 0, false));
     }
 
     @Test

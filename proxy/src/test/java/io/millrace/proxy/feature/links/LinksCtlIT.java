@@ -6,6 +6,7 @@ import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
+import io.millrace.proxy.testing.LossyPort;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -104,6 +106,37 @@ class LinksCtlIT {
             assertThat(activeLinks()).containsOnly("line-2");
             router.comeBack();
             Await.until("line-1 is back", () -> activeLinks().contains("line-1"));
+        }
+    }
+
+    @Test
+    void aLossyLinkIsShownAndEndsADrillThatDependsOnIt() throws Exception {
+        try (LossyPort router = new LossyPort(InetAddress.getLoopbackAddress(), 0)) {
+            start(", health-check: { type: tcp, address: 127.0.0.1, port: " + router.port()
+                    + ", interval: 50ms, timeout: 10s, max-loss: 3% }");
+            node.change("/drills/start", "{\"plan\": \"" + plan().replace("line-1", "line-2") + "\"}");
+            router.lossy(true);
+            Await.until(Duration.ofSeconds(30), () -> "line-2 is back: " + json("/links"), () -> activeLinks()
+                    .equals(List.of("line-2")));
+            Await.until("the reason", () -> run(0, "ctl events").contains("of pool erp is degraded"));
+
+            assertThat(run(0, "ctl links")).containsPattern("line-1 +degraded +0 of 1 +[1-9][0-9]* % +[0-9.]+ ms");
+            assertThat(run(0, "ctl status")).containsPattern("link line-1: degraded .* were lost, and max-loss is 3%");
+            assertThat(json("/links").at("/links/0/loss").asDouble()).isBetween(0.04, 1.0);
+            Await.until("the metric", () -> metrics().contains("millrace_link_degraded{link=\"line-1\"} 1"));
+            assertThat(metrics()).containsPattern("millrace_link_loss_ratio\\{link=\"line-1\"} 0\\.[0-9]*[1-9]");
+            assertThat(run(0, "ctl drain line-2")).doesNotContain("warning");
+            assertThat(activeLinks()).containsOnly("vpn");
+            assertThat(run(0, "ctl drain vpn")).contains("warning: without vpn, zone erp/dc has only degraded links");
+            assertThat(activeLinks()).containsOnly("line-1");
+        }
+    }
+
+    private String metrics() {
+        try {
+            return node.get("/metrics").text();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

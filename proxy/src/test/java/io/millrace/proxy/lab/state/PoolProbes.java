@@ -4,9 +4,11 @@ import static io.millrace.proxy.lab.state.Probe.ONE_ENDPOINT;
 import static io.millrace.proxy.lab.state.Probe.TWO_ZONES;
 
 import io.millrace.proxy.lab.state.Probe.Observer;
+import io.millrace.proxy.testing.LossyPort;
 import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.WireResponse;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,6 +58,11 @@ final class PoolProbes {
                                 "address-pools",
                                 "addresses: [ $A ], health-check: { type: http, port: 8000, " + SLOW_RISE)
                         .beforeStart(fail),
+                new Probe("Loss and delay of links", "degraded-link", PoolProbes::degradedLink)
+                        .entry(
+                                "links",
+                                "source: [ $B ], hold-down: 1h, health-check: { type: tcp, address: $A, port: 8003, interval: 50ms, timeout: 1m, max-loss: 10% }")
+                        .pool(ONE_ENDPOINT + ", via: { primary: [ $ID ] }"),
                 new Probe("Failback hold-downs", "hold-down", PoolProbes::failover)
                         .pool(TWO_ZONES + QUICK_CHECK + ", failover: { hold-down: 1h, overprovisioning: off }")
                         .removed()
@@ -88,9 +95,29 @@ final class PoolProbes {
     }
 
     private static Observer link(Sample sample) throws IOException {
-        Observer down = down(sample, "/links", "/links/0/state");
+        Observer down = node -> {
+            node.await("a verdict", checked -> !linkState(sample, node).equals("unknown"));
+            return linkState(sample, node).equals("down");
+        };
+        sample.await("down", down);
         sample.lab.closing(new ServerSocket(8002, 1000));
         return down;
+    }
+
+    private static String linkState(Sample sample, StateNode node) {
+        return element(node.get("/links").get("links"), "name", sample.id)
+                .path("state")
+                .asString();
+    }
+
+    private static Observer degradedLink(Sample sample) throws IOException {
+        LossyPort router = new LossyPort(InetAddress.ofLiteral(sample.expand("$A")), 8003);
+        sample.lab.closing(router);
+        Observer degraded = node -> linkState(sample, node).equals("degraded");
+        router.lossy(true);
+        sample.await("degraded", degraded);
+        router.lossy(false);
+        return degraded;
     }
 
     private static Observer ejection(Sample sample) {
