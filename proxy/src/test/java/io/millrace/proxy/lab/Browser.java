@@ -2,6 +2,8 @@ package io.millrace.proxy.lab;
 
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.HostNetwork;
+import io.millrace.proxy.testing.tls.Certificates;
+import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -38,6 +40,11 @@ public final class Browser implements AutoCloseable {
     private static final Duration BOUND = Duration.ofSeconds(60);
     private static final String STARTED = "started successfully on port ";
 
+    /** Has a client certificate sent without the dialog in which a user would choose it. */
+    private static final Map<String, Object> ANY_CERTIFICATE = Map.of(
+            "profile.content_settings.exceptions.auto_select_certificate",
+            Map.of("*,*", Map.of("setting", Map.of("filters", List.of(Map.of())))));
+
     private final HttpClient client = HttpClient.newHttpClient();
     private final FileLock network = HostNetwork.keepUnchanged();
     private final Path profile;
@@ -50,7 +57,8 @@ public final class Browser implements AutoCloseable {
         String line = driver.awaitLine(said -> said.contains(STARTED));
         String port = line.substring(line.indexOf(STARTED) + STARTED.length()).replace(".", "");
         String root = "http://127.0.0.1:" + port + "/session";
-        Map<String, Object> options = Map.of("binary", Programs.chromium(), "args", arguments(profile, quicArguments));
+        Map<String, Object> options = Map.of(
+                "binary", Programs.chromium(), "args", arguments(profile, quicArguments), "prefs", ANY_CERTIFICATE);
         Map<String, Object> wanted =
                 Map.of("alwaysMatch", Map.of("goog:chromeOptions", options, "acceptInsecureCerts", true));
         session = root + "/"
@@ -59,6 +67,18 @@ public final class Browser implements AutoCloseable {
 
     public static Browser start() throws IOException {
         return new Browser(Files.createTempDirectory("browser"), List.of("--disable-quic"));
+    }
+
+    /** Starts a browser that has a client certificate. */
+    public static Browser startWithCertificate(X509Bundle client) throws Exception {
+        Path home = Files.createTempDirectory("browser");
+        var pem = Certificates.write(home, "client", client);
+        Shell.HOST.run("""
+                cd "$1" && mkdir -p .pki/nssdb &&
+                openssl pkcs12 -export -in "$2" -inkey "$3" -out client.p12 -passout pass:test &&
+                "$4" -d sql:.pki/nssdb -K '' -i client.p12 -W test
+                """, home, pem.chain(), pem.key(), Programs.pk12util());
+        return new Browser(home, List.of("--disable-quic"));
     }
 
     /**
@@ -180,6 +200,11 @@ public final class Browser implements AutoCloseable {
         command(
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+    }
+
+    /** Moves the tab in front to a time zone, such as {@code Asia/Tokyo}. */
+    public void timeZone(String zone) {
+        command("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
     }
 
     public void photograph(Path file) throws IOException {

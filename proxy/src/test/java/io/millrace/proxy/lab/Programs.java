@@ -75,6 +75,10 @@ public final class Programs {
         return find("chromium", "chromium");
     }
 
+    static String pk12util() {
+        return find("pk12util", "libnss3-tools");
+    }
+
     static String chromedriver() {
         return find("chromedriver", "chromium-driver");
     }

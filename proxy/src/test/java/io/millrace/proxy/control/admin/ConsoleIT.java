@@ -366,7 +366,7 @@ public class ConsoleIT {
         browser.open("about:blank");
         browser.open(page() + "#cluster");
         browser.await(
-                "document.querySelector('[aria-labelledby=account-title]')?.textContent.match(/lb-2in step, the same sessions.*lb-3not ready, 7 changes behind/)");
+                "document.querySelector('[aria-labelledby=account-title]')?.textContent.match(/lb-2in sync, the same sessions.*lb-3not ready, 7 changes behind/)");
         browser.await("!document.querySelector('.client').hidden");
         browser.run("document.querySelector('#client').focus()");
         browser.press("nonsense" + Browser.ENTER);
@@ -509,7 +509,7 @@ public class ConsoleIT {
         browser.await(
                 "document.querySelector('dialog[open] #token') === document.activeElement && document.activeElement");
         browser.press("wrong" + Browser.ENTER);
-        browser.await("document.querySelector('dialog[open]')?.textContent.includes('did not take')");
+        browser.await("document.querySelector('dialog[open]')?.textContent.includes('refused the token')");
         browser.press(token + Browser.ENTER);
         browser.await("document.querySelector('#link').textContent === 'live'");
         browser.await(

@@ -23,20 +23,10 @@ class ReloadConsoleIT {
     @AutoClose
     private Browser browser;
 
-    private void awaitText(String selector, String text) {
-        browser.await("document.querySelector('%s')?.innerText.includes('%s')".formatted(selector, text));
-    }
-
-    private void click(String selector, String text) {
-        String button = "[...document.querySelectorAll('%s button')].find(b => b.innerText === '%s' && !b.disabled)"
-                .formatted(selector, text);
-        browser.await(button);
-        browser.run(button + ".click()");
-    }
-
     @Test
     void previewsTheFileAndRollsBack() throws Exception {
         browser = Browser.start();
+        ConsolePage page = new ConsolePage(browser);
         try (RecordingBackend backend = RecordingBackend.start(BackendScript.ok("old"))) {
             String text = """
                     admin: { bind: 127.0.0.1:0 }
@@ -45,24 +35,23 @@ class ReloadConsoleIT {
                     """.formatted(backend.address());
             try (AdminNode node = AdminNode.start(directory, text)) {
                 TwoZones.whoServes(node);
-                browser.look(1440, 900, "light");
-                browser.open("http://127.0.0.1:" + node.admin().address().getPort() + "/");
-                awaitText(".reload", "matches the file");
+                page.open(node);
+                page.awaitText(".reload", "matches the file");
 
                 node.edit(text.replace("{ pool: app }", "{ match: { path-regex: <b> }, pool: app }")
                         .replace(backend.address(), "127.0.0.1:" + ReservedPort.next()));
-                awaitText("#findings", "differs from the file");
-                click(".reload", "Preview");
-                awaitText("dialog[open]", "listener web: pool: app");
-                awaitText("dialog[open]", "{path-regex: <b>}");
-                awaitText("dialog[open]", "L4 refused");
+                page.awaitText("#findings", "differs from the file");
+                page.click(".reload button", "Preview");
+                page.awaitText("dialog[open]", "listener web: pool: app");
+                page.awaitText("dialog[open]", "{path-regex: <b>}");
+                page.awaitText("dialog[open]", "L4 refused");
                 browser.photograph(PICTURES.resolve("reload-preview.png"));
-                click("dialog[open]", "Close");
+                page.click("dialog[open] button", "Close");
 
                 node.change("/reload", "{}");
-                click(".reload", "Roll back");
-                click("dialog[open]", "Roll back");
-                awaitText(".reload", "Rolled back by");
+                page.click(".reload button", "Roll back");
+                page.click("dialog[open] button", "Roll back");
+                page.awaitText(".reload", "Rolled back by");
                 browser.photograph(PICTURES.resolve("reload-rolled-back.png"));
                 assertThat(TwoZones.whoServes(node)).isEqualTo("old");
             }

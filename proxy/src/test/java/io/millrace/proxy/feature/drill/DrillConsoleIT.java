@@ -6,7 +6,7 @@ import static io.millrace.proxy.testing.udp.GtmSetup.WWW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.control.admin.AdminNode;
-import io.millrace.proxy.control.admin.ConsoleIT;
+import io.millrace.proxy.control.admin.ConsolePage;
 import io.millrace.proxy.lab.Browser;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Background;
@@ -36,6 +36,7 @@ class DrillConsoleIT {
     private static final String TOKEN = "0123456789abcdef".repeat(2);
 
     private static Browser browser;
+    private static ConsolePage page;
 
     @TempDir
     private Path directory;
@@ -48,6 +49,7 @@ class DrillConsoleIT {
     @BeforeAll
     static void openBrowser() throws IOException {
         browser = Browser.start();
+        page = new ConsolePage(browser);
     }
 
     @AfterAll
@@ -108,36 +110,36 @@ class DrillConsoleIT {
         open(config(", token-file: tokens", "", "") + GtmSetup.twoRegions());
         browser.await("document.activeElement.id === 'token'");
         browser.press(TOKEN + Browser.ENTER);
-        awaitText(".channel", "zone-a 100");
+        page.awaitText(".channel", "zone-a 100");
         browser.await("['#drill', '#capacity', '#links'].every(id => document.querySelector(id).hidden)");
 
-        click("button", "New drill");
-        click("dialog[open] button", "Preview");
-        awaitText("dialog[open] .error", "Choose at least one target");
-        click("dialog[open] label", "zone zone-a");
-        click("dialog[open] label", "address pool east");
+        page.click("button", "New drill");
+        page.click("dialog[open] button", "Preview");
+        page.awaitText("dialog[open] .error", "Choose at least one target");
+        page.click("dialog[open] label", "zone zone-a");
+        page.click("dialog[open] label", "address pool east");
         browser.await("document.querySelector('dialog[open] .main').disabled");
-        click("dialog[open] button", "Preview");
+        page.click("dialog[open] button", "Preview");
         browser.await("/zone-a .fails.100.%0.%.*zone-b0.%100.%.*west0.%100.%/.test(" + text(".preview") + ")");
         assertThat(GtmSetup.client(node.node()).resolve(WWW)).containsExactly(EAST);
-        inspect("drill-preview");
+        page.inspect("drill-preview", "dialog[open]");
 
-        type("why", "<img src=x>");
-        click("dialog[open] button", "Start drill");
-        awaitText("#drill", "Drill console-drill fails zone zone-a and address pool east");
-        awaitText("#drill", "Started by alice: <img src=x>");
+        page.type("dialog[open] [name=why]", "<img src=x>");
+        page.click("dialog[open] button", "Start drill");
+        page.awaitText("#drill", "Drill console-drill fails zone zone-a and address pool east");
+        page.awaitText("#drill", "Started by alice: <img src=x>");
         browser.await("/requests[1-9].*failed0/.test(" + text("#drill dl") + ")");
-        awaitText(".channel", "zone-b 100");
-        awaitText(".endpoint .words", "down by a drill");
-        awaitText(".event .tag:not(:empty)", "drill console-drill");
+        page.awaitText(".channel", "zone-b 100");
+        page.awaitText(".endpoint .words", "down by a drill");
+        page.awaitText(".event .tag:not(:empty)", "drill console-drill");
         GtmSetup.client(node.node()).await(WWW, WEST);
-        inspect("drill-running");
+        page.inspect("drill-running", "#now");
 
-        click("button", "Stop drill");
+        page.click("button", "Stop drill");
         browser.await("document.activeElement.id === 'stop-reason'");
         browser.press("seen enough" + Browser.ENTER);
         browser.await("document.querySelector('#drill').hidden");
-        awaitText(".channel", "zone-a 100");
+        page.awaitText(".channel", "zone-a 100");
         GtmSetup.client(node.node()).await(WWW, EAST);
         browser.await("/console-drill (stopped|failed)/.test(" + text(".report") + ")");
 
@@ -158,50 +160,50 @@ class DrillConsoleIT {
     @Test
     void showsMissingCapacityAndRefusesAPastedPlanUnlessForced() throws Exception {
         open(config("", ", capacity: 5000/s", ", capacity: 1/s"));
-        awaitText("#findings", "Without zone zone-a");
+        page.awaitText("#findings", "Without zone zone-a");
         browser.await("/Without zone zone-a.*full.*overloaded/.test(" + text("#capacity") + ")");
 
-        click("button", "New drill");
-        click("dialog[open] label", "Plan as YAML");
-        type("text", "name: evacuate\nfail: [ { zone: zone-x } ]\nduration: 1m");
-        click("dialog[open] button", "Preview");
+        page.click("button", "New drill");
+        page.click("dialog[open] label", "Plan as YAML");
+        page.type("dialog[open] [name=text]", "name: evacuate\nfail: [ { zone: zone-x } ]\nduration: 1m");
+        page.click("dialog[open] button", "Preview");
         browser.await("/plan:2:[0-9]+: .*zone-x/.test(" + text("dialog[open] .error") + ")");
-        type("text", "name: evacuate\nfail: [ { zone: zone-a } ]\nduration: 1m");
-        click("dialog[open] button", "Preview");
+        page.type("dialog[open] [name=text]", "name: evacuate\nfail: [ { zone: zone-a } ]\nduration: 1m");
+        page.click("dialog[open] button", "Preview");
         browser.await("/Refused.*zone-b.*[0-9]/.test(" + text(".preview .finding") + ")");
-        click("dialog[open] button", "Start drill");
-        awaitText("dialog[open] .error", "overloaded");
+        page.click("dialog[open] button", "Start drill");
+        page.awaitText("dialog[open] .error", "overloaded");
         assertThat(node.json("/status").has("drill")).isFalse();
-        inspect("drill-refused");
+        page.inspect("drill-refused", "dialog[open]");
 
-        click("dialog[open] label", "Force");
-        click("dialog[open] label", "Hold");
-        click("dialog[open] button", "Start drill");
+        page.click("dialog[open] label", "Force");
+        page.click("dialog[open] label", "Hold");
+        page.click("dialog[open] button", "Start drill");
         browser.await("/Hold evacuate.*does not expire. Forced by/.test(" + text("#drill") + ")");
         browser.photograph(PICTURES.resolve("drill-hold.png"));
         node.change("/drills/stop", "{}");
-        awaitText(".channel", "zone-a 100");
+        page.awaitText(".channel", "zone-a 100");
 
-        click(".zone button", "Drain");
+        page.click(".zone button", "Drain");
         browser.await("document.activeElement.id === 'reason'");
         browser.press("new switch" + Browser.ENTER);
-        awaitText("dialog[open]", "The change is in effect, with a warning");
+        page.awaitText("dialog[open]", "The change is in effect, with a warning");
     }
 
     @Test
     void aStopDialogDoesNotStopALaterDrill() throws Exception {
         String start = "{\"plan\": \"{ name: %s, fail: [ { zone: zone-b } ], duration: 1m }\"}";
         open(config("", "", ""));
-        awaitText(".channel", "zone-a 100");
+        page.awaitText(".channel", "zone-a 100");
         node.change("/drills/start", start.formatted("first"));
-        click("button", "Stop drill");
+        page.click("button", "Stop drill");
         browser.await("document.activeElement.id === 'stop-reason'");
         node.change("/drills/stop", "{}");
         node.change("/drills/start", start.formatted("second"));
-        awaitText("#drill", "Drill second");
+        page.awaitText("#drill", "Drill second");
 
         browser.press(Browser.ENTER);
-        awaitText("dialog[open] .error", "drill second is, and was not stopped");
+        page.awaitText("dialog[open] .error", "drill second is, and was not stopped");
         assertThat(node.json("/drills").at("/running/name").asString()).isEqualTo("second");
     }
 
@@ -213,48 +215,18 @@ class DrillConsoleIT {
                   - { name: line-2, source: [ 127.0.0.12 ], bandwidth: 8kbit }
                 """);
         browser.await("/line-1[1-9].* sent.* of 1.Gbit.*primary, up/.test(" + text("#links .member") + ")");
-        awaitText("#findings", "If link line-1 fails, line-2 would carry");
-        inspect("links");
+        page.awaitText("#findings", "If link line-1 fails, line-2 would carry");
+        page.inspect("links", "#links");
 
-        click("#links .member:last-child button", "Drain");
+        page.click("#links .member:last-child button", "Drain");
         browser.await("document.activeElement.id === 'reason'");
         browser.press("new fibre" + Browser.ENTER);
-        awaitText("#findings", "Link line-2: draining");
-        awaitText("#findings", "Restore link line-2");
-        awaitText("#links .member:last-child", "Restore");
-    }
-
-    /** Checks the page in a narrow and a wide window, and keeps a picture of each. */
-    private static void inspect(String name) throws IOException {
-        browser.look(360, 800, "dark");
-        browser.await("[document.documentElement, ...document.querySelectorAll('dialog[open]')]"
-                + ".every(box => box.scrollWidth <= box.clientWidth)");
-        browser.photograph(PICTURES.resolve(name + "-narrow.png"));
-        browser.look(1440, 900, "light");
-        browser.photograph(PICTURES.resolve(name + ".png"));
-        assertThat(ConsoleIT.barriers(browser)).as(name).isEmpty();
+        page.awaitText("#findings", "Link line-2: draining");
+        page.awaitText("#findings", "Restore link line-2");
+        page.awaitText("#links .member:last-child", "Restore");
     }
 
     private static String text(String selector) {
         return "document.querySelector('" + selector + "')?.textContent";
-    }
-
-    private static void awaitText(String selector, String text) {
-        browser.await(text(selector) + ".includes('" + text + "')");
-    }
-
-    /** Clicks the first visible, enabled element whose text starts with {@code label}. */
-    private static void click(String selector, String label) {
-        String element = "[...document.querySelectorAll('" + selector + "')].find(each => each.checkVisibility()"
-                + " && !each.disabled && each.textContent.startsWith('" + label + "'))";
-        browser.await(element);
-        browser.run(element + ".click()");
-    }
-
-    /** Replaces the content of a field of the open dialog. */
-    private static void type(String field, String text) {
-        browser.run("const field = document.querySelector('dialog[open] [name=" + field + "]');"
-                + " field.focus(); field.select()");
-        browser.press(text.replace("\n", Browser.ENTER));
     }
 }

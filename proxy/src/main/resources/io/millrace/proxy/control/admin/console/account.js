@@ -1,19 +1,20 @@
 // What else the node has to say of itself: its cluster, its sessions, its configuration.
 
 import {Following, el, mark, say, sign, turn} from './dom.js';
+import {SteerButtons} from './steer.js';
 
 export class AccountView {
   /** @param endpointOf takes a pool and a client, and promises the words for whom he is bound to */
-  constructor(parent, endpointOf) {
+  constructor(parent, orders, endpointOf) {
     this.list = el('dl', {class: 'account'});
     this.search = new ClientSearch(endpointOf);
-    parent.append(el('section', {class: 'panel', 'aria-labelledby': 'account-title'},
+    parent.append(el('section', {id: 'account', class: 'panel', 'aria-labelledby': 'account-title'},
       el('header', {}, el('h2', {id: 'account-title'}, 'Node and cluster')), this.list, this.search.element));
-    this.lines = new Following(this.list, () => new AccountLine());
+    this.lines = new Following(this.list, ({steerings}) => steerings ? new NodeLine(orders) : new AccountLine());
   }
 
   show(picture) {
-    this.lines.show(picture.account, ({name}) => name);
+    this.lines.show(picture.account, ({key, name}) => key ?? name);
     this.search.show(picture.remembering);
   }
 }
@@ -26,7 +27,7 @@ class ClientSearch {
     this.button = el('button', {}, 'Find');
     this.found = el('output', {for: 'client'});
     this.element = el('form', {class: 'client', on: {submit: (event) => this.submitted(event)}},
-      el('label', {for: 'client'}, 'Which endpoint is a client bound to?'), this.client, this.button, this.found);
+      el('label', {for: 'client'}, 'Find a client’s sticky session'), this.client, this.button, this.found);
   }
 
   /** @param pools names of those that remember */
@@ -59,5 +60,18 @@ export class AccountLine {
     say(this.name, name);
     say(this.words, words);
     mark(this.element, 'data-state', state);
+  }
+}
+
+class NodeLine extends AccountLine {
+  constructor(orders) {
+    super();
+    this.buttons = new SteerButtons(orders);
+    this.element.append(el('dd', {class: 'act'}, this.buttons.element));
+  }
+
+  show(line) {
+    super.show(line);
+    this.buttons.show(line.steerings);
   }
 }

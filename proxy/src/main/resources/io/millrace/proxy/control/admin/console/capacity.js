@@ -1,8 +1,7 @@
 // The N-1 check: would the rest carry the peak load if any one zone, address pool or link were lost?
 
 import {Following, el, mark, say, sign, turn} from './dom.js';
-import {sentence} from './gtm.js';
-import {bitRate, count, percent, whole} from './words.js';
+import {bitRate, count, percent, sentence, whole} from './words.js';
 
 const LOSSES_SHOWN = 8;
 const SURVIVORS_SHOWN = 3;
@@ -68,7 +67,7 @@ export class CapacityView {
       const more = losses.length > LOSSES_SHOWN ? [`millrace ctl capacity lists all ${count(losses.length)} losses.`] : [];
       say(this.note, [...overloads.map((overload) => `${sentence(overload)}.`), 'Loads are the peak of the last 24 hours.', ...more].join(' '));
     } catch (error) {
-      say(this.note, `This list is out of date: ${error.message}`);
+      say(this.note, `This list is out of date. ${error.message}`);
     }
   }
 }

@@ -1,6 +1,9 @@
 // Dialogs that stay until what they were asked for is done.
 
 import {el, say} from './dom.js';
+import {inLocalTime} from './words.js';
+
+const SLOW_MILLIS = 5000;
 
 let count = 0;
 
@@ -12,14 +15,18 @@ export class FormDialog {
     this.about = el('p', {id: `${id}-about`});
     this.error = el('p', {class: 'error', role: 'alert'});
     this.button = el('button', {class: 'main'});
+    this.cancel = el('button', {type: 'button', on: {click: () => this.element.close()}}, 'Cancel');
+    this.opened = 0;
     this.form = el('form', {on: {submit: (event) => this.submitted(event)}}, this.title, this.about, ...fields, this.error,
-      el('div', {class: 'does'}, el('button', {type: 'button', on: {click: () => this.element.close()}}, 'Cancel'), this.button));
+      el('div', {class: 'does'}, this.cancel, this.button));
     this.element = el('dialog', {'aria-labelledby': id, 'aria-describedby': `${id}-about`}, this.form);
     parent.append(this.element);
   }
 
   /** @param word what the button says that does it */
   open(title, about, word) {
+    this.opened++;
+    this.button.disabled = false;
     say(this.button, word);
     say(this.title, title);
     say(this.about, about);
@@ -31,15 +38,20 @@ export class FormDialog {
 
   async submitted(event) {
     event.preventDefault();
+    // The dialog may be closed and opened for something else before the response comes.
+    const {opened} = this;
+    const ifCurrent = (action) => opened === this.opened && action();
+    const slow = setTimeout(() => ifCurrent(() => say(this.error, 'No response yet. The change may still take effect.')), SLOW_MILLIS);
     this.button.disabled = true;
     say(this.error, '');
     try {
       await this.submit();
-      this.element.close();
+      ifCurrent(() => this.element.close());
     } catch (error) {
-      say(this.error, error.message);
+      ifCurrent(() => say(this.error, inLocalTime(error.message)));
     } finally {
-      this.button.disabled = false;
+      clearTimeout(slow);
+      this.button.disabled &&= opened !== this.opened;
     }
   }
 }
@@ -47,14 +59,15 @@ export class FormDialog {
 /** Asks for the token that the node wants to see. */
 export class TokenDialog extends FormDialog {
   constructor(parent, unlock) {
-    const token = el('input', {type: 'password', id: 'token', required: true, autocomplete: 'off', spellcheck: 'false'});
+    const token = el('input', {type: 'password', id: 'token', required: true, pattern: '\\s*[!-~]+\\s*', title: 'ASCII without spaces',
+      autocomplete: 'off', spellcheck: 'false'});
     super(parent, el('label', {for: 'token'}, 'Token'), token);
     this.token = token;
     this.unlock = unlock;
   }
 
   ask(wrong) {
-    this.open('This node wants a token', wrong ? 'It did not take the one it was shown.' : 'It is kept in this tab only, until you close it.', 'Go on');
+    this.open('Enter a token', wrong ? 'The node refused the token.' : 'It is kept in this tab only, until you close it.', 'Continue');
     this.token.value = '';
     this.token.focus();
   }
@@ -62,15 +75,4 @@ export class TokenDialog extends FormDialog {
   submit() {
     this.unlock(this.token.value.trim());
   }
-}
-
-/** Shows the warnings with which the node accepted a change. */
-export class WarningDialog extends FormDialog {
-  show(warnings) {
-    this.form.querySelector('button').hidden = true;
-    this.open('The change is in effect, with a warning', warnings.join('\n'), 'Close');
-    this.about.className = 'error';
-  }
-
-  submit() {}
 }

@@ -28,7 +28,7 @@ function mapping(members) {
 }
 
 export class DrillDialog extends FormDialog {
-  /** @param api has `get(path)` and `post(path, body)`, which promise the JSON of the response */
+  /** @param api has `get(path)` and `post(path, body)`, which promise the JSON of the response, and `change(path, body)` */
   constructor(parent, api) {
     const picker = new TargetPicker(api.get);
     const source = el('fieldset', {}, el('legend', {class: 'unseen'}, 'Source of the plan'),
@@ -57,8 +57,8 @@ export class DrillDialog extends FormDialog {
     this.picker.reset(picture);
     this.textEdited = false;
     this.showSource();
-    this.discardPreview();
     this.open('New drill', 'A drill takes real traffic away from its targets and rolls back by itself. Preview changes nothing.', 'Start drill');
+    this.discardPreview();
   }
 
   edited(input) {
@@ -129,7 +129,7 @@ export class DrillDialog extends FormDialog {
   async submit() {
     const {force, hold, why} = this.form.elements;
     try {
-      await this.api.post('drills/start', {plan: this.plan(), file: 'plan', force: force.checked, hold: hold.checked, reason: why.value.trim()});
+      await this.api.change('drills/start', {plan: this.plan(), file: 'plan', force: force.checked, hold: hold.checked, reason: why.value.trim()});
     } catch (error) {
       this.force.hidden &&= error.status !== REFUSED;
       throw error;

@@ -2,8 +2,7 @@
 
 import {growthOf, loadOf} from './capacity.js';
 import {el, sign} from './dom.js';
-import {sentence} from './gtm.js';
-import {count, lasting, list, percent} from './words.js';
+import {count, lasting, list, percent, sentence} from './words.js';
 
 const TABLES_SHOWN = 20;
 

@@ -10,7 +10,7 @@ const REFRESH_MILLIS = 15_000;
 /** How long a report's address stays valid, so that its tab can be reloaded. */
 const REPORT_URL_MILLIS = 600_000;
 
-const VERDICT_SIGNS = {passed: 'good', failed: 'down', inconclusive: 'warn', running: 'rising'};
+const VERDICT_SIGNS = {passed: 'good', failed: 'down', inconclusive: 'warn', stopped: 'hand', running: 'rising'};
 
 /** The live figures that are known so far, as pairs of name and value. */
 function figuresOf(progress = {}) {
@@ -34,13 +34,14 @@ export class DrillBanner {
     this.element = element;
     this.sign = sign('hand');
     this.title = el('strong');
+    this.term = el('span');
     this.detail = el('span');
     this.alarm = el('p', {class: 'error', role: 'alert'});
     this.figures = el('dl');
     this.bar = el('i');
     this.level = el('div', {class: 'level', 'aria-hidden': 'true'}, this.bar);
-    this.button = el('button', {type: 'button', class: 'main', on: {click: () => stop(this.drill)}});
-    element.append(this.sign, el('div', {}, el('p', {}, this.title, ' ', this.detail), this.alarm, this.figures), this.button, this.level);
+    this.button = el('button', {type: 'button', class: 'main control', on: {click: () => stop(this.drill)}});
+    element.append(this.sign, el('div', {}, el('p', {}, this.title, ' ', this.term, ' ', this.detail), this.alarm, this.figures), this.button, this.level);
   }
 
   show({drill}) {
@@ -53,13 +54,22 @@ export class DrillBanner {
     turn(this.sign, state);
     mark(this.element, 'data-state', state);
     say(this.title, `${drill.hold ? 'Hold' : 'Drill'} ${drill.name} fails ${list(drill.targets)}.`);
-    const term = drill.hold ? `It has lasted ${lasting(drill.elapsedSeconds)} and does not expire.` : `Rollback in ${lasting(drill.remainingSeconds)}.`;
-    say(this.detail, `${term} ${drill.forced ? 'Forced' : 'Started'} by ${drill.by}${drill.reason ? `: ${drill.reason}` : ''}.`);
+    say(this.term, drill.hold ? `It has lasted ${lasting(drill.elapsedSeconds)} and does not expire.` : `Rollback in ${lasting(drill.remainingSeconds)}.`);
+    say(this.detail, `${drill.forced ? 'Forced' : 'Started'} by ${drill.by}${drill.reason ? `: ${drill.reason}` : ''}.`);
     say(this.alarm, drill.alarm);
     say(this.button, drill.hold ? 'Stop hold' : 'Stop drill');
+    this.button.disabled = false;
     this.figures.replaceChildren(...figuresOf(drill.progress).map(([name, value]) => el('div', {}, el('dt', {}, name), el('dd', {}, value))));
     this.level.hidden = drill.hold;
     this.bar.style.width = drill.hold ? '0' : `${100 * drill.elapsedSeconds / (drill.elapsedSeconds + drill.remainingSeconds)}%`;
+  }
+
+  /** The drill may have ended since the node's last response. */
+  outdate() {
+    say(this.term, 'Whether it still runs is unknown.');
+    this.figures.replaceChildren();
+    this.level.hidden = true;
+    this.button.disabled = true;
   }
 }
 
@@ -79,7 +89,7 @@ export class StopDialog extends FormDialog {
   }
 
   submit() {
-    return this.api.post('drills/stop', {id: this.id, reason: this.reason.value.trim()});
+    return this.api.change('drills/stop', {id: this.id, reason: this.reason.value.trim()});
   }
 }
 
@@ -89,7 +99,7 @@ export class DrillPanel {
     this.api = api;
     this.reports = [];
     this.fetchedAt = 0;
-    this.button = el('button', {type: 'button', class: 'pick', disabled: true, on: {click: () => plan(this.picture)}}, 'New drill');
+    this.button = el('button', {type: 'button', class: 'pick control', disabled: true, on: {click: () => plan(this.picture)}}, 'New drill');
     this.more = el('button', {type: 'button', hidden: true, on: {click: () => this.showReports(true)}}, 'Show older reports');
     this.error = el('p', {class: 'error', role: 'alert'});
     const reports = el('ol');
@@ -116,7 +126,7 @@ export class DrillPanel {
       this.showReports(this.all);
       say(this.error, problems.join('\n'));
     } catch (error) {
-      say(this.error, `The list of reports is out of date: ${error.message}`);
+      say(this.error, `The list of reports is out of date. ${error.message}`);
     }
   }
 
@@ -136,7 +146,7 @@ export class DrillPanel {
       (tab ?? window).location.assign(url);
     } catch (error) {
       tab?.close();
-      say(this.error, `The report cannot be opened: ${error.message}`);
+      say(this.error, `The report cannot be opened. ${error.message}`);
     }
   }
 }

@@ -4,6 +4,11 @@ import {Following, el, mark, say, sign, turn} from './dom.js';
 import {clock, took} from './words.js';
 
 const SHOWN = 40;
+const MANUAL = ['ADMIN_CHANGED', 'CLIENT_BANNED', 'CLIENT_UNBANNED'];
+const EXPIRED = 'the override has expired';
+
+/** A state without its capitals. */
+const plain = (text) => text.replace(/^[A-Z]+\b/, (state) => state.toLowerCase());
 
 /** What each kind of transition says of its subject. */
 const SAYINGS = {
@@ -12,7 +17,8 @@ const SAYINGS = {
   ENDPOINT_DEGRADED: (subject) => `${subject} is degraded`,
   ENDPOINT_EJECTED: (subject) => `${subject} is ejected`,
   ENDPOINT_RETURNED: (subject) => `${subject} is used again`,
-  ADMIN_CHANGED: (subject) => `${subject} was changed by hand`,
+  ADMIN_CHANGED: (subject, {pool, before, after, causes}) => `${subject === pool ? '' : `${subject} `}changed from ${plain(before)} to ${plain(after)}${
+    causes.includes(EXPIRED) ? `: ${EXPIRED}` : ''}`,
   ZONE_MARKED: (subject) => `${subject} is ejected`,
   ZONE_CLEARED: (subject) => `${subject} is used again`,
   FAILOVER: (subject) => `traffic leaves ${subject}`,
@@ -20,8 +26,8 @@ const SAYINGS = {
   FAILBACK_DONE: (subject) => `all traffic is back in ${subject}`,
   PANIC_ENTERED: () => 'too few endpoints are healthy, so failing ones get traffic',
   PANIC_LEFT: () => 'failing endpoints no longer get traffic',
-  POOL_EMPTY: () => 'nobody can serve',
-  POOL_BACK: () => 'somebody can serve again',
+  POOL_EMPTY: () => 'no endpoint can serve',
+  POOL_BACK: () => 'an endpoint can serve again',
   NAME_LOST: (subject) => `the name ${subject} is not found any more`,
   NAME_BACK: (subject) => `the name ${subject} is found again`,
   CHECK_BLOCKED: () => 'has a health check that cannot be run',
@@ -31,7 +37,7 @@ const SAYINGS = {
   DRILL_ALARM: () => 'needs attention',
   RELOAD_REVERTED: () => 'was reverted after a reload',
   RELOAD_REVERT_FAILED: () => 'could not be reverted after a reload',
-  RELOAD_ROLLED_BACK: () => 'was rolled back by hand',
+  RELOAD_ROLLED_BACK: () => 'was rolled back by an operator',
   CAPACITY_SHORT: (subject) => `is short: ${subject}`,
   CAPACITY_RESTORED: (subject) => `is sufficient again: ${subject}`,
   DISCOVERY_STALE: (subject) => `the endpoints from ${subject} are stale`,
@@ -44,16 +50,25 @@ const SAYINGS = {
   CERTIFICATE_RENEWED: (subject, {after}) => `${subject} was ${after === 'removed' ? 'removed' : 'renewed'}`,
   LINK_DOWN: (subject) => `${subject} is down`,
   LINK_UP: (subject) => `${subject} is up`,
+  LINK_DEGRADED: (subject) => `${subject} is degraded`,
+  LINK_RECOVERED: (subject) => `${subject} is no longer degraded`,
   LINK_FAILOVER: (subject) => `${subject} switched to its backup links`,
   LINK_FAILBACK: (subject) => `${subject} switched to its primary links`,
   LINK_CAPACITY_LOW: (subject) => `the other links could not carry the load of ${subject}`,
   LINK_CAPACITY_OK: (subject) => `the other links could carry the load of ${subject} again`,
+  PORTS_LOW: (subject) => `${subject} is running out of source ports`,
+  PORTS_OK: (subject) => `${subject} has enough source ports again`,
+  ADDRESS_GAINED: (subject) => `this node holds ${subject}`,
+  ADDRESS_LOST: (subject) => `this node no longer holds ${subject}`,
+  CLIENT_BANNED: (subject) => `${subject} is banned`,
+  CLIENT_UNBANNED: (subject) => `the ban of ${subject} has ended`,
+  CONNECTIONS_ENDED: (subject) => `connections were ended: ${subject}`,
+  WAIT_FAILED: (subject) => `a wait for ${subject} failed`,
 };
 
 /** The same for the traffic manager, where it differs. */
 const GTM_SAYINGS = {
   ...SAYINGS,
-  ADMIN_CHANGED: (subject, {pool, before, after}) => `${subject === pool ? '' : `${subject} `}changed from ${before} to ${after}`,
   FAILOVER: (subject) => `${subject} switched to the backup pools`,
   FAILBACK_DONE: (subject) => `${subject} switched to the default pools`,
   PANIC_ENTERED: (subject) => `no pool is available for ${subject}`,
@@ -89,7 +104,7 @@ export class EventsView {
     const events = picture.events.filter((event) => event.trouble || !this.onlyTrouble.checked).slice(-SHOWN).reverse();
     this.none.hidden = events.length > 0;
     say(this.none, this.onlyTrouble.checked ? 'No trouble since this node started.' : 'Nothing has changed since this node started.');
-    this.views.show(events, (event) => event.sequence);
+    this.views.show(events, ({key}) => key);
   }
 }
 
@@ -108,11 +123,11 @@ class EventView {
   }
 
   show(event) {
-    if (this.shown === event.version) {
+    if (this.measured === event.measured) {
       return;
     }
-    this.shown = event.version;
-    turn(this.sign, event.trouble ? 'warn' : event.kind === 'ADMIN_CHANGED' ? 'hand' : 'good');
+    this.measured = event.measured;
+    turn(this.sign, event.trouble ? 'warn' : MANUAL.includes(event.kind) ? 'hand' : 'good');
     say(this.time, clock(event.at));
     mark(this.time, 'datetime', event.at);
     mark(this.time, 'title', event.at);

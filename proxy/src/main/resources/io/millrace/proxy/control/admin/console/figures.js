@@ -9,10 +9,10 @@ const MANY_FAILED = 0.01;
 /** Name, heading, what stands behind the figure where there are no headings, explanation. */
 const COLUMNS = [
   ['rate', 'req/s', 'req/s', 'Requests or connections begun in a second'],
-  ['open', 'open', 'open', 'Requests and connections under way'],
+  ['open', 'open', 'open', 'Requests and connections in progress'],
   ['failed', 'unserved', 'unserved', 'Share of the clients of the last 10 s that got an error, gave up waiting or were shed'],
-  ['half', 'p50 ms', 'ms half', 'Half of the answers began within this time'],
-  ['high', 'p99 ms', 'ms p99', '99 of 100 answers began within this time'],
+  ['half', 'p50 ms', 'ms p50', 'Half of the responses began within this time'],
+  ['high', 'p99 ms', 'ms p99', '99 % of the responses began within this time'],
   ['trend', 'p99 of 2 min', '', 'The 99th percentile of the last two minutes; all lines of a pool have one scale'],
 ];
 

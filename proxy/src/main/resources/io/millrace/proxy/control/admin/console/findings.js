@@ -1,9 +1,10 @@
 // The node's causes and their consequences, each with the button that its action names. Pure: from a picture to a list.
 
+import {nodeSteering} from './cluster.js';
 import {linkSteering} from './egress.js';
-import {clearing, sentence} from './gtm.js';
-import {orderFor} from './picture.js';
-import {count} from './words.js';
+import {clearing} from './gtm.js';
+import {restoring} from './picture.js';
+import {count, inLocalTime, sentence} from './words.js';
 
 export const STATES = {critical: 'bad', warning: 'warn', recovering: 'rising', manual: 'hand'};
 
@@ -15,11 +16,12 @@ function named(items, wanted) {
 const STEERINGS = {
   drain(picture, {pool, zone, name}) {
     const found = named((pool ? named(picture.pools, pool) : picture)?.zones, zone);
-    return (name ? named(found?.endpoints, name) : found)?.steering;
+    return (name ? named(found?.endpoints, name) : found)?.steerings[0];
   },
-  restore: ({orders}, {pool, zone, name}) => orderFor(orders, {pool, zone, endpoint: name})?.restoring,
+  restore: ({orders}, {pool, zone, name}) => restoring(orders, {pool, zone, endpoint: name}),
   failback: ({pools}, {pool}) => named(pools, pool)?.failingBack,
   'restore-link': ({links}, {name}) => links.filter((link) => link.name === name).map(linkSteering)[0],
+  'restore-node': (_, {name}) => nodeSteering(name, true),
   'restore-gtm': ({gtm}, {name}) => gtm.overrides.filter(({target}) => target === name).map(clearing)[0],
 };
 
@@ -29,7 +31,7 @@ const STEERINGS = {
  */
 function findingOf({id, severity, text, pool, action}, picture) {
   // The subject ends at a colon, or before the ID of a drill.
-  const [, what, more = ''] = /^(.*?)(?:(?:(?<=:) | (?=\(\d{8}-))(.*))?$/s.exec(sentence(text));
+  const [, what, more = ''] = /^(.*?)(?:(?:(?<=:) | (?=\(\d{8}-))(.*))?$/s.exec(sentence(inLocalTime(text)));
   const listener = /^listener:(\S+)/.exec(id)?.[1];
   const tap = severity === 'critical' && (pool ? {pool} : listener && {listener});
   return {key: id, state: STATES[severity] ?? 'warn', what, more, show: pool, tap, steering: STEERINGS[action?.kind]?.(picture, action)};

@@ -1,15 +1,10 @@
 // The traffic manager: services and where each source is sent now, address pools, and a form that explains an answer.
 
-import {Following, el, mark, say, sign, turn} from './dom.js';
+import {el, say} from './dom.js';
+import {PagedTable} from './table.js';
 import {count, lasting, list, many} from './words.js';
 
-const PAGE = 25;
 const NAMED = 3;
-
-/** Capitalises a first word, but not a DNS name. */
-export function sentence(text) {
-  return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
-}
 
 function setting(override) {
   return `${override.service ? 'pinned to' : 'forced'} ${override.state}`;
@@ -47,7 +42,7 @@ function policyRow(service, policy) {
   const pin = (state, word) => ({word, title, path: pathOf({service: service.name}), body: {state, policy: policy.name}, expires: true, reason: '',
     harm, about: `Its sources will be sent to ${poolList(policy, state)}, ${harm ? 'although no default pool is available' : 'whatever the health checks report'}.`});
   const failback = {word: 'Fail back', title, path: `${pathOf({service: service.name})}/failback`, body: {policy: policy.name},
-    neverEmpties: true, reason: 'it has recovered', about: `Its sources return to ${poolList(policy, 'default')} now.`};
+    noForce: true, reason: 'it has recovered', about: `Its sources return to ${poolList(policy, 'default')} now.`};
   const left = policy.failbackInMillis === undefined ? '' : ` (${lasting(policy.failbackInMillis / 1000)} left)`;
   const normal = policy.backupPools.length > 0 ? `backup: ${poolList(policy, 'backup')}` : 'no backup';
   return {
@@ -56,10 +51,10 @@ function policyRow(service, policy) {
     name: policy.sourceCount === 0 ? 'anyone' : some(policy.from, policy.sourceCount),
     cells: [`${poolList(policy, policy.active)} (${policy.active})`, some(policy.answers, policy.answerCount),
       policy.override ? `${setting(policy.override)} ${term(policy.override)}` : policy.state === 'normal' ? normal : policy.cause + left],
-    steering: policy.override ? clearing(policy.override)
-      : policy.state === 'held' ? failback
-      : policy.active === 'backup' ? pin('default', 'Pin to default')
-      : policy.backupPools.length > 0 ? pin('backup', 'Pin to backup') : null,
+    steerings: policy.override ? [clearing(policy.override)]
+      : policy.state === 'held' ? [failback]
+      : policy.active === 'backup' ? [pin('default', 'Pin to default')]
+      : policy.backupPools.length > 0 ? [pin('backup', 'Pin to backup')] : [],
   };
 }
 
@@ -76,8 +71,8 @@ function addressRow(pool, address) {
     name: address.address,
     cells: [count(address.weight), address.health,
       override ? `${setting(override)} ${term(override)}` : state === 'offline' ? 'weight 0' : address.drilled ? 'down by a drill' : address.cause],
-    steering: override ? clearing(override)
-      : forcing({pool: pool.name, address: address.address}, `${address.address} of ${pool.name}`, state !== 'available'),
+    steerings: [override ? clearing(override)
+      : forcing({pool: pool.name, address: address.address}, `${address.address} of ${pool.name}`, state !== 'available')],
   };
 }
 
@@ -98,7 +93,7 @@ function poolRows(pool) {
   return [{key: `pool ${pool.name}`, heading: true, name: pool.name,
     state: !pool.available ? 'down' : pool.availableAddresses < pool.addressCount ? 'warn' : 'good',
     note: `${pool.available ? 'available' : 'unavailable'}: ${pool.availableAddresses} of ${pool.addressCount} addresses, ${pool.minAvailable} required`,
-    steering: whole ? clearing(whole) : forcing({pool: pool.name}, `address pool ${pool.name}`, false)},
+    steerings: [whole ? clearing(whole) : forcing({pool: pool.name}, `address pool ${pool.name}`, false)]},
   ...pool.addresses.map((address) => addressRow(pool, address)), ...omitted(pool.name, pool.addressCount, pool.addresses.length, 'pools')];
 }
 
@@ -106,9 +101,14 @@ export class GtmView {
   /** @param get takes a path of the admin API and promises its JSON */
   constructor(parent, orders, get) {
     this.summary = el('p', {class: 'quiet'});
+    const table = (kind, label, headings, rowsOf) => new PagedTable({id: `gtm-${kind}`, caption: `Traffic manager: ${kind}`, label, headings},
+      async (filter, page) => {
+        const found = await get(`gtm/${kind}?${new URLSearchParams({filter, ...page})}`);
+        return {rows: found[kind].flatMap(rowsOf), total: found.total};
+      }, orders);
     this.tables = [
-      new PagedTable('services', 'Find a service', ['Sent to', 'Answers', 'State'], serviceRows, orders, get),
-      new PagedTable('pools', 'Find an address pool', ['Weight', 'Health', 'Cause'], poolRows, orders, get),
+      table('services', 'Find a service', ['Sent to', 'Answers', 'State'], serviceRows),
+      table('pools', 'Find an address pool', ['Weight', 'Health', 'Cause'], poolRows),
     ];
     this.element = el('section', {class: 'gtm', 'aria-labelledby': 'gtm-title', hidden: true},
       el('header', {}, el('h2', {id: 'gtm-title'}, 'Traffic manager'), this.summary),
@@ -122,95 +122,6 @@ export class GtmView {
       say(this.summary, [`DNS on ${list(gtm.addresses)}`, many(gtm.services, 'service'), many(gtm.addressPools, 'address pool'),
         `${count(gtm.rateLimited)} responses rate-limited`].join(' · '));
       for (const table of this.tables) table.refresh();
-    }
-  }
-}
-
-/** One page of `gtm/services` or `gtm/pools`. The node filters and pages, because there may be 10,000 entries. */
-class PagedTable {
-  constructor(kind, label, headings, rowsOf, orders, get) {
-    Object.assign(this, {kind, rowsOf, get, offset: 0});
-    this.filter = el('input', {type: 'search', placeholder: label, 'aria-label': label, on: {input: () => this.go(0)}});
-    this.range = el('span');
-    this.back = el('button', {type: 'button', on: {click: () => this.go(this.offset - PAGE)}}, 'Previous');
-    this.next = el('button', {type: 'button', on: {click: () => this.go(this.offset + PAGE)}}, 'Next');
-    this.pager = el('p', {class: 'pager', hidden: true}, this.range, this.back, this.next);
-    const body = el('tbody');
-    this.rows = new Following(body, (row) => new Row(row, orders));
-    this.element = el('div', {id: `gtm-${kind}`}, el('table', {class: 'flows'},
-      el('caption', {class: 'unseen'}, `Traffic manager: ${kind}`),
-      el('thead', {}, el('tr', {}, el('th', {scope: 'col', class: 'name'}, this.filter),
-        headings.map((heading, index) => el('th', {scope: 'col', class: index < 2 ? 'fact' : null}, heading)),
-        el('th', {scope: 'col', class: 'act'}, el('span', {class: 'unseen'}, 'Actions')))),
-      body), this.pager);
-  }
-
-  go(offset) {
-    this.offset = Math.max(0, offset);
-    this.refresh();
-  }
-
-  /** Keeps at most one request in flight. */
-  async refresh() {
-    this.stale = true;
-    if (this.loading) {
-      return;
-    }
-    this.loading = true;
-    try {
-      while (this.stale) {
-        this.stale = false;
-        const offset = this.offset;
-        this.show(await this.get(`gtm/${this.kind}?${new URLSearchParams({filter: this.filter.value.trim(), offset, limit: PAGE})}`), offset);
-      }
-    } catch (error) {
-      this.showPager(`This list is out of date: ${error.message}`);
-    } finally {
-      this.loading = false;
-    }
-  }
-
-  show(page, offset) {
-    const entries = page[this.kind];
-    if (entries.length === 0 && offset > 0) {
-      this.go(0);
-      return;
-    }
-    this.rows.show(entries.flatMap(this.rowsOf), ({key}) => key);
-    this.showPager(page.total === 0 ? 'Nothing found.' : page.total > PAGE ? `${count(offset + 1)} to ${count(offset + entries.length)} of ${count(page.total)}` : '');
-    this.back.hidden = offset === 0;
-    this.next.hidden = offset + PAGE >= page.total;
-  }
-
-  showPager(text) {
-    say(this.range, text);
-    this.pager.hidden = text === '';
-  }
-}
-
-export class Row {
-  constructor({heading}, orders) {
-    this.sign = sign('good');
-    this.name = el(heading ? 'b' : 'span');
-    this.note = el('span', {class: 'quiet'});
-    this.cells = heading ? [] : ['fact', 'fact', 'words'].map((kind) => el('td', {class: kind}));
-    this.button = el('button', {type: 'button', on: {click: () => orders.steer(this.steering)}});
-    this.element = el('tr', {class: heading ? 'group' : 'member'},
-      el('th', {scope: 'row', class: 'name', colspan: heading ? 4 : null}, el('div', {class: 'label'}, this.sign, this.name, this.note)),
-      this.cells, el('td', {class: 'act'}, this.button));
-  }
-
-  show({state, name, note, cells, steering}) {
-    turn(this.sign, state);
-    mark(this.element, 'data-state', state);
-    say(this.name, name);
-    say(this.note, note);
-    for (const [index, cell] of this.cells.entries()) say(cell, cells[index]);
-    this.steering = steering;
-    this.button.hidden = !steering;
-    if (steering) {
-      say(this.button, steering.word);
-      mark(this.button, 'aria-label', `${steering.word} ${steering.title}`);
     }
   }
 }

@@ -7,20 +7,26 @@ const HIDDEN_MILLIS = 10_000;
 const REST = 3;
 const LONGEST_REST_MILLIS = 3000;
 const PATIENCE_MILLIS = 5000;
+/** A change may wait for its turn, for the peers and for a health check. */
+const CHANGE_MILLIS = 15_000;
 const LONGEST_PAUSE_MILLIS = 5000;
 const TOKEN = 'millrace-token';
 
 /** What the node answered instead of doing what it was asked. */
-export class Refusal extends Error {
+class Refusal extends Error {
   constructor(status, message) {
     super(message);
     this.status = status;
   }
 }
 
+function noResponse(cause) {
+  throw new Error('The node did not respond.', {cause});
+}
+
 /**
- * Tells its listener `onStatus(status)` and `onEvent(transition)` what it hears, `onSilence(error, nextTryAt)` when it hears nothing, and
- * `onLocked()` when the node wants a token that this page does not have.
+ * Tells its listener `onStatus(status, caller)` and `onEvent(transition)` what it hears, `onSilence(nextTryAt)` when it hears nothing, and
+ * `onLocked(wrong)` when the node wants a token that this page does not have.
  *
  * The token lives in this tab alone, and never stands in an address.
  */
@@ -41,9 +47,12 @@ export class Link {
 
   unlock(token) {
     sessionStorage.setItem(TOKEN, token);
-    this.locked = false;
-    clearTimeout(this.timer);
-    this.ask();
+    if (this.locked) {
+      this.locked = false;
+      clearTimeout(this.timer);
+      this.ask();
+    }
+    this.hearing.abort();
   }
 
   askNow() {
@@ -58,17 +67,20 @@ export class Link {
     let pause = document.hidden ? HIDDEN_MILLIS : EVERY_MILLIS;
     try {
       const began = performance.now();
-      const answer = await this.request('status', {signal: AbortSignal.timeout(PATIENCE_MILLIS)});
+      // A reload can make a token read-only.
+      const caller = await this.get('whoami');
+      const status = await this.get('status');
       this.failures = 0;
-      this.listener.onStatus(await answer.json());
+      this.listener.onStatus(status, caller);
       pause = Math.max(pause, Math.min(REST * (performance.now() - began), LONGEST_REST_MILLIS));
-    } catch (error) {
+    } catch {
       if (this.locked) {
         return;
       }
       pause = pauseAfter(++this.failures);
-      this.listener.onSilence(error, Date.now() + pause);
+      this.listener.onSilence(Date.now() + pause);
     }
+    clearTimeout(this.timer);
     this.timer = setTimeout(() => this.ask(), pause);
   }
 
@@ -99,28 +111,44 @@ export class Link {
     }
   }
 
-  order(path, body, signal = AbortSignal.timeout(PATIENCE_MILLIS)) {
+  async post(path, body) {
+    return (await this.order(path, body, AbortSignal.timeout(CHANGE_MILLIS))).json().catch(noResponse);
+  }
+
+  /** A POST whose lost response leaves open whether the node has acted. */
+  async change(path, body) {
+    try {
+      return await this.post(path, body);
+    } catch (error) {
+      throw error instanceof Refusal ? error : new Error(`${error.message} The change may still take effect, so check before you repeat it.`);
+    } finally {
+      this.askNow();
+    }
+  }
+
+  order(path, body, signal) {
     return this.request(path, {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(body), signal});
   }
 
   /** The words for whom a client of a pool is bound to. */
   async endpointOf(pool, client) {
     const {endpoint, note} = await this.get(`sessions/${encodeURIComponent(pool)}?client=${encodeURIComponent(client)}`);
-    return note ? `${endpoint ?? 'unknown'}; ${note}` : endpoint ?? 'nobody';
+    return note ? `${endpoint ?? 'unknown'}; ${note}` : endpoint ?? 'none';
   }
 
-  async get(path) {
-    return (await this.request(path, {signal: AbortSignal.timeout(PATIENCE_MILLIS)})).json();
+  /** @param millis how long the node is meant to take */
+  async get(path, millis = 0) {
+    return (await this.request(path, {signal: AbortSignal.timeout(millis + PATIENCE_MILLIS)})).json().catch(noResponse);
   }
 
   async blob(path) {
-    return (await this.request(path, {signal: AbortSignal.timeout(PATIENCE_MILLIS)})).blob();
+    return (await this.request(path, {signal: AbortSignal.timeout(PATIENCE_MILLIS)})).blob().catch(noResponse);
   }
 
   async request(path, options) {
     const token = sessionStorage.getItem(TOKEN);
     const headers = {...options.headers, ...(token ? {Authorization: `Bearer ${token}`} : {})};
-    const answer = await fetch(path, {...options, headers, cache: 'no-store', credentials: 'same-origin', redirect: 'error'});
+    const answer = await fetch(path, {...options, headers, cache: 'no-store', credentials: 'same-origin', redirect: 'error'}).catch(noResponse);
     if (answer.status === 401 && !this.locked) {
       this.locked = true;
       this.listener.onLocked(token !== null);
@@ -138,7 +166,7 @@ async function wordsOf(answer) {
     const {detail, problems} = await answer.json();
     return detail ?? problems.join('\n');
   } catch {
-    return `The node answered ${answer.status}.`;
+    return `The node responded with status ${answer.status}.`;
   }
 }
 

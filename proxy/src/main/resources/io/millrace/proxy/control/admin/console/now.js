@@ -2,8 +2,7 @@
 
 import {Following, el, mark, say, sign, turn} from './dom.js';
 import {STATES, findingsOf} from './findings.js';
-import {sentence} from './gtm.js';
-import {many} from './words.js';
+import {many, sentence} from './words.js';
 
 const SHOWN = 6;
 
@@ -65,7 +64,7 @@ export class NowView {
 function inventory(picture) {
   const parts = [picture.total > 0 && `${many(picture.total, 'endpoint')} in ${many(picture.pools.length, 'pool')}`,
     picture.gtm && `${many(picture.gtm.services, 'service')} in DNS`].filter(Boolean);
-  return parts.length === 0 ? 'Nothing is configured yet' : parts.join(', ');
+  return parts.join(', ') || (picture.listeners.length > 0 ? many(picture.listeners.length, 'listener') : 'Nothing is configured yet');
 }
 
 class FindingView {
@@ -75,8 +74,8 @@ class FindingView {
     this.more = el('span');
     this.effect = el('span', {class: 'effect'});
     this.look = el('button', {type: 'button', on: {click: () => orders.look(this.finding.show)}}, 'Show');
-    this.tap = el('button', {type: 'button', on: {click: () => orders.tap(this.finding.tap, true)}}, 'Tap');
-    this.steer = el('button', {type: 'button', on: {click: () => orders.steer(this.finding.steering)}});
+    this.tap = el('button', {type: 'button', class: 'control', on: {click: () => orders.tap(this.finding.tap, true)}}, 'Tap');
+    this.steer = el('button', {type: 'button', class: 'control', on: {click: () => orders.steer(this.finding.steering)}});
     this.element = el('li', {class: 'finding'}, this.sign, el('p', {}, this.what, ' ', this.more, ' ', this.effect), el('div', {class: 'does'}, this.look, this.tap, this.steer));
   }
 

@@ -1,7 +1,9 @@
 // From the node's report to what is shown of it. What the API calls things ends here.
 
 import {cacheOf} from './cache.js';
-import {clock, count, lasting, list, many, percent} from './words.js';
+import {disconnecting} from './clients.js';
+import {clusterLines} from './cluster.js';
+import {clock, count, inLocalTime, lasting, list, percent} from './words.js';
 
 /** Signs of states, the one to look at first first. */
 const WORST = ['bad', 'down', 'warn', 'hand', 'rising', 'unknown', 'good'];
@@ -44,7 +46,7 @@ function highest(...trends) {
 
 export function pictureOf(report, history) {
   history.begin(report.uptimeMillis);
-  const orders = report.overrides.map(orderOf);
+  const orders = report.overrides;
   const forwarding = report.forwarding?.services ?? [];
   const listeners = report.listeners.map((listener) => listenerOf(listener, forwarding, history));
   const unserved = new Set(report.summary.unservedPools);
@@ -56,7 +58,7 @@ export function pictureOf(report, history) {
   const cache = report.cache && cacheOf(report.cache, history);
   history.end();
   return {
-    node: {name: report.node.name, zone: report.node.zone, seconds: report.uptimeMillis / 1000},
+    node: nodeOf(report),
     totals: {...totalsOf(listeners, report.node), queries},
     gtm: report.gtm,
     drill: report.drill,
@@ -65,6 +67,7 @@ export function pictureOf(report, history) {
     overload: report.overload,
     cache,
     acme: report.acme,
+    bans: report.bans,
     links: report.links ?? [],
     summary: report.summary,
     dnsOnly: report.gtm !== undefined && listeners.length === 0 && pools.length === 0,
@@ -78,6 +81,11 @@ export function pictureOf(report, history) {
   };
 }
 
+function nodeOf({node: {name, zone}, uptimeMillis, ha}) {
+  return {name, zone, seconds: uptimeMillis / 1000, drained: ha?.drains.some((drain) => drain.name === name),
+    holds: ha?.addresses.filter(({holders}) => holders.includes(name)).map(({address}) => address) ?? []};
+}
+
 /** Where the node is told something of an endpoint, of a zone of one pool, or of a zone in all pools. */
 function pathOf({pool, zone, endpoint}) {
   const parts = [...(pool ? ['pools', pool] : []), ...(endpoint ? ['endpoints', endpoint] : ['zones', zone])];
@@ -88,47 +96,46 @@ function titleOf({pool, zone, endpoint}) {
   return `${endpoint ?? zone} ${pool ? `of ${pool}` : 'in all pools'}`;
 }
 
-const WORDS = {draining: 'draining', maintenance: 'in maintenance', ready: 'to be used whatever the file says'};
+const WORDS = {draining: 'draining', maintenance: 'in maintenance', ready: 'ready'};
 
-/** What an operator said at run time, with what takes it back. */
-function orderOf(override) {
-  const path = pathOf(override);
-  const word = override.state ? WORDS[override.state] : `of weight ${override.weight}`;
-  const why = `${override.reason || 'no reason given'} (${override.by})`;
-  return {
-    ...override,
-    restoring: {
-      word: 'Restore',
-      title: titleOf(override),
-      about: `It is ${word}: ${why}. The file and any other overrides will hold again.`,
-      reason: 'done',
-      path: `${path}/restore`,
-      body: {scope: override.scope},
-    },
-  };
+function settingOf({state, weight}) {
+  return state ? WORDS[state] : `weight ${weight}`;
 }
 
-/** The order that was given for exactly this; undefined for none. */
-export function orderFor(orders, {pool, zone, endpoint}) {
-  return orders.find((order) => order.pool === pool && order.zone === zone && order.endpoint === endpoint);
+function closes({state, weight}) {
+  return state ? state !== 'ready' : weight === 0;
 }
 
-/** What a button beside something does: take its traffic away, or give it back. */
-function steeringOf(scope, orders, closed, reason, alone) {
-  const order = orderFor(orders, scope);
-  if (order) {
-    return order.restoring;
+/** The overrides of exactly this. An endpoint can have two: a state and a weight. */
+function ordersFor(orders, {pool, zone, endpoint}) {
+  return orders.filter((order) => order.pool === pool && order.zone === zone && order.endpoint === endpoint);
+}
+
+/** Clears the overrides of something; undefined if it has none. */
+export function restoring(orders, scope) {
+  const own = ordersFor(orders, scope);
+  const described = own.map((order) => `${settingOf(order)} (${order.by}: ${order.reason || 'no reason given'})`);
+  return own.length === 0 ? undefined : {word: 'Restore', title: titleOf(scope), reason: 'done', path: `${pathOf(scope)}/restore`, body: {scope: own[0].scope},
+    about: `This clears its override: ${list(described)}. The configuration and any other overrides then apply.`};
+}
+
+/** What the buttons beside something do. The first takes its traffic away, or gives it back. */
+function steeringsOf(scope, orders, closed, reason, alone) {
+  const restore = restoring(orders, scope);
+  if (ordersFor(orders, scope).some(closes)) {
+    return [restore];
   }
   const common = {title: titleOf(scope), path: pathOf(scope), expires: true};
-  return closed
-    ? {...common, word: 'Use', reason: '', body: {state: 'ready'},
+  const first = closed
+    ? {...common, word: 'Use', body: {state: 'ready'},
       about: scope.endpoint
-        ? 'It is closed by the file or with its zone. It will take traffic all the same.'
+        ? 'The configuration or its zone keeps it out of service. It will take traffic anyway.'
         : `The zone will take traffic, except where an endpoint${scope.pool ? '' : ' or a pool'} has a state of its own.`}
     : {...common, word: 'Drain', reason, body: {state: 'draining'}, harm: alone.length > 0,
       about: alone.length > 0
-        ? `Nobody else can serve ${list(alone)}: clients will be refused.`
-        : 'New requests go to others. What is under way goes on.'};
+        ? `No other endpoint can serve ${list(alone)}: clients will be refused.`
+        : 'New requests go to other endpoints. Those in progress finish.'};
+  return restore ? [first, restore] : [first];
 }
 
 /** The largest value; null where none is known. */
@@ -187,8 +194,8 @@ function poolOf(pool, sources, orders, history) {
   return {
     name: pool.name,
     from: sources.map(({name}) => name),
-    failingBack: pool.mayFailBack && {word: 'Fail back', title: pool.name, path: `pools/${encodeURIComponent(pool.name)}/failback`, body: {}, reason: 'it is well',
-      about: 'Its primary zones take their traffic again now, without the rest of their time of waiting.'},
+    failingBack: pool.mayFailBack && {word: 'Fail back', title: pool.name, path: `pools/${encodeURIComponent(pool.name)}/failback`, body: {}, reason: 'it has recovered',
+      about: 'Traffic returns to its primary zones now, without the rest of their hold-down.'},
     zones,
     total: endpoints.length,
     state: pool.losesClients ? 'bad' : pool.mode === 'none' || pool.mode === 'panic' ? 'down' : worst([pool.recent?.severity && 'warn', ...zones.map(asPart)]),
@@ -247,7 +254,7 @@ function standing(endpoint, fault, failedAttempts) {
   if (endpoint.state !== 'ready' || endpoint.weight === 0) {
     const word = endpoint.state === 'ready' ? 'weight 0' : WORDS[endpoint.state];
     const byHand = endpoint.configuredState !== undefined || endpoint.configuredWeight !== undefined;
-    return {state: 'hand', closed: true, words: `${word}, ${byHand ? 'by hand' : 'as the file says'}`};
+    return {state: 'hand', closed: true, words: `${word}, ${byHand ? 'by override' : 'as configured'}`};
   }
   if (endpoint.drilled && endpoint.health !== 'down') {
     return {state: fault, reason: 'down by a drill', words: 'down by a drill'};
@@ -261,24 +268,30 @@ function standing(endpoint, fault, failedAttempts) {
   switch (endpoint.health) {
     case 'down': return {state: fault, reason: probed, words: `down for ${lasting(seconds)}: ${probed}`};
     case 'degraded': return {state: 'warn', reason: 'degraded', words: `degraded for ${lasting(seconds)}`};
-    case 'unknown': return {state: 'unknown', words: 'not probed yet'};
+    case 'unknown': return {state: 'unknown', words: 'not checked yet'};
     default: return endpoint.warmPercent < 100
       ? {state: 'rising', words: `slow start, ${percent(endpoint.warmPercent / 100)} of its weight`}
       : {state: 'good', words: failedAttempts > 0 ? `up, ${percent(failedAttempts)} of attempts failed` : 'up'};
   }
 }
 
-/** Gives a zone and its endpoints what their buttons do. */
+/** Gives a zone and its endpoints their buttons, and names the overrides that their state does not show. */
 function steer(zone, zones, orders) {
   const {pool, name} = zone;
   zone.alone = !zones.some((other) => other !== zone && other.serving > 0);
   zone.closed = zone.endpoints.every(({closed}) => closed);
   zone.reason = zone.endpoints.find(hasFault)?.reason ?? '';
-  zone.steering = steeringOf({pool, zone: name}, orders, zone.closed, zone.reason, zone.alone ? [pool] : []);
-  zone.endpoints.forEach((endpoint) => {
-    const alone = zone.alone && !zone.endpoints.some((other) => other !== endpoint && other.serving);
-    endpoint.steering = steeringOf({pool, zone: name, endpoint: endpoint.name}, orders, endpoint.closed, endpoint.reason ?? '', alone ? [pool] : []);
-  });
+  const equip = (target, scope, alone) => {
+    target.steerings = steeringsOf(scope, orders, target.closed, target.reason, alone ? [pool] : []);
+    target.words += ordersFor(orders, scope).filter((order) => !closes(order)).map((order) => `; ${settingOf(order)} by override`).join('');
+  };
+  equip(zone, {pool, zone: name}, zone.alone);
+  for (const endpoint of zone.endpoints) {
+    equip(endpoint, {pool, zone: name, endpoint: endpoint.name}, zone.alone && !zone.endpoints.some((other) => other !== endpoint && other.serving));
+    if (!endpoint.serving && endpoint.open > 0) {
+      endpoint.steerings.push(disconnecting({title: titleOf({pool, endpoint: endpoint.name}), body: {endpoint: `${pool}/${endpoint.name}`}}));
+    }
+  }
 }
 
 /** Zones over all pools. */
@@ -295,7 +308,7 @@ function zonesOf(pools, orders, here) {
       total: sum(parts, ({total}) => total),
       share: rate ? share(sum(parts, (part) => part.rate) / rate) : null,
       state: worst(parts.map((part) => part.state === 'bad' || allFault ? part.state : asPart(part))),
-      steering: steeringOf({zone: name}, orders, parts.every(({closed}) => closed), reason, alone),
+      steerings: steeringsOf({zone: name}, orders, parts.every(({closed}) => closed), reason, alone),
     };
   });
 }
@@ -307,9 +320,10 @@ function eventOf(event, pools) {
     ...event,
     kind: event.event,
     subject: zones.length ? list(zones.map(({name}) => name)) : event.subject,
-    version: `${event.sequence} ${event.measured}`,
+    // The sequence starts again with each process.
+    key: `${event.sequence} ${event.at}`,
     change: `${event.before} → ${event.after}`,
-    causes: event.causes.map(({words}) => words),
+    causes: event.causes.map(({words}) => inLocalTime(words)),
   };
 }
 
@@ -317,30 +331,15 @@ function eventOf(event, pools) {
 const NEARLY_FULL = 0.9;
 
 /** What the node says of itself, line by line. */
-function accountOf({node, lastReload, cluster, sessions}) {
-  const lines = [{name: 'Ready', state: node.readiness.ready ? 'good' : 'warn', words: node.readiness.ready ? 'takes clients' : node.readiness.reasons.join('; ')},
+function accountOf(report) {
+  const {node, lastReload, reload, sessions} = report;
+  const lines = [{name: 'Ready', state: node.readiness.ready ? 'good' : 'warn', words: node.readiness.ready ? 'accepts clients' : inLocalTime(node.readiness.reasons.join('; '))},
     {name: 'Connections', state: node.connections < node.connectionLimit * NEARLY_FULL ? 'good' : 'warn', words: `${count(node.connections)} of at most ${count(node.connectionLimit)}`}];
-  if (lastReload) {
-    const fine = lastReload.outcome === 'ok';
+  const fine = lastReload?.outcome === 'ok';
+  if (fine || reload.refused) {
     lines.push({name: 'Configuration', state: fine ? 'good' : 'warn', words: fine ? `reloaded ${clock(lastReload.at)}` : `the file was refused ${clock(lastReload.at)}: ${lastReload.problems[0]}`});
   }
   sessions.forEach((table) => lines.push({name: `Sessions of ${table.pool}`, state: table.sessions < table.limit * NEARLY_FULL ? 'good' : 'warn',
-    words: `${count(table.sessions)} of at most ${count(table.limit)}${table.evicted ? `, ${count(table.evicted)} had no room` : ''}`}));
-  cluster?.peers.forEach((peer) => lines.push({name: peer.name, state: peer.ready && !peer.via?.length ? 'good' : 'warn', words: peerWords(peer)}));
-  cluster?.unreachable?.forEach((name) => lines.push({name, state: 'down', words: 'unreachable'}));
-  return lines;
-}
-
-function peerWords({link, via, ready, lag, differences}) {
-  const words = [ready ? 'in step' : 'not ready'];
-  if (link) {
-    words.unshift(via.length ? `relayed through ${via.join(' and ')}` : link);
-  }
-  if (lag) {
-    words.push(`${many(lag, 'change')} behind`);
-  }
-  if (differences !== undefined) {
-    words.push(differences ? `${many(differences, 'difference')} when last compared` : 'the same sessions');
-  }
-  return words.join(', ');
+    words: `${count(table.sessions)} of at most ${count(table.limit)}${table.evicted ? `, ${count(table.evicted)} evicted` : ''}`}));
+  return [...lines, ...clusterLines(report)];
 }

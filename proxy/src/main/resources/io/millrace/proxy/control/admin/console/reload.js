@@ -2,8 +2,7 @@
 
 import {FormDialog} from './dialog.js';
 import {el, say, sign, turn} from './dom.js';
-import {sentence} from './gtm.js';
-import {count, lasting, list, percent} from './words.js';
+import {count, lasting, list, percent, sentence} from './words.js';
 
 const SHIFT_STATES = {moved: 'rising', lost: 'bad', unknown: 'unknown'};
 const SHORT_HASH = 12;
@@ -28,10 +27,10 @@ export class ReloadPanel {
     const rollback = new RollbackDialog(dialogs, api);
     this.sign = sign('unknown');
     this.text = el('p');
-    this.back = el('button', {type: 'button', disabled: true, on: {click: () => rollback.ask(this.reload)}}, 'Roll back');
+    this.back = el('button', {type: 'button', class: 'control', disabled: true, on: {click: () => rollback.ask(this.reload)}}, 'Roll back');
     parent.append(el('section', {class: 'panel reload', 'aria-labelledby': 'reload-title'},
       el('header', {}, el('h2', {id: 'reload-title'}, 'Configuration'),
-        el('button', {type: 'button', class: 'pick', on: {click: () => preview.ask()}}, 'Preview'), this.back),
+        el('button', {type: 'button', class: 'pick control', on: {click: () => preview.ask()}}, 'Preview'), this.back),
       el('div', {}, this.sign, this.text)));
   }
 
@@ -78,7 +77,7 @@ class PreviewDialog extends FormDialog {
     this.result = result;
     this.api = api;
     this.element.className = 'wide';
-    this.form.querySelector('.does button').hidden = true;
+    this.cancel.hidden = true;
   }
 
   async ask() {
@@ -112,6 +111,6 @@ class RollbackDialog extends FormDialog {
   }
 
   submit() {
-    return this.api.post('rollback', {reason: this.reason.value.trim()});
+    return this.api.change('rollback', {reason: this.reason.value.trim()});
   }
 }

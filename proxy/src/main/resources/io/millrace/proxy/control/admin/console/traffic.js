@@ -3,6 +3,8 @@
 import {Following, el, mark, say, sign, turn} from './dom.js';
 import {Figures, headings} from './figures.js';
 import {worstFirst} from './picture.js';
+import {OtherMatches, foundIn, matcherOf} from './search.js';
+import {SteerButtons} from './steer.js';
 import {count, list, many, percent} from './words.js';
 
 /** A zone with more endpoints than this shows only those that need a look; the others come page by page. */
@@ -20,7 +22,7 @@ export class TrafficView {
   constructor(parent, orders) {
     const zones = el('section', {class: 'zones', 'aria-label': 'Zones'});
     const listeners = el('tbody');
-    this.find = el('input', {type: 'search', placeholder: 'Find a pool or endpoint', 'aria-label': 'Find a pool, zone or endpoint',
+    this.find = el('input', {type: 'search', placeholder: 'Find a pool or endpoint', 'aria-label': 'Find a listener, pool, zone or endpoint',
       on: {input: () => this.turnTo(0)}});
     const table = el('table', {class: 'flows'},
       el('caption', {class: 'unseen'}, 'Listeners, and pools with their zones and endpoints'),
@@ -29,7 +31,7 @@ export class TrafficView {
         el('th', {scope: 'col', class: 'words'}, el('span', {class: 'unseen'}, 'State')),
         el('th', {scope: 'col', class: 'share n'}, 'share'),
         headings(),
-        el('th', {scope: 'col', class: 'act'}, el('span', {class: 'unseen'}, 'Steer')))),
+        el('th', {scope: 'col', class: 'act'}, el('span', {class: 'unseen'}, 'Actions')))),
       listeners);
     this.none = el('p', {class: 'empty'});
     this.first = 0;
@@ -37,7 +39,8 @@ export class TrafficView {
     this.back = el('button', {type: 'button', on: {click: () => this.turnTo(this.first - POOLS_AT_ONCE)}}, 'Back');
     this.next = el('button', {type: 'button', on: {click: () => this.turnTo(this.first + POOLS_AT_ONCE)}});
     this.pages = el('p', {class: 'pages', hidden: true}, this.range, ' ', this.back, ' ', this.next);
-    this.element = el('div', {}, zones, this.pages, table, this.none);
+    this.elsewhere = new OtherMatches();
+    this.element = el('div', {}, zones, this.pages, table, this.none, this.elsewhere.element);
     parent.append(this.element);
     this.zones = new Following(zones, () => new ZoneTile(orders));
     this.listeners = new Following(listeners, () => new ListenerLine());
@@ -53,16 +56,18 @@ export class TrafficView {
   show(picture) {
     this.picture = picture;
     this.element.hidden = picture.dnsOnly;
-    const wanted = this.find.value.toLowerCase().split(/\s+/).filter(Boolean);
-    const pools = picture.pools.map((pool) => ({pool, found: wanted.length ? matching(pool, wanted) : null}));
+    const matches = matcherOf(this.find.value);
+    const pools = picture.pools.map((pool) => ({pool, found: matches && foundIn(pool, matches)}));
+    const listeners = picture.listeners.filter((listener) => !matches || matches(`listener ${listener.name} ${placeOf(listener)}`));
     this.zones.show(picture.zones, (zone) => zone.name);
-    this.listeners.show(wanted.length ? [] : picture.listeners, (listener) => listener.name);
+    this.listeners.show(listeners, (listener) => listener.name);
     const listed = pools.filter(({found}) => found === null || found.size > 0);
     const paged = pools.length > POOLS_AT_ONCE;
     this.pools.show(paged ? this.page(listed) : pools, ({pool}) => pool.name);
     this.pages.hidden = listed.length <= POOLS_AT_ONCE;
-    this.none.hidden = listed.length > 0;
-    say(this.none, wanted.length ? `Nothing is called ${this.find.value}.` : 'There is no pool in the configuration.');
+    this.none.hidden = listed.length > 0 || matches !== null && listeners.length > 0;
+    say(this.none, matches ? `No listener, pool, zone or endpoint matches ${this.find.value}.` : 'There is no pool in the configuration.');
+    this.elsewhere.show(matches);
   }
 
   /** The pools of the current page. */
@@ -90,26 +95,6 @@ export class TrafficView {
   }
 }
 
-/** The endpoints of a pool that have every one of these words in what is written of them. */
-function matching(pool, wanted) {
-  const words = (zone, endpoint) => `${pool.name} ${zone.name} ${endpoint.name} ${endpoint.words}`.toLowerCase();
-  return new Set(pool.zones.flatMap((zone) => zone.endpoints.filter((endpoint) =>
-    wanted.every((word) => words(zone, endpoint).includes(word)))));
-}
-
-/** A button that takes traffic away from something, or gives it back. */
-class SteerButton {
-  constructor(orders) {
-    this.element = el('button', {type: 'button', on: {click: () => orders.steer(this.steering)}});
-  }
-
-  show(steering) {
-    this.steering = steering;
-    say(this.element, steering.word);
-    mark(this.element, 'aria-label', `${steering.word} ${steering.title}`);
-  }
-}
-
 /** A failure domain over all pools. */
 class ZoneTile {
   constructor(orders) {
@@ -118,8 +103,8 @@ class ZoneTile {
     this.here = el('small', {}, ' this node’s own');
     this.words = el('p');
     this.level = el('i');
-    this.button = new SteerButton(orders);
-    this.element = el('article', {class: 'zone'}, this.sign, el('h3', {}, this.name, this.here), this.button.element, this.words,
+    this.buttons = new SteerButtons(orders);
+    this.element = el('article', {class: 'zone'}, this.sign, el('h3', {}, this.name, this.here), this.buttons.element, this.words,
       el('div', {class: 'level', 'aria-hidden': 'true'}, this.level));
   }
 
@@ -129,8 +114,12 @@ class ZoneTile {
     this.here.hidden = !zone.here;
     say(this.words, `${percent(zone.share)} of requests · ${count(zone.serving)} of ${count(zone.total)} ${zone.total === 1 ? 'endpoint' : 'endpoints'} up`);
     this.level.style.width = `${zone.share * 100}%`;
-    this.button.show(zone.steering);
+    this.buttons.show(zone.steerings);
   }
+}
+
+function placeOf({protocol, addresses}) {
+  return `${protocol} ${addresses.join(' ')}`;
 }
 
 class ListenerLine {
@@ -145,8 +134,8 @@ class ListenerLine {
 
   show(listener) {
     say(this.name, listener.name);
-    say(this.where, `${listener.protocol} ${listener.addresses.join(' ')}`);
-    say(this.pools, `${listener.mode ? `${listener.mode} ` : ''}to ${list(listener.pools)}`);
+    say(this.where, placeOf(listener));
+    say(this.pools, listener.pools.length === 0 ? 'responds itself' : `${listener.mode ? `${listener.mode} ` : ''}to ${list(listener.pools)}`);
     this.figures.show(listener, listener.highest);
   }
 }
@@ -176,7 +165,7 @@ class PoolView {
 
   rowsOf(zone, found) {
     const endpoints = found ? zone.endpoints.filter((endpoint) => found.has(endpoint)) : zone.endpoints;
-    if (found && endpoints.length === 0) {
+    if (found && !found.has(zone)) {
       return [];
     }
     const {shown, first} = this.part(zone, endpoints, found);
@@ -230,7 +219,7 @@ class PoolLine {
     this.channel = el('div', {class: 'channel', role: 'img'});
     this.parts = new Following(this.channel, () => new ChannelPart());
     this.figures = new Figures();
-    this.tap = el('button', {type: 'button', on: {click: () => view.orders.tap({pool: view.shown.pool.name}, false)}}, 'Tap');
+    this.tap = el('button', {type: 'button', class: 'control', on: {click: () => view.orders.tap({pool: view.shown.pool.name}, false)}}, 'Tap');
     this.element = el('tr', {class: 'pool'}, el('th', {scope: 'row', class: 'name'}, this.fold),
       el('td', {class: 'goes', colspan: 2}, this.channel), this.figures.elements, el('td', {class: 'act'}, this.tap));
   }
@@ -240,9 +229,9 @@ class PoolLine {
     mark(this.fold, 'aria-expanded', String(this.view.open));
     say(this.name, pool.name);
     mark(this.tap, 'aria-label', `Tap pool ${pool.name}`);
-    say(this.from, pool.from.length ? `from ${list(pool.from)}` : 'from nowhere');
+    say(this.from, pool.from.length ? `from ${list(pool.from)}` : '');
     this.parts.show(pool.zones, (zone) => zone.name);
-    mark(this.channel, 'aria-label', `Goes to ${list(pool.zones.filter(({share}) => share > 0).map(wordsOfShare), 10) || 'nobody'}`);
+    mark(this.channel, 'aria-label', `Goes to ${list(pool.zones.filter(({share}) => share > 0).map(wordsOfShare), 10) || 'no zone'}`);
     this.figures.show(pool, pool.highest);
   }
 }
@@ -273,21 +262,21 @@ class TargetLine {
     this.words = el('span');
     this.share = el('td', {class: 'share n'});
     this.figures = new Figures();
-    this.button = new SteerButton(view.orders);
+    this.buttons = new SteerButtons(view.orders);
     this.element = el('tr', {class: kind}, el('th', {scope: 'row', class: 'name'}, el('div', {class: 'label'}, this.sign, this.name)),
-      el('td', {class: 'words'}, this.words), this.share, this.figures.elements, el('td', {class: 'act'}, this.button.element));
+      el('td', {class: 'words'}, this.words), this.share, this.figures.elements, el('td', {class: 'act'}, this.buttons.element));
   }
 
   put(target, name, highest) {
     turn(this.sign, target.state);
     mark(this.element, 'data-state', target.state);
     say(this.name, name);
-    mark(this.name, 'title', name);
     say(this.words, target.words);
     mark(this.words, 'title', target.words);
+    mark(this.element, 'data-plain', target.words === 'up');
     say(this.share, percent(target.share));
     this.figures.show(target, highest);
-    this.button.show(target.steering);
+    this.buttons.show(target.steerings);
   }
 }
 

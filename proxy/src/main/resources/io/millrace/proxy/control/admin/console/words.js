@@ -78,10 +78,20 @@ export function lasting(seconds) {
 /** The time of day here, with the date when it is not today's. */
 export function clock(instant) {
   const at = new Date(instant);
+  const now = new Date();
   const time = at.toLocaleTimeString('en-GB');
-  return at.toDateString() === new Date().toDateString()
-    ? time
-    : `${at.toLocaleDateString('en-GB', {day: 'numeric', month: 'short'})} ${time}`;
+  const year = at.getFullYear() === now.getFullYear() ? undefined : 'numeric';
+  return at.toDateString() === now.toDateString() ? time : `${at.toLocaleDateString('en-GB', {day: 'numeric', month: 'short', year})} ${time}`;
+}
+
+/** A text of the node, with its UTC instants in local time. */
+export function inLocalTime(text) {
+  return text.replace(/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z\b/g, (instant) => Number.isNaN(Date.parse(instant)) ? instant : clock(instant));
+}
+
+/** Capitalises a first word, but not a DNS name. */
+export function sentence(text) {
+  return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
 }
 
 /** one endpoint, 3 endpoints */
