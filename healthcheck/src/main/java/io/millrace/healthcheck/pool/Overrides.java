@@ -105,9 +105,13 @@ final class Overrides {
     private void say(AdminOverride next, Collection<PoolPlan> plans) {
         Key key = Key.of(next);
         words.remove(key);
-        List<PoolPlan> without = plans.stream().map(this::planned).toList();
+        String pool = next.scope().pool();
+        List<PoolPlan> affected = plans.stream()
+                .filter(plan -> !next.closes() && (pool == null || pool.equals(plan.name())))
+                .toList();
+        List<PoolPlan> without = affected.stream().map(this::planned).toList();
         put(next);
-        if (!next.closes() && plans.stream().map(this::planned).toList().equals(without)) {
+        if (!next.closes() && affected.stream().map(this::planned).toList().equals(without)) {
             words.remove(key);
         }
     }

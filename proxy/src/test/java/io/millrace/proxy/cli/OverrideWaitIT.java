@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -340,6 +342,36 @@ class OverrideWaitIT {
         node.change("/reload", "{}");
         assertThat(state(node, "app")).isEqualTo("maintenance");
         assertExit(ctl(node, "restore " + server + " --wait 1m"), 0);
+    }
+
+    @Test
+    void anUpgradeEndsTheWaitAndItsOldProcessCountsAsBusy() throws Exception {
+        AdminNode old = startAlone("");
+        assertExit(ctl(old, "maintain " + server), 0);
+        firstCheck.passes(false);
+        Future<Result> waiting = background.start(() -> ctl(old, "restore " + server + " --wait 1m"));
+        awaitWaits(old, 1);
+        AdminNode node = old.upgrade();
+        nodes.set(0, node);
+        assertExit(Background.result(waiting), 1);
+        assertThat(state(node, "app")).isEqualTo("maintenance");
+
+        assertExit(ctl(node, "maintain " + server + " --wait 1s"), 1, "the old process of an upgrade");
+        node.node().context().inheritance().onPredecessorEnded();
+        assertExit(ctl(node, "maintain " + server + " --wait 1m"), 0);
+    }
+
+    @Test
+    void anAddressInTooManyPoolsChangesNone() throws Exception {
+        AdminNode node = startAlone(IntStream.range(0, 501)
+                .mapToObj(pool -> unchecked("p" + pool, "", server, second.address()))
+                .collect(Collectors.joining()));
+        assertExit(ctl(node, "drain " + server), 0);
+
+        assertExit(ctl(node, "drain " + second.address()), 1, "too many");
+        assertThat(node.json("/overrides").at("/overrides")).hasSize(502);
+        assertExit(ctl(node, "restore " + server + " --wait 1m"), 0);
+        assertThat(node.json("/overrides").at("/overrides")).isEmpty();
     }
 
     @Test
