@@ -76,30 +76,30 @@ public final class Steering {
             @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
             implements Scoped {}
 
-    /** The end of an override. */
-    public record Restore(
-            @JsonPropertyDescription("Reason for the log and events; may be missing")
-            String reason,
-
-            @JsonProperty("wait")
-            @JsonPropertyDescription("Clear it once its endpoints pass their checks, and respond once every node has"
-                    + " them UP, or with 504 after this time, such as 1m; at once if missing")
-            String waitFor,
-
-            @JsonPropertyDescription(FORCE_OR_WAIT) Boolean force,
-
-            @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
-            implements Scoped {}
-
     /** Why something is done. */
     public record Reason(
             @JsonPropertyDescription("Reason for the log and events; may be missing")
             String reason,
 
-            @JsonPropertyDescription(FORCE) Boolean force,
+            @JsonProperty("wait")
+            @JsonPropertyDescription("For a restore only: clear the override once its endpoints pass their checks, and"
+                    + " respond once every node has them UP, or with 504 after this time; at once if missing")
+            String waitFor,
+
+            @JsonPropertyDescription(FORCE_OR_WAIT) Boolean force,
 
             @JsonPropertyDescription(Scoped.DESCRIPTION) OverrideScope scope)
-            implements Scoped {}
+            implements Scoped {
+
+        /** The body of a call that cannot wait. */
+        public static Reason withoutWait(Call call) throws Problem {
+            Reason body = call.body(Reason.class);
+            if (body.waitFor() != null) {
+                throw refused("wait (expected: only in a change or a restore of an endpoint or a zone)");
+            }
+            return body;
+        }
+    }
 
     /** The body of a call to {@link #change}. */
     public Change validChange(List<Scope> scopes, Call call) throws Problem {
@@ -211,7 +211,7 @@ public final class Steering {
 
     /** Clears the overrides of {@code scopes}. The restore of a zone, and one that waits, may be repeated. */
     public CompletableFuture<Delivery> restore(List<Scope> scopes, Call call) throws Problem {
-        Restore body = call.body(Restore.class);
+        Reason body = call.body(Reason.class);
         Origin origin = origin(call, body.reason());
         boolean waits = body.waitFor() != null;
         boolean required = !waits && scopes.getFirst().member() != null;
@@ -224,7 +224,7 @@ public final class Steering {
 
     /** Returns traffic to the tiers of {@code pool} that wait for it. */
     public CompletableFuture<Delivery> failBack(String pool, Call call) throws Problem {
-        Reason body = call.body(Reason.class);
+        Reason body = Reason.withoutWait(call);
         Origin origin = origin(call, body.reason());
         CompletableFuture<Delivery> delivery =
                 Scoped.make(() -> decisions.holds().failBack(pool, origin, body.scope()));

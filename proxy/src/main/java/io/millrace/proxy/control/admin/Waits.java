@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -137,6 +138,8 @@ public final class Waits {
         }
 
         private void poll() throws Problem {
+            CountDownLatch clientLeft = new CountDownLatch(1);
+            var unused = response.thenRun(clientLeft::countDown);
             for (long pauseNanos = FIRST_PAUSE_NANOS; ; pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)) {
                 requireServing();
                 List<String> pending = pending();
@@ -154,7 +157,7 @@ public final class Waits {
                             "timed out after " + deadline.text() + ": " + join(pending) + "; " + aftermath);
                 }
                 try {
-                    TimeUnit.NANOSECONDS.sleep(Math.min(pauseNanos, leftNanos));
+                    clientLeft.await(Math.min(pauseNanos, leftNanos), TimeUnit.NANOSECONDS);
                 } catch (InterruptedException stopped) {
                     Thread.currentThread().interrupt();
                 }

@@ -13,7 +13,7 @@ import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Route;
 import io.millrace.proxy.control.admin.Steering;
 import io.millrace.proxy.control.admin.Steering.Change;
-import io.millrace.proxy.control.admin.Steering.Restore;
+import io.millrace.proxy.control.admin.Steering.Reason;
 import io.millrace.proxy.control.admin.Waits.Deadline;
 import io.millrace.proxy.control.admin.Waits.Step;
 import io.millrace.proxy.control.decision.PoolOverrides;
@@ -93,7 +93,7 @@ public final class OverrideRoutes {
                 Route.post(
                         path + "/restore",
                         "Clear the override of " + target + rest,
-                        Restore.class,
+                        Reason.class,
                         report,
                         call -> routes.get().restore(call)));
     }
@@ -127,7 +127,7 @@ public final class OverrideRoutes {
         EndpointFilter target = target(call);
         List<Scope> known = scopes(target, true);
         List<Scope> shown = scopes(target, false);
-        Restore body = call.body(Restore.class);
+        Reason body = call.body(Reason.class);
         Steering.origin(call, body.reason());
         Deadline deadline = Deadline.of(body.waitFor());
         Step<Made> clear = () ->

@@ -16,6 +16,7 @@ import io.millrace.proxy.control.decision.ClusterCall;
 import io.millrace.proxy.control.decision.ClusterCall.Replies;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.node.admin.OverrideResponses.Made;
 import io.millrace.proxy.node.admin.TargetProgress.Findings;
 import io.millrace.proxy.node.admin.TargetProgress.Goal;
@@ -24,7 +25,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ final class OverrideWaits {
     }
 
     /** Waits until the target passes its checks, clears its overrides, and waits until it serves. */
-    Answer restore(EndpointFilter target, List<Scope> scopes, Steering.Restore body, Deadline deadline, Step<Made> clear)
+    Answer restore(EndpointFilter target, List<Scope> scopes, Steering.Reason body, Deadline deadline, Step<Made> clear)
             throws Problem {
         Wait wait = new Wait(target, AdminState.READY, body.scope(), deadline);
         List<AdminOverride> meant = steering.overridesOf(scopes);
@@ -93,7 +93,7 @@ final class OverrideWaits {
 
     /** One call. Its steps follow each other, so it needs no lock. */
     private final class Wait {
-        private final long id = ThreadLocalRandom.current().nextLong();
+        private final long id = Seeds.next();
         private final EndpointFilter target;
         private final AdminState state;
         private final boolean allNodes;

@@ -157,10 +157,13 @@ final class TargetProgress {
                 .filter(bound -> bound.listener().forwards())
                 .map(bound -> bound.config().pool())
                 .collect(Collectors.toSet());
-        if (pools.isEmpty() && target.departed(active).anyMatch(each -> forwarded.contains(each.pool()))) {
-            pending.add("what the kernel forwards to a removed endpoint cannot be counted");
-        }
-        return new Findings(pending, obstacles, pools.stream().map(Pool::name).anyMatch(forwarded::contains));
+        Set<String> present = pools.stream().map(Pool::name).collect(Collectors.toSet());
+        target.departed(active)
+                .filter(each -> forwarded.contains(each.pool()) && !present.contains(each.pool()))
+                .map(each -> each.poolAndAddress() + " was removed, so its forwarded connections cannot be counted")
+                .distinct()
+                .forEach(pending::add);
+        return new Findings(pending, obstacles, present.stream().anyMatch(forwarded::contains));
     }
 
     private static String words(AdminState state) {

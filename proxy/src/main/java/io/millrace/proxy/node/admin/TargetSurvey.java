@@ -3,18 +3,19 @@ package io.millrace.proxy.node.admin;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.outlier.Traffic;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.ClusterCall;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.TargetReport;
 import io.millrace.proxy.net.loop.NanoClock;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -27,7 +28,7 @@ import org.jspecify.annotations.NullMarked;
 final class TargetSurvey {
 
     private static final int MAX_NAMES = 20;
-    private static final long ROUND_MILLIS = 100;
+    private static final Duration ROUND = Duration.ofMillis(100);
 
     /** The endpoints to report on. {@code health} also asks for their check results. */
     record Query(EndpointFilter target, boolean health) {}
@@ -54,7 +55,7 @@ final class TargetSurvey {
             if (awaited.isEmpty() || NanoClock.now() - deadlineNanos >= 0) {
                 return List.copyOf(reports.values());
             }
-            TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS);
+            Handover.pause(ROUND);
         }
     }
 
