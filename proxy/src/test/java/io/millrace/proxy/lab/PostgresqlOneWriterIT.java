@@ -66,7 +66,7 @@ class PostgresqlOneWriterIT {
                 assertThat(splitsWith("close-on: [ down, maintenance, failback ]", main, standby, directory))
                         .isEmpty();
                 assertThat(splitsWith("close-on-down: true", main, standby, directory))
-                        .contains("failback", "end of maintenance", "drain");
+                        .contains("drain", "failback", "end of maintenance");
             }
         }
     }
@@ -91,13 +91,14 @@ class PostgresqlOneWriterIT {
             }
             try {
                 step("start", main, () -> {});
+                step("drain", standby, () -> node.change(endpoint, "{\"state\": \"draining\"}"));
+                step("end of drain", main, () -> node.change(endpoint + "/restore", "{}"));
                 step("failure", standby, () -> mainCheck.passes(false));
                 step("failback", main, () -> mainCheck.passes(true));
                 step("maintenance", standby, () -> node.change(endpoint, "{\"state\": \"maintenance\"}"));
                 step("end of maintenance", main, () -> node.change(endpoint + "/restore", "{}"));
                 step("crash", standby, main::crash);
                 step("restart", main, main::start);
-                step("drain", standby, () -> node.change(endpoint, "{\"state\": \"draining\"}"));
             } finally {
                 writing = false;
             }

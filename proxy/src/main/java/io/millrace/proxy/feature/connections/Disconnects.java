@@ -83,7 +83,7 @@ final class Disconnects implements FeaturePart {
     }
 
     /** {@code ended} is null if the node is still at it. */
-    record Reply(@Nullable Integer ended, boolean configured) {}
+    record Reply(@Nullable Integer ended, boolean configured, boolean oldProcessDrains) {}
 
     private final NodeContext node;
     private final ClusterCall<Query, Reply> calls;
@@ -126,6 +126,9 @@ final class Disconnects implements FeaturePart {
             } else {
                 nodes.add(new EndedOnNode(name, reply.ended()));
             }
+            if (reply.oldProcessDrains() && !byId) {
+                missing.add(new UnconfirmedDisconnect(name, "the old process of its upgrade keeps its connections"));
+            }
         });
         int total = nodes.stream().mapToInt(EndedOnNode::ended).sum();
         if (total == 0 && missing.isEmpty() && replies.byNode().values().stream().noneMatch(Reply::configured)) {
@@ -151,7 +154,8 @@ final class Disconnects implements FeaturePart {
                 count.copy()
                         .completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS)
                         .join(),
-                selection.isConfigured(node.active()));
+                selection.isConfigured(node.active()),
+                node.inheritance().predecessorDrains());
     }
 
     private int record(Selection selection, int count, String by) {

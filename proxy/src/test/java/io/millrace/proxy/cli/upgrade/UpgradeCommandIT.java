@@ -343,6 +343,8 @@ final class UpgradeCommandIT {
                 if (!inTheUpgrade) {
                     assertThat(log()).doesNotContain("stopping the old process");
                     PrintWriter quiet = new PrintWriter(new StringWriter());
+                    String[] disconnect = {"ctl", "disconnect", "--client", "127.0.0.1", "--address", admin};
+                    assertThat(Commands.execute(quiet, quiet, disconnect)).isOne();
                     assertThat(Commands.execute(quiet, quiet, "ctl", "drain", "p/a", "--address", admin))
                             .isZero();
                 }

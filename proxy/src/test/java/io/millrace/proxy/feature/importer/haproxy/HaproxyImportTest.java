@@ -47,10 +47,10 @@ class HaproxyImportTest {
                   server a 10.0.0.5:5432 on-marked-up shutdown-backup-sessions
                   server b 10.0.0.6:5432 backup
                 """;
-        assertThat(yaml(source)).contains("close-on: [ down, maintenance, failback ]", "overprovisioning: off");
-        assertThat(yaml(source.replace(" backup\n", "\n"))).contains("close-on: [ down, maintenance ]");
-        assertThat(yaml(source.replace("check ", ""))).contains("close-on: [ maintenance, failback ]");
-        assertThat(yaml(source.replace("on-marked-down shutdown-sessions", ""))).contains("close-on: [ failback ]");
+        assertThat(yaml(source)).contains("close-on: [down, maintenance, failback]", "overprovisioning: off");
+        assertThat(yaml(source.replace(" backup\n", "\n"))).contains("close-on: [down, maintenance]");
+        assertThat(yaml(source.replace("check ", ""))).contains("close-on: [maintenance, failback]");
+        assertThat(yaml(source.replace("on-marked-down shutdown-sessions", ""))).contains("close-on: [failback]");
     }
 
     @Test
