@@ -6,6 +6,7 @@ import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.control.decision.ClusterCall.NoReply;
 import io.millrace.proxy.control.decision.ClusterCall.Replies;
 import io.millrace.proxy.net.loop.NanoClock;
+import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.sessionsync.shared.NodeMessages;
 import io.millrace.sessionsync.shared.SharedState;
 import io.millrace.sessionsync.shared.SharedState.Confirmation;
@@ -26,7 +27,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -80,7 +80,7 @@ public final class ClusterCalls {
     private final SequencedMap<QueryId, CompletableFuture<byte[]>> served = new LinkedHashMap<>();
 
     /** Starts at random, so that no query has the ID of one of an earlier process. */
-    private final AtomicLong ids = new AtomicLong(ThreadLocalRandom.current().nextLong());
+    private final AtomicLong ids = new AtomicLong(Seeds.next());
 
     ClusterCalls(String node, SharedState shared) {
         this.node = node;
@@ -164,7 +164,7 @@ public final class ClusterCalls {
     private boolean lacks(String peer, String name) {
         ByteBuffer names = TOPIC.current(shared.reports()).get(peer);
         return names == null
-                ? shared.reports().current(SharedState.APPLIED_TOPIC).containsKey(peer)
+                ? shared.confirmations(List.of()).get(peer) == Confirmation.CONFIRMED
                 : UTF_8.decode(names).toString().lines().noneMatch(name::equals);
     }
 
