@@ -10,10 +10,12 @@ import io.millrace.proxy.control.admin.ConsolePage;
 import io.millrace.proxy.lab.Browser;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Background;
+import io.millrace.proxy.testing.LossyPort;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.udp.GtmSetup;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -224,6 +226,26 @@ class DrillConsoleIT {
         page.awaitText("#findings", "Link line-2: draining");
         page.awaitText("#findings", "Restore link line-2");
         page.awaitText("#links .member:last-child", "Restore");
+    }
+
+    @Test
+    void showsTheLossAndDelayOfADegradedLink() throws Exception {
+        try (LossyPort router = new LossyPort(InetAddress.getLoopbackAddress(), 0)) {
+            open(config("", ", via: { primary: [ line-1 ], backup: [ vpn ] }", "") + """
+                    links:
+                      - name: line-1
+                        source: [ 127.0.0.11 ]
+                        health-check: { type: tcp, address: 127.0.0.1, port: %d, interval: 50ms, timeout: 10s, max-loss: 3%% }
+                      - { name: vpn, source: [ 127.0.0.12 ] }
+                    """.formatted(router.port()));
+            page.awaitMatch("#links .member", "line-1.* % loss, .* ms delay");
+
+            router.lossy(true);
+
+            page.awaitMatch("#links [data-state=warn]", "line-1.*[1-9][0-9]* % loss.*primary, degraded: .*max-loss");
+            page.awaitText(".events", "link line-1 is degraded");
+            page.inspect("degraded-link", "#links");
+        }
     }
 
     private static String text(String selector) {

@@ -18,10 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("try") // A running node is used through its ports.
 class AcmeConsoleIT {
     private static final String WWW = "www.example.test";
+    private static final String FILE = "a_file_with_a_name_that_is_wider_than_its_panel_on_a_phone";
 
     @Test
     void showsACertificateWhenItIsIssuedAndWhenItsRenewalFails(@TempDir Path directory) throws Exception {
-        Certificates.write(directory, "file", Certificates.ecdsa("file.example.test"));
+        Certificates.write(directory, FILE, Certificates.ecdsa("file.example.test"));
         AcmeNode node = new AcmeNode(directory, "lb", Pebble.SITE);
         try (Browser browser = Browser.start();
                 Pebble ca = new Pebble(directory, Pebble.DAYS_90, false);
@@ -31,13 +32,13 @@ class AcmeConsoleIT {
                   - name: web
                     bind: "$ADDRESS:443"
                     protocol: https
-                    tls: { acme: [ www.example.test ], certificates: [ { certificate: file.pem, key: file.key } ] }
+                    tls: { acme: [ www.example.test ], certificates: [ { certificate: %1$s.pem, key: %1$s.key } ] }
                     respond: { body: hello }
-                """)) {
+                """.formatted(FILE))) {
             ConsolePage page = new ConsolePage(browser);
             page.open("http://" + Pebble.SITE + ":9900/");
             page.awaitMatch("#certificates", WWW + "expires in (89|90) d.*, renewal in [0-9]+ d");
-            page.awaitMatch("#certificates", "file.pemexpires in .*, from a file");
+            page.awaitMatch("#certificates", FILE + ".pemexpires in .*, from a file");
             assertThat(page.text("#now-detail")).doesNotContain("Nothing is configured");
             assertThat(page.text(".listener .goes")).isEqualTo("responds itself");
 

@@ -11,6 +11,10 @@ export function nodeSteering(name, drain) {
       about: 'It reports unready, so its virtual IP and new clients move to a ready peer.'};
 }
 
+export function drainWord({ready}) {
+  return ready ? 'draining, but still ready' : 'drained';
+}
+
 function peerWords({link, via, ready, lag, differences}) {
   const words = [ready ? 'in sync' : 'not ready'];
   if (link) {
@@ -25,9 +29,10 @@ function peerWords({link, via, ready, lag, differences}) {
   return words.join(', ');
 }
 
-function addressLine({address, holders, fault}, {unknown, unreachable}) {
+function addressLine({address, holders, fault}, {inCluster, unknown, unreachable}) {
   const silent = [...unknown, ...unreachable];
-  const words = holders.length > 0 ? `held by ${list(holders)}` : silent.length > 0 ? `no known holder; no report from ${list(silent)}` : 'no holder';
+  const held = holders.length > 0 ? `held by ${list(holders)}` : inCluster ? 'no known holder' : 'not held by this node';
+  const words = silent.length > 0 ? `${held}; unknown for ${list(silent)}` : held;
   return {key: `address ${address}`, name: `Virtual IP ${address}`, state: fault ? 'warn' : holders.length > 0 ? 'good' : 'unknown', words};
 }
 
@@ -42,6 +47,6 @@ export function clusterLines({node, cluster, ha}) {
   return [...ha?.addresses.map((address) => addressLine(address, ha)) ?? [], ...nodes.map(({name, state, words}) => {
     const drain = drains.get(name);
     return {key: `node ${name}`, name, steerings: [nodeSteering(name, drain)], state: drain && state !== 'down' ? 'hand' : state,
-      words: drain ? `drained${drain.until ? ` until ${clock(drain.until)}` : ''}; ${words}` : words};
+      words: drain ? `${drainWord(drain)}${drain.until ? ` until ${clock(drain.until)}` : ''}; ${words}` : words};
   })];
 }

@@ -36,19 +36,29 @@ export class FormDialog {
     }
   }
 
+  warn(message) {
+    say(this.error, inLocalTime(message));
+    this.scrollToEnd();
+  }
+
+  /** Results and errors stand at the end of the form, which may be below the window. */
+  scrollToEnd() {
+    this.element.scrollTop = this.element.scrollHeight;
+  }
+
   async submitted(event) {
     event.preventDefault();
     // The dialog may be closed and opened for something else before the response comes.
     const {opened} = this;
     const ifCurrent = (action) => opened === this.opened && action();
-    const slow = setTimeout(() => ifCurrent(() => say(this.error, 'No response yet. The change may still take effect.')), SLOW_MILLIS);
+    const slow = setTimeout(() => ifCurrent(() => this.warn('No response yet. The change may still take effect.')), SLOW_MILLIS);
     this.button.disabled = true;
     say(this.error, '');
     try {
       await this.submit();
       ifCurrent(() => this.element.close());
     } catch (error) {
-      ifCurrent(() => say(this.error, inLocalTime(error.message)));
+      ifCurrent(() => this.warn(error.message));
     } finally {
       clearTimeout(slow);
       this.button.disabled &&= opened !== this.opened;

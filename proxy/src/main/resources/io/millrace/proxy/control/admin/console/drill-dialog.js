@@ -109,7 +109,7 @@ export class DrillDialog extends FormDialog {
     this.discardPreview();
     const plan = this.plan();
     if (this.text.hidden && this.picker.entries().length === 0) {
-      say(this.error, 'Choose at least one target.');
+      this.warn('Choose at least one target.');
       return;
     }
     try {
@@ -119,11 +119,11 @@ export class DrillDialog extends FormDialog {
         this.result.replaceChildren(...previewOf(preview));
         this.force.hidden = preview.refusals.length === 0 || !preview.forceable;
         this.button.disabled = !preview.forceable;
+        this.scrollToEnd();
       }
     } catch (error) {
-      say(this.error, error.message);
+      this.warn(error.message);
     }
-    this.button.scrollIntoView({block: 'nearest'});
   }
 
   async submit() {

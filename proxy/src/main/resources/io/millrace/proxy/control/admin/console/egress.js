@@ -21,7 +21,7 @@ function stateOf({state, cause, drained, zones}) {
 }
 
 function qualityOf({loss, delayMillis}) {
-  return [loss !== undefined && `${percent(loss)} loss`, delayMillis !== undefined && `${took(delayMillis)} delay`].filter(Boolean).join(', ') || 'not measured';
+  return [loss !== undefined && `${percent(loss)} loss`, delayMillis !== undefined && `${took(delayMillis)} delay`].filter(Boolean).join(', ') || 'loss not measured';
 }
 
 function rowOf(link) {

@@ -2,7 +2,7 @@
 
 import {cacheOf} from './cache.js';
 import {disconnecting} from './clients.js';
-import {clusterLines} from './cluster.js';
+import {clusterLines, drainWord} from './cluster.js';
 import {clock, count, inLocalTime, lasting, list, percent} from './words.js';
 
 /** Signs of states, the one to look at first first. */
@@ -82,7 +82,7 @@ export function pictureOf(report, history) {
 }
 
 function nodeOf({node: {name, zone}, uptimeMillis, ha}) {
-  return {name, zone, seconds: uptimeMillis / 1000, drained: ha?.drains.some((drain) => drain.name === name),
+  return {name, zone, seconds: uptimeMillis / 1000, drained: ha?.drains.filter((drain) => drain.name === name).map(drainWord)[0],
     holds: ha?.addresses.filter(({holders}) => holders.includes(name)).map(({address}) => address) ?? []};
 }
 

@@ -13,7 +13,7 @@ const UNCONFIRMED = {
 function warningsOf({warnings = [], missing = [], delivery: {unconfirmed = [], notStored = [], storeProblem} = {}}) {
   return [
     ...warnings,
-    ...missing.map(({node, reason}) => `node ${node} did not take part: ${reason}`),
+    ...missing.map(({node, reason}) => `not confirmed on node ${node}: ${reason}`),
     ...unconfirmed.map(({node, reason}) => `node ${node} ${UNCONFIRMED[reason] ?? `has not confirmed the change: ${reason}`}`),
     ...storeProblem ? [`this node could not store the change: ${storeProblem}`] : [],
     ...notStored.map(({node, problem}) => `node ${node} could not store the change: ${problem}`),

@@ -28,7 +28,7 @@ export class OtherMatches {
       const element = el('button', {type: 'button', on: {click: () => focusOn(section)}});
       return {element, show: () => say(element, section.querySelector('h2').textContent)};
     });
-    this.element = el('p', {class: 'pages elsewhere', hidden: true}, 'Also in ', buttons);
+    this.element = el('p', {class: 'pages elsewhere', hidden: true}, 'Matches in other sections: ', buttons);
   }
 
   show(matches) {

@@ -43,7 +43,7 @@ export class TopView {
   show(picture) {
     say(this.name, picture.node.name);
     const {zone, drained, holds, seconds} = picture.node;
-    say(this.more, ` ${[zone, drained && 'drained', holds.length > 0 && `holds ${list(holds, 2)}`, `up ${lasting(seconds)}`].filter(Boolean).join(' · ')}`);
+    say(this.more, ` ${[zone, drained, holds.length > 0 && `holds ${list(holds, 2)}`, `up ${lasting(seconds)}`].filter(Boolean).join(' · ')}`);
     this.totals.forEach(({key, form, value}) => {
       say(value, form(picture.totals[key]));
       value.parentElement.hidden = key === 'queries' ? !picture.gtm : picture.dnsOnly;
