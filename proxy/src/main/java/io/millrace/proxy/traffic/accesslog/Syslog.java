@@ -12,12 +12,14 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.channels.WritableByteChannel;
 import java.time.InstantSource;
+import java.util.Arrays;
 
 /**
  * A server that takes each line as a message of syslog, over UDP or TCP.
  *
  * <p>While a server cannot be reached lines wait, and the connection is tried again every {@value #RETRY_SECONDS} s. Over UDP a line is cut at
- * {@value #MAX_DATAGRAM_BYTES} bytes; whether messages arrive nobody knows.
+ * {@value #MAX_DATAGRAM_BYTES} bytes; whether messages arrive nobody knows. Over TCP, a batch whose write fails is sent once more, so the
+ * server may get some lines twice.
  *
  * <p>Threading: as of {@link Destination}. Spec: RFC 5424; RFC 6587 section 3.4.1 for TCP (octet counting).
  */
@@ -45,12 +47,16 @@ final class Syslog implements Destination {
     private final TimeText time = new TimeText(TimeText.Style.ISO);
     private final LineBuffer message = new LineBuffer();
     private final LineBuffer line = new LineBuffer();
+    private final ByteBuffer discarded = ByteBuffer.allocate(256);
     private final byte[] before;
     private final byte[] after;
     private volatile WritableByteChannel channel;
     private volatile boolean closed;
     private long triedNanos;
     private boolean tried;
+
+    /** Whether the batch has failed before. A line that makes the server close the connection must not block the log. */
+    private boolean retrying;
 
     /** Which of the addresses of the host is tried first; a failure moves on to the next. */
     private int turn;
@@ -72,12 +78,28 @@ final class Syslog implements Destination {
 
     @Override
     public boolean ready(long nowNanos) throws IOException {
+        if (channel instanceof SocketChannel connection && !isOpen(connection)) {
+            Closing.quietly(connection);
+            channel = null;
+        }
         if (channel == null && !closed && (!tried || nowNanos - triedNanos >= RETRY_NANOS)) {
             tried = true;
             triedNanos = nowNanos;
             channel = connected();
         }
         return channel != null;
+    }
+
+    /** The first write after the server's close would succeed, and its line would be lost. */
+    private boolean isOpen(SocketChannel connection) {
+        try {
+            connection.configureBlocking(false);
+            int read = connection.read(discarded.clear());
+            connection.configureBlocking(true);
+            return read >= 0;
+        } catch (IOException reset) {
+            return false;
+        }
     }
 
     private WritableByteChannel connected() throws IOException {
@@ -120,6 +142,27 @@ final class Syslog implements Destination {
 
     @Override
     public void write(ByteBuffer lines) throws IOException {
+        int start = lines.position();
+        byte[] begunLine = Arrays.copyOf(line.bytes(), line.length());
+        try {
+            sendAll(lines);
+            retrying = false;
+        } catch (IOException e) {
+            // Over UDP, only a send shows that the port is closed.
+            turn += tcp ? 0 : 1;
+            reopen();
+            line.clear();
+            retrying = tcp && !retrying;
+            if (!retrying) {
+                throw new LineLostException(e);
+            }
+            lines.position(start);
+            line.add(begunLine);
+            throw e;
+        }
+    }
+
+    private void sendAll(ByteBuffer lines) throws IOException {
         while (lines.hasRemaining()) {
             byte octet = lines.get();
             if (octet == '\n') {
@@ -137,17 +180,10 @@ final class Syslog implements Destination {
         time.write(message, clock.millis());
         message.add(after);
         message.add(line.bytes(), 0, line.length());
-        try {
-            if (tcp) {
-                sendCounted();
-            } else {
-                sendDatagram();
-            }
-        } catch (IOException e) {
-            // Over UDP, only a send shows that the port is closed.
-            turn += tcp ? 0 : 1;
-            lose();
-            throw new LineLostException(e);
+        if (tcp) {
+            sendCounted();
+        } else {
+            sendDatagram();
         }
     }
 
@@ -172,17 +208,11 @@ final class Syslog implements Destination {
         return current;
     }
 
-    /** Of a connection that has failed nobody knows what arrived: another one is opened, for the next lines. */
-    private void lose() {
-        line.clear();
+    @Override
+    public void reopen() {
         Closing.quietly(channel);
         channel = null;
         tried = false;
-    }
-
-    @Override
-    public void reopen() {
-        lose();
     }
 
     @Override

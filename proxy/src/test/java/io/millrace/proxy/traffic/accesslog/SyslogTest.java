@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.proxy.testing.Await;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -137,14 +139,67 @@ class SyslogTest {
     }
 
     @Test
-    void aConnectionThatBreaksIsReplaced() throws IOException {
+    void noLineIsWrittenToAConnectionThatTheServerHasClosed() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 5, LOOPBACK)) {
             Syslog log = syslog(server.getLocalPort(), true);
             assertThat(log.ready(0)).isTrue();
-            Socket first = server.accept();
-            first.setSoLinger(true, 0);
-            first.close();
+            server.accept().close();
+            Await.until("the close is noticed", () -> !isReady(log));
+            assertThat(log.ready(2_000_000_000L)).isTrue();
+            try (Socket second = server.accept()) {
+                second.setSoTimeout(10_000);
+                log.write(lines("one\n"));
+                assertThat(counted(second)).isEqualTo(HEADER + "one");
+            }
+            log.close();
+        }
+    }
+
+    private static boolean isReady(Syslog log) {
+        try {
+            return log.ready(0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void resetNextConnection(ServerSocket server) throws IOException {
+        try (Socket accepted = server.accept()) {
+            accepted.setSoLinger(true, 0);
+        }
+    }
+
+    @Test
+    void aBatchWhoseWriteFailsIsSentAgainFromItsBeginning() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 5, LOOPBACK)) {
+            Syslog log = syslog(server.getLocalPort(), true);
+            assertThat(log.ready(0)).isTrue();
+            log.write(lines("fir"));
+            resetNextConnection(server);
+            ByteBuffer lines = lines("st\n" + "more\n".repeat(10_000));
+            assertThatThrownBy(() -> log.write(lines)).isNotInstanceOf(LineLostException.class);
+            assertThat(lines.position()).isZero();
+            assertThat(log.ready(1)).isTrue();
+            try (Socket second = server.accept()) {
+                second.setSoTimeout(10_000);
+                log.write(lines.limit(8));
+                assertThat(counted(second)).isEqualTo(HEADER + "first");
+                assertThat(counted(second)).isEqualTo(HEADER + "more");
+            }
+            log.close();
+        }
+    }
+
+    @Test
+    void aBatchThatFailsTwiceLosesALineAndGoesOn() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 5, LOOPBACK)) {
+            Syslog log = syslog(server.getLocalPort(), true);
             ByteBuffer lines = lines("lost\n".repeat(10_000) + "kept\n");
+            assertThat(log.ready(0)).isTrue();
+            resetNextConnection(server);
+            assertThatThrownBy(() -> log.write(lines)).isNotInstanceOf(LineLostException.class);
+            assertThat(log.ready(0)).isTrue();
+            resetNextConnection(server);
             assertThatThrownBy(() -> log.write(lines)).isInstanceOf(LineLostException.class);
             assertThat(lines.position() % 5).isZero();
             assertThat(lines.position()).isPositive().isLessThan(lines.limit());
