@@ -7,6 +7,9 @@ import io.millrace.proxy.config.value.SecretFileType;
 import io.millrace.proxy.feature.ha.HaConfig.VirtualAddress;
 import java.math.BigDecimal;
 import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,9 +136,32 @@ public final class KeepalivedFile {
                 vrrp.preempt() ? "" : "    nopreempt\n",
                 authentication(vrrp),
                 options(vrrp.options().stream().filter(line -> !line.startsWith("static_"))),
-                block("unicast_peer", vrrp.peers().stream().map(IpLiteral::text).toList()),
+                unicastPeers(vrrp),
                 block("virtual_ipaddress", advertised),
                 block("virtual_ipaddress_excluded", following));
+    }
+
+    /**
+     * All nodes may share one list, but Keepalived warns of each advertisement that it gets from itself. A list without
+     * any other address is for another machine, and stays as it is.
+     */
+    private static String unicastPeers(HaConfig.Vrrp vrrp) {
+        boolean namesOthers = !vrrp.peers().stream().allMatch(KeepalivedFile::isLocal);
+        return block(
+                "unicast_peer",
+                vrrp.peers().stream()
+                        .map(peer -> namesOthers && isLocal(peer)
+                                ? "# Left out, because it is this machine: " + IpLiteral.text(peer)
+                                : IpLiteral.text(peer))
+                        .toList());
+    }
+
+    private static boolean isLocal(InetAddress address) {
+        try {
+            return NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException unknown) {
+            return false;
+        }
     }
 
     private static String authentication(HaConfig.Vrrp vrrp) {

@@ -54,7 +54,7 @@ final class VrrpSpec {
             "peers",
             ListType.of("addresses", MachineTypes.IP, 0, MAX_ITEMS),
             "multicast",
-            "The other nodes' own addresses, for networks without multicast");
+            "The nodes' own addresses, for networks without multicast. This machine's are left out of the generated file");
     private static final Key<FileRef> PASSWORD_FILE = Key.optional(
             "password-file",
             new FileType(),

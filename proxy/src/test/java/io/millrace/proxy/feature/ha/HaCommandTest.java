@@ -53,6 +53,14 @@ class HaCommandTest {
                 .containsIgnoringWhitespaces("virtual_ipaddress_excluded { 2001:db8:0:0:0:0:0:10/128 }");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'127.0.0.1, 198.51.100.77', 198.51.100.77", "127.0.0.1, 127.0.0.1"})
+    void aNodeIsNotItsOwnUnicastPeerUnlessTheFileIsForAnotherMachine(String peers, String kept) throws IOException {
+        String ha = "addresses: 192.0.2.10, vrrp: { interface: lo, router-id: 7, peers: [ " + peers + " ] }";
+        assertThat(run("keepalived", "admin: {}", ha)).isZero();
+        assertThat(out.toString().replaceAll("#.*", "")).containsIgnoringWhitespaces("unicast_peer { " + kept + " }");
+    }
+
     @Test
     void birdAnnouncesHostRoutesOnlyWhenEnabled() throws IOException {
         assertThat(run("bird", "admin: {}", "addresses: [ 192.0.2.10/24 ], " + BGP))
