@@ -3,6 +3,7 @@ package io.millrace.proxy.cli;
 import io.millrace.proxy.control.client.AdminClient;
 import io.millrace.proxy.control.client.AdminClient.Answer;
 import io.millrace.proxy.control.client.CommandFailure;
+import io.millrace.proxy.control.client.DeliveryLines;
 import io.millrace.proxy.control.client.ExitCode;
 import io.millrace.proxy.control.client.Harmless;
 import io.millrace.proxy.control.client.Line;
@@ -82,7 +83,9 @@ final class ReloadCalls {
 
     private ReloadReport post(String path, Map<String, Object> body) throws CommandFailure {
         last = client.post(path, body);
-        return last.as(ReloadReport.class);
+        ReloadReport report = last.as(ReloadReport.class);
+        print(DeliveryLines.warnings(report.warnings()));
+        return report;
     }
 
     private boolean follow(GuardReport opened) throws CommandFailure {

@@ -12,6 +12,7 @@ import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.store.StateDirectory;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.tls.ManagedCertificates;
+import io.millrace.proxy.net.tls.UnusableFile;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.traffic.accesslog.LineSink;
 import java.nio.file.Path;
@@ -85,6 +86,9 @@ public interface NodeContext {
 
     /** The TLS of the listeners, and the certificates that they get at run time. */
     ManagedCertificates certificates();
+
+    /** The certificate files that have changed and cannot be used. */
+    List<UnusableFile> unusableFiles();
 
     /** The probes that one health checker may run at a time, given the limit on file descriptors. */
     int maxProbes();

@@ -137,7 +137,7 @@ public final class Node {
         connections = new ConnectionTransfer(
                 workers, new ConnectionAdopter(workers, admission, listeners, this::inForce, this::snapshot)::adopt);
         sessions = new NodeSessions(node.name(), count);
-        problems = new ProblemWatch(health, workers.memory());
+        problems = new ProblemWatch(health, workers.memory(), tls.watch());
         nodeMeters = new NodeMeters(meters, health, hostNames, tls.watch());
         nodeMeters.add(new ProcessMeters(workers, descriptorLimit)::add);
         nodeMeters.add(metrics -> MemoryMetrics.add(metrics, workers.memory()));

@@ -18,6 +18,7 @@ import io.millrace.proxy.control.decision.NodeDecisions;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.tls.ManagedCertificates;
+import io.millrace.proxy.net.tls.UnusableFile;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.cluster.NodeCluster;
 import io.millrace.proxy.node.cluster.Recovery;
@@ -170,6 +171,11 @@ final class NodeFeatures implements NodeContext {
     @Override
     public ManagedCertificates certificates() {
         return node.tls().managed();
+    }
+
+    @Override
+    public List<UnusableFile> unusableFiles() {
+        return node.tls().watch().unusableFiles();
     }
 
     @Override

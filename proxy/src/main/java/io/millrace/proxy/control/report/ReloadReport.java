@@ -16,11 +16,15 @@ public record ReloadReport(
         GuardReport guard,
 
         @JsonPropertyDescription("What this call started in the cluster; missing for scope node")
-        RolloutReport cluster) {
+        RolloutReport cluster,
+
+        @JsonPropertyDescription("Certificate files of this node that cannot be used; missing if there are none")
+        List<String> warnings) {
 
     public static ReloadReport ofOrNull(ReloadResult resultOrNull) {
         return resultOrNull == null
                 ? null
-                : new ReloadReport(resultOrNull.at(), resultOrNull.outcome(), resultOrNull.problems(), null, null);
+                : new ReloadReport(
+                        resultOrNull.at(), resultOrNull.outcome(), resultOrNull.problems(), null, null, null);
     }
 }

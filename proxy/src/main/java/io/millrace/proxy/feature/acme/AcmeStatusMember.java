@@ -48,7 +48,7 @@ final class AcmeStatusMember extends StatusMember<AcmeStatusMember.AcmeReport> {
         AcmeRuntime.View view = runtime.view();
         List<CertificateReport> managed = CertificateReport.ofAcme(view.renewals(), node.certificates(), now);
         List<CertificateReport> listed = Stream.concat(
-                        managed.stream(), CertificateReport.ofFiles(node.certificates(), now).stream())
+                        managed.stream(), CertificateReport.ofFiles(node, now).stream())
                 .sorted(Comparator.comparing(
                                 (CertificateReport each) -> each.state().equals(CertificateReport.OK))
                         .thenComparing(CertificateReport::expires, Comparator.nullsFirst(Comparator.naturalOrder())))
@@ -72,7 +72,7 @@ final class AcmeStatusMember extends StatusMember<AcmeStatusMember.AcmeReport> {
                             + " orders only with ctl certificates --renew"));
         }
         report.certificates().stream()
-                .filter(each -> !each.state().equals(CertificateReport.OK))
+                .filter(CertificateReport::troubled)
                 .map(AcmeStatusMember::problem)
                 .forEach(problems::add);
         return problems;

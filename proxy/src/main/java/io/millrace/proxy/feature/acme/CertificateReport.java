@@ -1,10 +1,13 @@
 package io.millrace.proxy.feature.acme;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.config.tls.CertificateFiles;
 import io.millrace.proxy.config.value.Sha256;
+import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.net.tls.ManagedCertificates;
 import io.millrace.proxy.net.tls.ServerTls;
 import io.millrace.proxy.net.tls.keys.Identity;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,8 +16,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -39,17 +44,19 @@ record CertificateReport(
         @JsonPropertyDescription("Whether the CA has suggested that time")
         boolean renewalByAri,
 
-        @JsonPropertyDescription("Failed orders since the last success")
+        @JsonPropertyDescription("Failed orders since the last success; 1 while a changed file cannot be used")
         int failures,
 
-        @JsonPropertyDescription("Why the last one failed; may be missing") @Nullable
+        @JsonPropertyDescription("Why the last order failed, or a changed file cannot be used; may be missing") @Nullable
         String error,
 
         @JsonPropertyDescription("The node that ordered it; may be missing") @Nullable
         String orderedBy,
 
-        @JsonPropertyDescription("ok, pending (no certificate yet), failing (orders keep failing) or expired")
+        @JsonPropertyDescription(
+                "ok, pending (no certificate yet), failing (orders keep failing, or a file is unusable) or expired")
         String state) {
+    static final String FILE = "file";
     static final String OK = "ok";
     static final String PENDING = "pending";
     static final String FAILING = "failing";
@@ -58,7 +65,10 @@ record CertificateReport(
     /** All certificates of a node's listeners. */
     record CertificateList(List<CertificateReport> certificates) {}
 
-    static List<CertificateReport> ofFiles(ManagedCertificates certificates, Instant now) {
+    static List<CertificateReport> ofFiles(NodeContext node, Instant now) {
+        ManagedCertificates certificates = node.certificates();
+        Map<@Nullable Path, String> errors = new HashMap<>();
+        node.unusableFiles().forEach(unusable -> errors.put(unusable.file(), unusable.error()));
         Map<String, Identity> byFile = new TreeMap<>();
         certificates.listeners().values().forEach(tls -> byFile.putAll(tls.fileCertificates()));
         Map<String, List<String>> users =
@@ -66,20 +76,36 @@ record CertificateReport(
         List<CertificateReport> reports = new ArrayList<>();
         byFile.forEach((file, identity) -> {
             Instant expires = identity.validity().end();
+            String error = errorOf(identity.files(), errors);
+            String state = error == null ? OK : FAILING;
             reports.add(new CertificateReport(
                     file,
-                    "file",
+                    FILE,
                     users.getOrDefault(file, List.of()),
                     expires,
                     Sha256.hex(identity.encodedLeaf()),
                     null,
                     false,
-                    0,
+                    error == null ? 0 : 1,
+                    error,
                     null,
-                    null,
-                    expires.isAfter(now) ? OK : EXPIRED));
+                    expires.isAfter(now) ? state : EXPIRED));
         });
         return reports;
+    }
+
+    private static @Nullable String errorOf(CertificateFiles files, Map<@Nullable Path, String> errors) {
+        return Stream.of(files.chain(), files.key(), files.ocsp())
+                .filter(Objects::nonNull)
+                .map(file -> errors.get(file.path()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether it needs a problem of its own. The core lists an unusable file. */
+    boolean troubled() {
+        return state.equals(EXPIRED) || (!state.equals(OK) && !source.equals(FILE));
     }
 
     static List<CertificateReport> ofAcme(List<Renewal> renewals, ManagedCertificates certificates, Instant now) {

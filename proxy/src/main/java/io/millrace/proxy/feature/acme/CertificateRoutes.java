@@ -57,7 +57,7 @@ final class CertificateRoutes {
         AcmeRuntime runtime = node.part(NodeAcme.class).runtime();
         List<CertificateReport> all = new ArrayList<>(CertificateReport.ofAcme(
                 runtime == null ? List.of() : runtime.view().renewals(), node.certificates(), now));
-        all.addAll(CertificateReport.ofFiles(node.certificates(), now));
+        all.addAll(CertificateReport.ofFiles(node, now));
         return Answer.json(new CertificateReport.CertificateList(all));
     }
 

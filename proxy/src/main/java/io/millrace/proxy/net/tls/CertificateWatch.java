@@ -11,11 +11,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Who looks at the files of the certificates in force, reads those again that have changed, rotates the keys of tickets,
  * tells when a certificate or a list of revoked ones ends soon, and stops stapling an authority's answer when its time is over.
  *
- * <p>A file that cannot be used changes nothing: what it said before stays in force, the problem is logged once and counted. The others are
+ * <p>A file that cannot be used changes nothing: what it said before stays in force, the problem is logged once and listed. The others are
  * put in force all the same.
  *
  * <p>Threading: any thread but a worker, since files are read; one at a time. Time: a look takes two system calls for each file,
@@ -56,6 +59,7 @@ public final class CertificateWatch implements AutoCloseable {
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, ThreadScope.current().track(task -> new Thread(task, "millrace-certificates")));
     private final List<Runnable> followers = new CopyOnWriteArrayList<>();
+    private final Map<FromFiles, List<UnusableFile>> unusable = new ConcurrentHashMap<>();
     private boolean started;
     private long judgedNanos = NanoClock.now();
 
@@ -86,6 +90,7 @@ public final class CertificateWatch implements AutoCloseable {
             }
         }
         postponed.retainAll(watched.keySet());
+        unusable.keySet().retainAll(watched.keySet());
         expiry.retain(next.stream().map(FromFiles::owner).collect(Collectors.toSet()));
         begin();
     }
@@ -162,12 +167,15 @@ public final class CertificateWatch implements AutoCloseable {
         try {
             tls.reread(NanoClock.now(), loading);
             tell(tls, before, loading);
+            setUnusable(tls, loading.unusable());
         } catch (HeapRoom.FullException full) {
             failed.increment();
             LOG.warn("{}: keeps its old certificates, because reading them {}", tls.owner(), full.getMessage());
+            setUnusable(tls, Collections.singletonMap(null, "reading the files " + full.getMessage()));
         } catch (RuntimeException | Error bug) {
             failed.increment();
             LOG.error("{}: its old certificates stay in force after an internal error", tls.owner(), bug);
+            setUnusable(tls, Collections.singletonMap(null, "an internal error; see the log"));
         }
         files.holdUntil(loading.heldUntil());
         if (loading.lackedHeap()) {
@@ -176,6 +184,24 @@ public final class CertificateWatch implements AutoCloseable {
             postponed.remove(tls);
         }
         return loading;
+    }
+
+    private void setUnusable(FromFiles tls, Map<Path, String> errors) {
+        unusable.compute(tls, (_, before) -> {
+            long sinceNanos = before == null ? NanoClock.now() : before.getFirst().sinceNanos();
+            List<UnusableFile> files = errors.entrySet().stream()
+                    .map(error -> new UnusableFile(tls.owner(), error.getKey(), error.getValue(), sinceNanos))
+                    .toList();
+            return files.isEmpty() ? null : files;
+        });
+    }
+
+    /** The files that were refused when they were last read. Threading: any thread; it does not wait. */
+    public List<UnusableFile> unusableFiles() {
+        return unusable.values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(UnusableFile::text))
+                .toList();
     }
 
     private void tell(FromFiles tls, List<Lifetime> before, Loading loading) {

@@ -18,6 +18,7 @@ import io.millrace.proxy.control.report.ReloadResult;
 import io.millrace.proxy.control.report.ReloadResult.Outcome;
 import io.millrace.proxy.control.report.ReloadStatus;
 import io.millrace.proxy.net.loop.WallClock;
+import io.millrace.proxy.net.tls.UnusableFile;
 import io.millrace.proxy.node.Node;
 import io.millrace.proxy.node.reload.ClusterReload;
 import io.millrace.proxy.node.reload.ReloadPreview;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class ReloadRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(Service.class);
+    private static final int MAX_WARNINGS = 20;
 
     /** A preview has no options. */
     record ReloadPreviewRequest() {}
@@ -169,13 +171,21 @@ public final class ReloadRoutes {
         } catch (DecisionRefusedException refused) {
             throw new Problem(HttpResponseStatus.CONFLICT, refused.getMessage());
         }
-        return Answer.json(
-                new ReloadReport(WallClock.source().instant(), Outcome.OK, List.of(), null, cluster.report()));
+        return Answer.json(new ReloadReport(
+                WallClock.source().instant(), Outcome.OK, List.of(), null, cluster.report(), warnings()));
     }
 
-    private static Answer respond(ReloadResult result, @Nullable GuardReport guard) {
+    private Answer respond(ReloadResult result, @Nullable GuardReport guard) {
         return Answer.json(
                 result.outcome() == Outcome.OK ? HttpResponseStatus.OK : HttpResponseStatus.UNPROCESSABLE_ENTITY,
-                new ReloadReport(result.at(), result.outcome(), result.problems(), guard, null));
+                new ReloadReport(result.at(), result.outcome(), result.problems(), guard, null, warnings()));
+    }
+
+    private @Nullable List<String> warnings() {
+        List<String> warnings = node.context().unusableFiles().stream()
+                .limit(MAX_WARNINGS)
+                .map(UnusableFile::text)
+                .toList();
+        return warnings.isEmpty() ? null : warnings;
     }
 }

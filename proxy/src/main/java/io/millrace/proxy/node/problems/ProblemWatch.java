@@ -10,6 +10,7 @@ import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.net.loop.MemoryBudget;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Rounds;
+import io.millrace.proxy.net.tls.CertificateWatch;
 import io.millrace.proxy.node.metrics.RouteTallies;
 import io.millrace.proxy.node.problems.ProblemAlarms.Subject;
 import io.millrace.proxy.stats.outcome.OutcomeCounts;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for unserved clients, failing logs and a lack of memory once a second, and records the events of the first two.
- * Threading: any thread.
+ * Looks for unserved clients, failing logs, unusable certificate files and a lack of memory once a second, and records
+ * the events of the first two. Threading: any thread.
  */
 @NullMarked
 public final class ProblemWatch {
@@ -36,18 +38,25 @@ public final class ProblemWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ProblemWatch.class);
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A renewal may write the key some seconds after the certificate. */
+    private static final long SECOND_FILE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int MAX_UNUSABLE_FILES = 20;
+
     private final UnservedClients clients = new UnservedClients();
     private final ProblemAlarms clientAlarms;
     private final ProblemAlarms logAlarms;
     private final Rounds rounds = new Rounds("millrace-problems", SECOND_NANOS, SECOND_NANOS, this::sample);
     private final MemoryBudget budget;
+    private final CertificateWatch certificates;
     private final BudgetWatch budgetWatch = new BudgetWatch();
     private volatile @Nullable ProblemReport leftOut;
     private Collection<LineSink> logs = List.of();
     private List<Pool> pools = List.of();
     private volatile List<ProblemReport> problems = List.of();
 
-    public ProblemWatch(NodeHealth health, MemoryBudget budget) {
+    public ProblemWatch(NodeHealth health, MemoryBudget budget, CertificateWatch certificates) {
+        this.certificates = certificates;
         this.budget = budget;
         clientAlarms = new ProblemAlarms(Kind.CLIENTS_UNSERVED, Kind.CLIENTS_SERVED, health::record);
         logAlarms = new ProblemAlarms(Kind.LOG_FAILING, Kind.LOG_RESTORED, health::record);
@@ -115,11 +124,19 @@ public final class ProblemWatch {
                 Stream.concat(unserved.stream(), failing.stream()).map(Finding::report);
         Stream<ProblemReport> memory = Stream.concat(
                 budgetWatch.sample(budget.totalShed(), budget.limitBytes(), nowNanos), Stream.ofNullable(leftOut));
-        problems = Stream.concat(Stream.concat(found, memory), SlowZones.problems(pools))
+        problems = Stream.of(found, memory, SlowZones.problems(pools), unusableFiles(nowNanos))
+                .flatMap(Function.identity())
                 .toList();
         clientAlarms.follow(unserved, nowNanos);
         logAlarms.follow(failing, nowNanos);
         return true;
+    }
+
+    private Stream<ProblemReport> unusableFiles(long nowNanos) {
+        return certificates.unusableFiles().stream()
+                .filter(file -> nowNanos - file.sinceNanos() >= SECOND_FILE_NANOS)
+                .limit(MAX_UNUSABLE_FILES)
+                .map(file -> ProblemReport.of(Severity.WARNING, file.text()));
     }
 
     private static void check(String log, LogFaults faults, String relief, long nowNanos, List<Finding> found) {

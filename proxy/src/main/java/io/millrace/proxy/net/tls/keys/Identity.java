@@ -153,6 +153,7 @@ public final class Identity {
         Instant until = early && own.begin().isBefore(active.end()) ? own.begin() : active.end();
         String why = early ? "is not valid before " + own.begin() : "expired on " + own.end();
         loading.hold(
+                files.chain(),
                 "the certificate in " + files.chain() + " " + why + "; the old one stays active until " + until
                         + " by this node's clock. To switch now, reload with another file name, or restart",
                 until);

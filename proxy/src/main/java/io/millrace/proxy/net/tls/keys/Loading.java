@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +45,7 @@ public final class Loading {
     private final List<ConfigProblem> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<Path, FileStamp> stamps = new HashMap<>();
+    private final Map<Path, String> unusable = new LinkedHashMap<>();
     private int holds;
 
     /** Shared with its parts. */
@@ -76,8 +78,14 @@ public final class Loading {
         return heldUntil;
     }
 
-    void hold(String warning, Instant until) {
+    /** The first error of each file that was refused or held back. */
+    public Map<Path, String> unusable() {
+        return Collections.unmodifiableMap(unusable);
+    }
+
+    void hold(FileRef file, String warning, Instant until) {
         warn(warning);
+        unusable.putIfAbsent(file.path(), warning);
         holds++;
         heldUntil = until.isBefore(heldUntil) ? until : heldUntil;
     }
@@ -132,6 +140,7 @@ public final class Loading {
     public void add(Loading part) {
         problems.addAll(part.problems);
         warnings.addAll(part.warnings);
+        part.unusable.forEach(unusable::putIfAbsent);
     }
 
     /** A pass to {@link #add} later, which another thread may use. Its files count as heap that this one has taken. */
@@ -151,6 +160,7 @@ public final class Loading {
     /** A problem of one file. */
     public void refuse(FileRef file, String message) {
         problems.add(file.origin().problem(message));
+        unusable.putIfAbsent(file.path(), message);
     }
 
     public void refuse(ConfigProblem problem) {
