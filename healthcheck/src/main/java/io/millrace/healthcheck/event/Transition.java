@@ -86,6 +86,9 @@ public record Transition(
         /** Most source ports of a link are in use. */
         PORTS_LOW(true),
         PORTS_OK(false),
+        /** This node has begun or ceased to hold a virtual address. */
+        ADDRESS_GAINED(false),
+        ADDRESS_LOST(false),
         DRILL_STARTED(false),
         DRILL_ENDED(false),
         /** A hold has begun, or continues although a timed drill would have been aborted. */
@@ -161,6 +164,8 @@ public record Transition(
                         LINK_CAPACITY_OK,
                         PORTS_LOW,
                         PORTS_OK,
+                        ADDRESS_GAINED,
+                        ADDRESS_LOST,
                         DRILL_STARTED,
                         DRILL_ENDED,
                         DRILL_ALARM,

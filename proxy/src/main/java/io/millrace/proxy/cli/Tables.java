@@ -9,6 +9,7 @@ import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.Condition;
 import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.EventReport;
+import io.millrace.proxy.control.report.HolderReport;
 import io.millrace.proxy.control.report.ListenerReport;
 import io.millrace.proxy.control.report.Percent;
 import io.millrace.proxy.control.report.PoolReport;
@@ -16,7 +17,9 @@ import io.millrace.proxy.control.report.ProblemReport.Severity;
 import io.millrace.proxy.control.report.SessionsReport;
 import io.millrace.proxy.control.report.Words;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -178,22 +181,35 @@ final class Tables {
         return table.worstFirst().lines();
     }
 
+    private static String holds(HolderReport holderOrNull) {
+        return holderOrNull == null || !holderOrNull.known() ? "unknown" : Words.list(holderOrNull.addresses());
+    }
+
     static List<Line> cluster(ClusterReport cluster) {
         boolean ready = cluster.ready();
-        TextTable table = new TextTable("NODE", "READY", "LAG", "DIFFERED", "LINK");
+        Map<String, HolderReport> holders = new HashMap<>();
+        cluster.holders().forEach(holder -> holders.put(holder.node(), holder));
+        TextTable table = new TextTable("NODE", "READY", "HOLDS", "LAG", "DIFFERED", "LINK");
+        if (!holders.isEmpty()) {
+            HolderReport own = cluster.holders().getFirst();
+            Tone tone = own.ready() ? Tone.PLAIN : Tone.WARN;
+            table.add(tone, own.node(), own.ready() ? "yes" : "no", holds(own), "", "", "this node");
+        }
         for (ClusterReport.PeerReport peer : cluster.peers()) {
-            boolean peerReady = peer.ready();
+            HolderReport holder = holders.get(peer.name());
+            boolean peerReady = peer.ready() && (holder == null || holder.ready());
             boolean relayed = !peer.via().isEmpty();
             table.add(
                     peerReady && !relayed ? Tone.PLAIN : Tone.WARN,
                     peer.name(),
                     peerReady ? "yes" : "no",
+                    holders.isEmpty() ? "" : holds(holder),
                     peer.lag(),
                     peer.differences(),
                     relayed ? "relayed through " + Words.list(peer.via()) : "direct");
         }
         for (String name : cluster.unreachable()) {
-            table.add(Tone.WARN, name, "", "", "", "unreachable");
+            table.add(Tone.WARN, name, "", holders.isEmpty() ? "" : holds(null), "", "", "unreachable");
         }
         TextTable digests = new TextTable("SESSIONS OF", "DIGEST");
         for (ClusterReport.DigestReport each : cluster.digests()) {

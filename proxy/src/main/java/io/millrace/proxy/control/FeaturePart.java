@@ -84,6 +84,11 @@ public interface FeaturePart extends NodePart<Void> {
         return null;
     }
 
+    /** Whether none of these parts has an {@link #unreadyReason}. */
+    static boolean allReady(List<FeaturePart> parts) {
+        return parts.stream().allMatch(part -> part.unreadyReason() == null);
+    }
+
     /** Why its health checks cannot run, by what they check, such as "address pool east". Threading: any thread. */
     default Map<String, String> blockedChecks() {
         return Map.of();

@@ -33,6 +33,11 @@ public interface RecoveryPart {
         return Map.of();
     }
 
+    /** The virtual addresses that this node holds, for the peers. */
+    default List<InetAddress> heldAddresses() {
+        return List.of();
+    }
+
     /** Whether it has what it needs from the peers. A node that was cut off waits for that before it is ready. */
     default boolean caughtUp() {
         return true;

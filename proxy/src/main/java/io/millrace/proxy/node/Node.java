@@ -577,7 +577,8 @@ public final class Node {
                 workers.all(),
                 cluster.thread().replica(),
                 config.cluster(),
-                () -> stage == Stage.SERVING);
+                () -> stage == Stage.SERVING,
+                () -> FeaturePart.allReady(features.all()));
         cluster.watchLinks(recovery::onLinks);
         nodeMeters.add(new ClusterMeters(cluster)::add);
         nodeMeters.add(recovery::addMeters);

@@ -53,6 +53,7 @@ class DeclarationsTest {
                 failback = PoolHolds.FAILBACK
                 hold = HoldRecord.KIND
                 link-state = LinkDrains.KIND
+                node-state = NodeDrains.KIND
                 pool-rename/1 = PoolRenames.KIND
                 reload = RolloutRecords.KIND
                 state = OverrideKey.STATE

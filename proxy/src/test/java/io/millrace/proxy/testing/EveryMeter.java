@@ -81,6 +81,7 @@ public final class EveryMeter implements AutoCloseable {
                   - { name: pager, command: [ /bin/true ], on: pool-empty }
                 kubernetes: { server: "http://127.0.0.1:1" }
                 acme: { accept-terms: true, directory: "https://127.0.0.1:1/" }
+                ha: { addresses: [ 192.0.2.10 ] }
                 cluster:
                   bind: 127.0.0.1:%3$d
                   peers: [ 127.0.0.1:1 ]

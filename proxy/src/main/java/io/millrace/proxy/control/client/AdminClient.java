@@ -211,6 +211,9 @@ public final class AdminClient {
             return CommandFailure.failed(
                     "the node's release is too old for --" + unknown.group(1) + "; nothing has changed");
         }
+        if (answer.status() == 404 && detail.startsWith("no such path")) {
+            return CommandFailure.failed("the release of the node at " + node + " is too old for this command");
+        }
         String message =
                 detail.isEmpty() ? node + " answers with " + answer.status() + EnvironmentProxy.describe(node) : detail;
         return answer.status() == 400 ? CommandFailure.misused(message) : CommandFailure.failed(message);

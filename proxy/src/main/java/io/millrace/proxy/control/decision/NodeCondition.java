@@ -4,6 +4,9 @@ import io.millrace.healthcheck.tier.FailbackProgress;
 import io.millrace.healthcheck.tier.FailbackProgress.Phase;
 import io.millrace.sessionsync.key.Mix;
 import io.millrace.sessionsync.shared.NodeReports;
+import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -23,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * left, rounded up to seconds, so that they need no common clock and the report changes at most once a second.
  *
  * <pre>
- *   version 1 (1 byte), state (1), addresses (8)
+ *   version 2 (1 byte), state (1), addresses (8)
  *   count (2), then each served pool:   id (8), confirmed (1)
  *   count (2), then each tier:          pool id (8), tier (1), parts (2), phase (1), seconds (4)
  *   count (2), then each held policy:   id (8), proven (1), seconds (4; -1 unless its hold-down is running)
+ *   count (1), then each held address:  length (1), address (4 or 16); not in version 1
  * </pre>
  *
  * A later version may append to this, and must use another topic for any other change.
@@ -35,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param servedPools the pools that have an endpoint there
  * @param confirmedPools those of them that have passed a check since a peer began to lack them
  * @param failbacks the tiers that have lost traffic, by pool
+ * @param held the virtual addresses that it holds; null in a report of version 1
  */
 @NullMarked
 public record NodeCondition(
@@ -43,15 +48,17 @@ public record NodeCondition(
         Set<Long> servedPools,
         Set<Long> confirmedPools,
         Map<Long, List<FailbackProgress>> failbacks,
-        Map<Long, PolicyHold> policyHolds) {
+        Map<Long, PolicyHold> policyHolds,
+        @Nullable List<InetAddress> held) {
 
     public static final NodeCondition STARTING =
-            new NodeCondition(State.UNSETTLED, 0, Set.of(), Set.of(), Map.of(), Map.of());
+            new NodeCondition(State.UNSETTLED, 0, Set.of(), Set.of(), Map.of(), Map.of(), List.of());
 
     /** The most failbacks, and the most holds, in one report. The served pools get the room that they leave. */
     public static final int MAX_ITEMS = 6_000;
 
-    private static final byte VERSION = 1;
+    private static final byte FIRST_VERSION = 1;
+    private static final byte VERSION = 2;
     private static final List<State> STATES = List.of(State.UNSETTLED, State.WITHDRAWN, State.YIELDING, State.READY);
     private static final List<Phase> PHASES = List.of(Phase.FAILED, Phase.OPERATOR, Phase.HOLD_DOWN, Phase.RAMP);
     private static final int HEAD_BYTES = 16;
@@ -63,7 +70,7 @@ public record NodeCondition(
     public enum State {
         /** It is starting, cut off or returning, so its view of pools and policies counts for nothing. */
         UNSETTLED,
-        /** It is stopping, or a drill has failed it. */
+        /** It is stopping, or is drained, or a drill has failed it, or a feature keeps it unready. */
         WITHDRAWN,
         /** It leaves the addresses to a peer that has more of the tracked pools. */
         YIELDING,
@@ -96,6 +103,24 @@ public record NodeCondition(
         return addresses == other.addresses;
     }
 
+    /** Whether it has virtual addresses, and is of a release that does not report which of them it holds. */
+    public boolean mayHoldUnreported() {
+        return held == null && addresses != 0;
+    }
+
+    /**
+     * Whether it can take over from {@code other}. A node that loses its backends yields only to a ready peer, so it is
+     * ready without them while {@code other} is withdrawn.
+     *
+     * @param tracked the pools of {@code ha.track}; null for its default
+     */
+    public boolean canReplace(NodeCondition other, @Nullable List<String> tracked) {
+        boolean hasBackends = tracked == null
+                ? other.servedPools.isEmpty() || !servedPools.isEmpty()
+                : tracked.stream().filter(other::serves).allMatch(this::serves);
+        return ready() && sharesAddressesWith(other) && hasBackends;
+    }
+
     public boolean serves(String pool) {
         return servedPools.contains(id(pool));
     }
@@ -117,13 +142,15 @@ public record NodeCondition(
                         .toList();
         List<Map.Entry<Long, PolicyHold>> holds =
                 new TreeMap<>(policyHolds).entrySet().stream().limit(MAX_ITEMS).toList();
-        int otherBytes = HEAD_BYTES + TIER_BYTES * tiers.size() + HOLD_BYTES * holds.size();
+        byte[] addressBytes = encodeHeld();
+        int otherBytes = HEAD_BYTES + TIER_BYTES * tiers.size() + HOLD_BYTES * holds.size() + addressBytes.length;
         List<Long> served = servedPools.stream()
                 .sorted()
                 .limit((NodeReports.MAX_BYTES - otherBytes) / POOL_BYTES)
                 .toList();
         ByteBuffer out = ByteBuffer.allocate(otherBytes + POOL_BYTES * served.size());
-        out.put(VERSION).put((byte) STATES.indexOf(state)).putLong(addresses).putShort((short) served.size());
+        out.put(held == null ? FIRST_VERSION : VERSION);
+        out.put((byte) STATES.indexOf(state)).putLong(addresses).putShort((short) served.size());
         served.forEach(pool -> out.putLong(pool).put((byte) (confirmedPools.contains(pool) ? 1 : 0)));
         out.putShort((short) tiers.size());
         for (Map.Entry<Long, FailbackProgress> each : tiers) {
@@ -137,7 +164,29 @@ public record NodeCondition(
             out.putLong(each.getKey()).put((byte) (each.getValue().proven() ? 1 : 0));
             out.putInt(holdDown == null ? -1 : seconds(holdDown.toNanos()));
         }
-        return out.array();
+        return out.put(addressBytes).array();
+    }
+
+    private byte[] encodeHeld() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        if (held != null) {
+            out.write(held.size());
+            for (InetAddress address : held) {
+                out.write(address.getAddress().length);
+                out.writeBytes(address.getAddress());
+            }
+        }
+        return out.toByteArray();
+    }
+
+    private static List<InetAddress> decodeHeld(ByteBuffer in) throws UnknownHostException {
+        List<InetAddress> held = new ArrayList<>();
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+            byte[] address = new byte[Byte.toUnsignedInt(in.get())];
+            in.get(address);
+            held.add(InetAddress.getByAddress(address));
+        }
+        return held;
     }
 
     private static int seconds(long nanos) {
@@ -147,7 +196,8 @@ public record NodeCondition(
     /** Returns null for a malformed report. */
     static @Nullable NodeCondition decode(ByteBuffer in) {
         try {
-            if (in.get() < VERSION) {
+            byte version = in.get();
+            if (version < FIRST_VERSION) {
                 return null;
             }
             State state = STATES.get(in.get());
@@ -175,8 +225,12 @@ public record NodeCondition(
                 int seconds = in.getInt();
                 holds.put(policy, new PolicyHold(proven, seconds < 0 ? null : Duration.ofSeconds(seconds)));
             }
-            return new NodeCondition(state, addresses, served, confirmed, failbacks, holds);
-        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException malformed) {
+            List<InetAddress> held = version < VERSION ? null : decodeHeld(in);
+            return new NodeCondition(state, addresses, served, confirmed, failbacks, holds, held);
+        } catch (BufferUnderflowException
+                | IndexOutOfBoundsException
+                | IllegalArgumentException
+                | UnknownHostException malformed) {
             return null;
         }
     }

@@ -21,6 +21,9 @@ public record ClusterReport(
         @JsonPropertyDescription("Nodes that were members within the last hour, and to which no path leads now")
         List<String> unreachable,
 
+        @JsonPropertyDescription("Who holds which virtual addresses, this node first; empty if no node has any")
+        List<HolderReport> holders,
+
         List<DigestReport> digests) {
 
     /** How a peer is reached. */

@@ -38,17 +38,9 @@ public record NodeTargets(
             @Nullable List<String> tracked) {
         return reports.entrySet().stream()
                 .filter(node -> !targets.contains(node.getKey()))
-                .filter(node -> node.getValue().ready() && node.getValue().sharesAddressesWith(failed))
-                .filter(node -> hasBackends(node.getValue(), failed, tracked))
+                .filter(node -> node.getValue().canReplace(failed, tracked))
                 .map(Map.Entry::getKey)
                 .toList();
-    }
-
-    /** A node that loses its backends yields only to a ready peer, so it stays ready while the drill fails that peer. */
-    private static boolean hasBackends(NodeCondition node, NodeCondition failed, @Nullable List<String> tracked) {
-        return tracked == null
-                ? failed.servedPools().isEmpty() || !node.servedPools().isEmpty()
-                : tracked.stream().filter(failed::serves).allMatch(node::serves);
     }
 
     /** Why these nodes must not be failed. {@code --force} overrides none of it. */

@@ -5,7 +5,6 @@ import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Worker;
-import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -33,7 +32,7 @@ final class AddressHandover implements FeaturePart, Handover.Steps {
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
     /** For the watch to notice and the routers to converge. The node cannot see either. */
-    private static final Duration WITHDRAWAL = Duration.ofSeconds(2);
+    static final Duration WITHDRAWAL = Duration.ofSeconds(2);
 
     /** For the last requests to other addresses. Connections and flows to a moved address cannot finish. */
     private static final Duration LAST_GRACE = Duration.ofSeconds(2);
@@ -101,17 +100,11 @@ final class AddressHandover implements FeaturePart, Handover.Steps {
 
     /** Whether this node is a VRRP master. */
     private boolean holdsAddress() {
-        return ha().vrrp().stream().anyMatch(this::holdsAddress);
-    }
-
-    private boolean holdsAddress(HaConfig.Vrrp vrrp) {
+        HaConfig ha = ha();
         try {
-            NetworkInterface device = vrrp.options().stream().anyMatch(line -> line.startsWith("use_vmac"))
-                    ? NetworkInterface.getByInetAddress(vrrp.addresses().get(0).ip())
-                    : NetworkInterface.getByName(vrrp.addressInterface());
-            return device != null && device.inetAddresses().anyMatch(ha()::isVirtual);
+            return HeldAddresses.onMachine(ha).stream().anyMatch(ip -> ha.instanceOf(ip) != null);
         } catch (SocketException e) {
-            LOG.warn("cannot list the addresses of {}: {}", vrrp.addressInterface(), e.getMessage());
+            LOG.warn("cannot list this machine's addresses: {}", e.getMessage());
             return false;
         }
     }

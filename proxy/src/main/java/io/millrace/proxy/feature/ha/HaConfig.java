@@ -53,6 +53,16 @@ public record HaConfig(
         return addresses.stream().map(VirtualAddress::ip).toList();
     }
 
+    /** The VRRP instance that moves an address; null if there is none. */
+    @Nullable
+    Vrrp instanceOf(InetAddress ip) {
+        return vrrp.stream()
+                .filter(instance ->
+                        instance.addresses().stream().anyMatch(each -> each.ip().equals(ip)))
+                .findFirst()
+                .orElse(null);
+    }
+
     /** An address with the prefix length of its network. */
     public record VirtualAddress(InetAddress ip, int prefixBits) {
         @Override

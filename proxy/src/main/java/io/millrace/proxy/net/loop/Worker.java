@@ -47,6 +47,7 @@ public final class Worker {
     private final Tally lag = new Tally();
     private long coarseNanos;
     private boolean endsKeepAlive;
+    private boolean keepAliveSuspended;
     private long ranNanos;
 
     /** Without connections and deadlines it ticks once a second, until somebody reads its clocks. */
@@ -186,6 +187,14 @@ public final class Worker {
         connections.forEach(DownstreamConnection::endKeepAlive);
     }
 
+    /** As {@link #endKeepAlive}, until it is called with false. Threading: the worker. */
+    public void suspendKeepAlive(boolean suspended) {
+        keepAliveSuspended = suspended;
+        if (suspended) {
+            connections.forEach(DownstreamConnection::endKeepAlive);
+        }
+    }
+
     /** Makes each HTTP connection end after its next request, for an upgrade. Threading: the worker. */
     public void drainForUpgrade() {
         endsKeepAlive = true;
@@ -196,9 +205,9 @@ public final class Worker {
         });
     }
 
-    /** Whether {@link #endKeepAlive} or {@link #drainForUpgrade} was called. Threading: the worker. */
+    /** Whether keep-alive has ended or is suspended. Threading: the worker. */
     boolean endsKeepAlive() {
-        return endsKeepAlive;
+        return endsKeepAlive || keepAliveSuspended;
     }
 
     /** Notes that the node lost all its cluster peers at about {@code atNanos}. Threading: any. */

@@ -28,6 +28,7 @@ import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.EndpointReport.ProbeReport;
 import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.HoldReport;
+import io.millrace.proxy.control.report.HolderReport;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.InForce.BoundListener;
 import io.millrace.proxy.control.report.LatencyReport;
@@ -472,6 +473,7 @@ public final class Reporter {
                         cluster.state().reason(),
                         PeerReports.reachable(cluster),
                         PeerReports.unreachable(cluster),
+                        HolderReport.all(node.decisions()),
                         digests());
     }
 

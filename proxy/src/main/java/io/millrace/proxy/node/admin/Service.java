@@ -22,6 +22,7 @@ import io.millrace.proxy.control.report.ConfigReport;
 import io.millrace.proxy.control.report.EventReport;
 import io.millrace.proxy.control.report.HealthReport;
 import io.millrace.proxy.control.report.HoldReport;
+import io.millrace.proxy.control.report.NodeDrainReport;
 import io.millrace.proxy.control.report.OverrideReport;
 import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.ReadyReport;
@@ -123,7 +124,9 @@ public final class Service {
             List<OverrideReport> overrides,
 
             @JsonPropertyDescription("Failback holds that are shared or stored")
-            List<HoldReport> holds) {}
+            List<HoldReport> holds,
+
+            @JsonPropertyDescription("Drained nodes") List<NodeDrainReport> nodes) {}
 
     List<Route> routes() {
         NodeContext context = node == null ? null : node.context();
@@ -173,7 +176,8 @@ public final class Service {
                         "/overrides",
                         "List runtime overrides of the configuration",
                         Overrides.class,
-                        call -> Answer.json(new Overrides(reporter.overrides(), reporter.holds()))),
+                        call -> Answer.json(new Overrides(
+                                reporter.overrides(), reporter.holds(), NodeDrainReport.all(node.decisions())))),
                 Route.get(
                                 "/events",
                                 "List recent events; with Accept: text/event-stream, stream new ones",

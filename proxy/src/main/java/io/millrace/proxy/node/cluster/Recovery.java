@@ -85,6 +85,7 @@ public final class Recovery {
     private final long peerWaitNanos;
 
     private final BooleanSupplier serving;
+    private final BooleanSupplier featuresReady;
     private final AddressTracking tracking;
     private final PoolRestarts restarts;
     private final AtomicBoolean queued = new AtomicBoolean();
@@ -111,7 +112,8 @@ public final class Recovery {
             List<Worker> workers,
             Replica replica,
             ClusterConfig cluster,
-            BooleanSupplier serving) {
+            BooleanSupplier serving,
+            BooleanSupplier featuresReady) {
         this.decisions = decisions;
         this.parts = parts;
         this.store = decisions.store();
@@ -121,6 +123,7 @@ public final class Recovery {
         this.readyWithinNanos = cluster.readyWithin().toNanos();
         this.peerWaitNanos = TimeUnit.SECONDS.toNanos(cluster.detection() == DetectionProfile.WIDE ? 10 : 5);
         this.serving = serving;
+        this.featuresReady = featuresReady;
         this.restarts = new PoolRestarts(decisions, health);
         this.tracking = new AddressTracking(decisions.peers(), health, restarts);
     }
@@ -308,7 +311,7 @@ public final class Recovery {
         State state;
         if (!hasServed || phase != Phase.CONNECTED) {
             state = State.UNSETTLED;
-        } else if (!serving.getAsBoolean() || withdrawal() != null) {
+        } else if (!serving.getAsBoolean() || !featuresReady.getAsBoolean() || withdrawal() != null) {
             state = State.WITHDRAWN;
         } else {
             state = yielding == null ? State.READY : State.YIELDING;
@@ -334,6 +337,9 @@ public final class Recovery {
                         served,
                         tracking.confirm(now.config().virtualAddresses(), now.pools()),
                         shared,
-                        holds));
+                        holds,
+                        parts.stream()
+                                .flatMap(part -> part.heldAddresses().stream())
+                                .toList()));
     }
 }

@@ -91,8 +91,13 @@ public final class Client {
 
     /** The port on which it was accepted, whatever a PROXY header says; 0 where that is unknown, as for {@link #localAddress}. */
     public int listenerPort() {
-        InetSocketAddress local = socket == null ? localAddress : socket.localAddress();
+        InetSocketAddress local = listenerAddress();
         return local == null ? 0 : local.getPort();
+    }
+
+    /** The address of {@link #listenerPort}; null where that is unknown. */
+    InetSocketAddress listenerAddress() {
+        return socket == null ? localAddress : socket.localAddress();
     }
 
     /** Its address as what endpoints are chosen and sessions found by. */

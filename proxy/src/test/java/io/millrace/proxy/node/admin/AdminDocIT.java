@@ -33,6 +33,7 @@ class AdminDocIT {
     private static final Pattern SHELL = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
     private static final String NODE = """
+            node: { name: lb-1, workers: 1 }
             admin: { bind: 127.0.0.1:0 }
             listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, pool: web } ]
             links: [ { name: line-1, source: [ 127.0.0.1 ] } ]

@@ -106,7 +106,7 @@ final class SimulatedBalancer implements Network {
         router.deliverTo(replica);
         replica.share(decisions.store().shared());
         recovery = new Recovery(
-                decisions, List.of(gtm), health, List.of(worker), replica, config.cluster(), () -> serving);
+                decisions, List.of(gtm), health, List.of(worker), replica, config.cluster(), () -> serving, () -> true);
         router.onMembers(
                 site.nodes().stream()
                         .filter(other -> site.linked(index, other.index))

@@ -113,7 +113,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     }
 
     boolean matches(ConnectionFilter filter) {
-        return filter.matches(id, relay.name(), client.getAddress(), endpoint);
+        return filter.matches(id, relay.name(), client.getAddress(), local, endpoint);
     }
 
     long bytes() {
