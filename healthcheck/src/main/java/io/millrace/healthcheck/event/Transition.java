@@ -115,6 +115,9 @@ public record Transition(
         /** Clients have gone unserved for several seconds. */
         CLIENTS_UNSERVED(true),
         CLIENTS_SERVED(false),
+        /** An operator has banned a client address. */
+        CLIENT_BANNED(false),
+        CLIENT_UNBANNED(false),
         /** A log cannot be written, or drops lines. */
         LOG_FAILING(true),
         LOG_RESTORED(false);
@@ -182,6 +185,8 @@ public record Transition(
                         DISCOVERY_BACK,
                         CLIENTS_UNSERVED,
                         CLIENTS_SERVED,
+                        CLIENT_BANNED,
+                        CLIENT_UNBANNED,
                         LOG_FAILING,
                         LOG_RESTORED -> true;
             };

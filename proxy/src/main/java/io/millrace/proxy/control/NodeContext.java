@@ -15,6 +15,7 @@ import io.millrace.proxy.net.tls.ManagedCertificates;
 import io.millrace.proxy.net.tls.UnusableFile;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.traffic.accesslog.LineSink;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
@@ -75,6 +76,9 @@ public interface NodeContext {
     /** The key under which all nodes hash values of clients; null without a cluster. Known from the first {@code prepare} on. */
     @Nullable
     HashSecret clusterSecret();
+
+    /** The addresses of the other nodes that it has heard of lately. */
+    List<InetAddress> peerAddresses();
 
     Workers workers();
 

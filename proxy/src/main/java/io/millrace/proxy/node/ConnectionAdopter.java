@@ -13,6 +13,7 @@ import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
 import io.millrace.proxy.stats.tally.Tally;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.millrace.proxy.traffic.l4.DetachedConnection;
 import io.millrace.proxy.traffic.l4.DetachedConnection.IdleHttp;
 import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
@@ -102,7 +103,8 @@ final class ConnectionAdopter {
         TcpSocket client = Sockets.adopt(worker, relayed.state().client());
         BoundAddress address = addressOf(client, binding.listener());
         MovedRelay relay = new MovedRelay(worker, address, client, binding, relayed);
-        if (!relay.begin()) {
+        // The old process has not heard of the latest bans.
+        if (!relay.begin() || (worker.hasBans() && relay.disconnect(ConnectionFilter.ofClients(worker::bans)) > 0)) {
             return;
         }
         if (relayed.tunnel() == null

@@ -28,6 +28,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.drill.DrillFeature(),
             new io.millrace.proxy.feature.ha.HaFeature(),
             new io.millrace.proxy.feature.ha.NodeDrainFeature(),
+            new io.millrace.proxy.feature.bans.BansFeature(),
             new io.millrace.proxy.feature.forwarding.ForwardingFeature(),
             new io.millrace.proxy.feature.otlp.OtlpFeature(),
             new io.millrace.proxy.feature.cache.CacheFeature(),

@@ -23,6 +23,7 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.node.cluster.NodeCluster;
 import io.millrace.proxy.node.cluster.Recovery;
 import io.millrace.proxy.traffic.accesslog.LineSink;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -156,6 +157,12 @@ final class NodeFeatures implements NodeContext {
     public @Nullable HashSecret clusterSecret() {
         NodeCluster cluster = node.clusterOrNull();
         return cluster == null ? null : cluster.secret();
+    }
+
+    @Override
+    public List<InetAddress> peerAddresses() {
+        NodeCluster cluster = node.clusterOrNull();
+        return cluster == null ? List.of() : cluster.peerAddresses();
     }
 
     @Override

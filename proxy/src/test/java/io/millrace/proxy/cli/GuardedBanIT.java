@@ -133,6 +133,15 @@ class GuardedBanIT {
                 .contains("reverted: listener web: ", "denied");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = "ROUTE", mode = EnumSource.Mode.EXCLUDE)
+    void refusalsByCtlBanRevertNoReload(Place where) throws Exception {
+        startAndDeny(where, "192.0.2.2");
+        ctl(node, 0, "ban " + HEAVY);
+
+        assertThat(under(this::sendFromBoth, ctlInBackground(node, 0, GUARDED))).doesNotContain("reverted");
+    }
+
     @Test
     void aDeniedNetworkIsRevertedAlthoughOthersAreServed() throws Exception {
         startAndDeny(Place.HTTP, "127.0.0.0/24");

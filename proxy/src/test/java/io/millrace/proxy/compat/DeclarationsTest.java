@@ -44,6 +44,7 @@ class DeclarationsTest {
     @Test
     void recordKindsAreUniqueAndKeepTheirNames() throws Exception {
         assertPinned(Declarations.of(RecordKind.class), RecordKind::name, """
+                ban/1 = BanRecords.KIND
                 cache-purge = Purges.KIND
                 dns-address = TrafficOverrides.ADDRESS
                 dns-failback = TrafficHolds.FAILBACK

@@ -23,12 +23,12 @@ public interface Scoped {
     OverrideScope scope();
 
     /** A change of decisions. */
-    interface DecisionChange {
-        CompletableFuture<Delivery> make() throws DecisionRefusedException;
+    interface DecisionChange<T extends @Nullable Object> {
+        T make() throws DecisionRefusedException;
     }
 
     /** Makes a change. Errors: 409 if it is refused. */
-    static CompletableFuture<Delivery> make(DecisionChange change) throws Problem {
+    static <T extends @Nullable Object> T make(DecisionChange<T> change) throws Problem {
         try {
             return change.make();
         } catch (DecisionRefusedException refused) {

@@ -42,6 +42,7 @@ public final class DeliveryLines {
             String why = switch (Objects.requireNonNullElse(node.reason(), DeliveryReport.Unconfirmed.TIMEOUT)) {
                 case UNREACHABLE -> "unreachable; it gets the change when it returns";
                 case TIMEOUT -> "no reply in time; it gets the change when it catches up";
+                case TOO_OLD -> "its release is too old; it gets the change when it is upgraded";
             };
             lines.add(new Line(Tone.WARN, "not confirmed by " + node.node() + ": " + why));
         }

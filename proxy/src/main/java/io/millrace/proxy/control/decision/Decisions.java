@@ -208,6 +208,11 @@ public final class Decisions {
         return node;
     }
 
+    /** Empty without a cluster. */
+    public String clusterName() {
+        return clusterName;
+    }
+
     public boolean inCluster() {
         return !clusterName.isEmpty();
     }
@@ -295,10 +300,8 @@ public final class Decisions {
         if (edits.isEmpty()) {
             return;
         }
-        long nowMillis = origin.at().toEpochMilli();
-        String by = origin.by().substring(0, Math.min(origin.by().length(), SharedRecord.MAX_CHARS));
-        Author author = new Author(node, by, origin.from(), origin.reason(), nowMillis);
-        long version = nextVersion(nowMillis);
+        Author author = author(origin);
+        long version = nextVersion(author.atMillis());
         List<SharedRecord> records = new ArrayList<>();
         for (Edit edit : edits) {
             records.add(new SharedRecord(edit.key(), version++, edit.value(), author, edit.untilMillis()));
@@ -309,6 +312,12 @@ public final class Decisions {
             own.merge(records);
         }
         refresh();
+    }
+
+    /** The author of a record that is written on this node. */
+    public Author author(Origin origin) {
+        String by = origin.by().substring(0, Math.min(origin.by().length(), SharedRecord.MAX_CHARS));
+        return new Author(node, by, origin.from(), origin.reason(), origin.at().toEpochMilli());
     }
 
     private void awaitDelivery(

@@ -47,7 +47,8 @@ public record DeliveryReport(
     /** Why not. An unreachable or slow node gets the change later. */
     public enum Unconfirmed {
         TIMEOUT,
-        UNREACHABLE
+        UNREACHABLE,
+        TOO_OLD
     }
 
     public static DeliveryReport of(Delivery delivery) {
@@ -60,7 +61,8 @@ public record DeliveryReport(
         delivery.nodes().forEach((node, confirmation) -> {
             switch (confirmation) {
                 case CONFIRMED -> confirmed.add(node);
-                case PENDING, UNSUPPORTED -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.TIMEOUT));
+                case PENDING -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.TIMEOUT));
+                case UNSUPPORTED -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.TOO_OLD));
                 case UNREACHABLE -> unconfirmed.add(new UnconfirmedNode(node, Unconfirmed.UNREACHABLE));
             }
         });

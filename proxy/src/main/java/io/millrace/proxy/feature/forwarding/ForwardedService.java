@@ -6,6 +6,8 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.AccessConfig;
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.feature.bans.BanTable;
+import io.millrace.proxy.feature.bans.Block;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import io.millrace.proxy.net.loop.Seeds;
 import io.millrace.proxy.net.loop.WallClock;
@@ -38,9 +40,17 @@ final class ForwardedService {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedService.class);
 
     private static final long FAILURE_SHOWN_MILLIS = 5_000;
+    private static final String BANS_FAILED = "cannot update the bans";
 
     /** What the services of a node share. Health decisions have their own socket, so they never wait for a dump of flows. */
-    record Host(Netlink flows, Netlink decisions, FlowLog.Budget budget, int carrier, long owner, boolean inCluster) {}
+    record Host(
+            Netlink flows,
+            Netlink decisions,
+            FlowLog.Budget budget,
+            int carrier,
+            long owner,
+            boolean inCluster,
+            BanTable bans) {}
 
     private interface Step {
         void run() throws IOException;
@@ -54,6 +64,7 @@ final class ForwardedService {
     private final Supplier<Forwarder.@Nullable Wanted> wanted;
     private final NftTable table;
     private final Installation installation;
+    private final KernelBans bans;
     private final Targets targets;
     private final Steering steering;
     private final AccessGuard guard;
@@ -93,6 +104,7 @@ final class ForwardedService {
         table = new NftTable(host.flows(), service);
         NftTable decisions = new NftTable(host.decisions(), service);
         installation = new Installation(service, host.flows(), host.owner());
+        bans = new KernelBans(service, table, host.bans());
         targets = new Targets(decisions, service);
         steering = new Steering(decisions, service, targets);
         guard = new AccessGuard(steering, wanted);
@@ -162,6 +174,7 @@ final class ForwardedService {
             if (!attached) {
                 installation.createSets(policy);
                 guard.attach();
+                bans.forget();
                 attached = true;
                 attempt("cannot restore the flows", () -> {
                     updatePermits();
@@ -169,6 +182,7 @@ final class ForwardedService {
                     sessions.restore(Forwarder.now());
                 });
             }
+            attempt(BANS_FAILED, () -> bans.update(List.of()));
             if (!guard.knowsRules() && awaitsFirstChecks()) {
                 // An earlier process's endpoints stay until then, so its access list must stay too.
                 return;
@@ -191,11 +205,20 @@ final class ForwardedService {
         formerAccess = guard.beginLoad(binding, policy);
         Policy next = policy.withFormerAccess(formerAccess);
         try {
-            installation.installRules(next);
+            installation.installRules(next, bans.rules());
         } finally {
             guard.endLoad(installation.has(next));
         }
         steer();
+    }
+
+    /** Writes the bans of these blocks, which have begun, changed or ended. */
+    void updateBans(Collection<Block> changed) {
+        String before = bans.rules();
+        whenAttached(BANS_FAILED, () -> bans.update(changed));
+        if (!bans.rules().equals(before)) {
+            install();
+        }
     }
 
     private boolean awaitsFirstChecks() {
@@ -314,6 +337,7 @@ final class ForwardedService {
                 return;
             }
             updatePermits();
+            bans.endFlows(flows);
             if (!service.tcp() && steering.placed()) {
                 endDisplacedFlows();
             }

@@ -6,6 +6,8 @@ import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.report.InForce;
+import io.millrace.proxy.feature.bans.Bans;
+import io.millrace.proxy.feature.bans.Block;
 import io.millrace.proxy.feature.forwarding.ForwardingConfig.Binding;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.sessionsync.shared.SharedState;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -59,6 +62,7 @@ final class Forwarder {
     private final AtomicBoolean steeringQueued = new AtomicBoolean();
     private final BlockingQueue<Map.Entry<String, byte[]>> inbox = new ArrayBlockingQueue<>(256);
     private final Map<Service, ForwardedService> services = new ConcurrentHashMap<>();
+    private final Set<Block> changedBans = ConcurrentHashMap.newKeySet();
     private final ForwardedService.Host host;
     private final NodeContext node;
     private final SharedState cluster;
@@ -88,13 +92,20 @@ final class Forwarder {
                 new FlowLog.Budget(limit),
                 (int) HashKey.of(decisions.node()),
                 owner,
-                decisions.inCluster());
+                decisions.inCluster(),
+                node.part(Bans.class).table());
         cluster = decisions.shared();
         exchange = new FlowExchange(new FlowPeers(cluster));
         decisions.onReports(FlowPeers.TOPIC, this::wake);
         cluster.messages().listen(FlowPeers.TOPIC.number(), (peer, message) -> {
             inbox.offer(Map.entry(peer, message));
             wake();
+        });
+        host.bans().follow(block -> {
+            if (!closed) {
+                changedBans.add(block);
+                wake();
+            }
         });
     }
 
@@ -198,6 +209,11 @@ final class Forwarder {
     }
 
     private void turn() {
+        if (!paused && !changedBans.isEmpty()) {
+            List<Block> changed = List.copyOf(changedBans);
+            changed.forEach(changedBans::remove);
+            services.values().forEach(service -> service.updateBans(changed));
+        }
         long nowMillis = now();
         if (!paused && nowMillis >= pollAtMillis) {
             // A little early, so that the timer's jitter skips no poll.

@@ -19,6 +19,7 @@ final class Installation {
     private final long owner;
     private NftTable.@Nullable Fingerprint fingerprint;
     private @Nullable Policy installed;
+    private String installedBanRules = "";
     private boolean damaged;
 
     /** Whether UDP clients may have conntrack entries from before the rules. */
@@ -54,9 +55,10 @@ final class Installation {
         fingerprint = table.fingerprint();
     }
 
-    void installRules(Policy policy) throws IOException {
-        if (!has(policy)) {
-            load(policy);
+    /** {@code banRules} is the script of {@link KernelBans}. */
+    void installRules(Policy policy, String banRules) throws IOException {
+        if (!has(policy) || !banRules.equals(installedBanRules)) {
+            load(policy, banRules);
         }
         if (bypassed) {
             conntrack.deleteUntranslated();
@@ -64,15 +66,16 @@ final class Installation {
         }
     }
 
-    private void load(Policy policy) throws IOException {
+    private void load(Policy policy, String banRules) throws IOException {
         boolean begins = installed == null || installed.retired();
         boolean takesOver = begins && service.tcp();
         bypassed |= begins && !service.tcp() && service.mode() == Mode.NAT;
         if (takesOver) {
             keepLocal(LocalSockets.clients(service.address()), policy);
         }
-        Nft.apply(new Ruleset(service, policy, owner).rules());
+        Nft.apply(new Ruleset(service, policy, owner).rules() + banRules);
         installed = policy;
+        installedBanRules = banRules;
         NftTable.Fingerprint now = table.fingerprint();
         // If the table was removed a moment ago, the script has made an empty one. The next check must notice that.
         fingerprint = fingerprint != null && fingerprint.handle() != now.handle() ? fingerprint : now;

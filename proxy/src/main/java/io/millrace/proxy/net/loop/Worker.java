@@ -9,6 +9,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * One event loop with all it owns. A connection, its upstream side and its timers live and die on one worker.
@@ -52,6 +54,9 @@ public final class Worker {
 
     /** Without connections and deadlines it ticks once a second, until somebody reads its clocks. */
     private boolean idle;
+
+    /** Null unless an address is banned. */
+    private volatile Predicate<InetAddress> banned;
 
     private volatile long ticks;
     private volatile boolean batchesEvents;
@@ -126,6 +131,21 @@ public final class Worker {
     /** Where its thread is. Threading: any. */
     StackTraceElement[] stack() {
         return loop.threadProperties().stackTrace();
+    }
+
+    /** Sets the clients that all listeners refuse; null for none. Threading: any. */
+    public void ban(Predicate<InetAddress> clientsOrNull) {
+        banned = clientsOrNull;
+    }
+
+    /** Whether any address is banned. Without a ban, nobody needs to find out a client's address. */
+    public boolean hasBans() {
+        return banned != null;
+    }
+
+    public boolean bans(InetAddress client) {
+        Predicate<InetAddress> current = banned;
+        return current != null && current.test(client);
     }
 
     public int index() {

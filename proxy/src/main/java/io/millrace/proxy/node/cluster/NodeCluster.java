@@ -25,6 +25,7 @@ import io.millrace.sessionsync.gossip.PeerLink;
 import io.millrace.sessionsync.gossip.Routes;
 import io.millrace.sessionsync.replicate.ReplicaState;
 import io.millrace.sessionsync.replicate.Settings;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -195,6 +196,10 @@ public final class NodeCluster implements AutoCloseable {
 
     public void join() {
         replication.join();
+    }
+
+    public List<InetAddress> peerAddresses() {
+        return replication.peerAddresses();
     }
 
     public void leave() {

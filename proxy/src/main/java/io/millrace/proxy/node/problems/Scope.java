@@ -33,7 +33,7 @@ enum Scope {
             default ->
                 switch (cause.outcome()) {
                     case SERVED -> NONE;
-                    case REFUSED -> RULE;
+                    case REFUSED -> cause.byOperator() ? NONE : RULE;
                     case FAILED, ABANDONED, COVERED, SHED -> POOL;
                 };
         };

@@ -38,7 +38,10 @@ record ListenerCounts(OutcomeSnapshot outcomes, OutcomeSnapshot bans, long begun
 
     private static OutcomeSnapshot outcomes(Listener listener) {
         long open = listener.protocol().speaksHttp() ? 0 : listener.ownOpen() + listener.flows();
-        return listener.outcomes().snapshot().plus(new OutcomeSnapshot(Map.of(OPEN, open)));
+        Map<Cause, Long> counts = new HashMap<>(listener.outcomes().snapshot().counts());
+        counts.keySet().removeIf(Cause::byOperator);
+        counts.put(OPEN, open);
+        return new OutcomeSnapshot(counts);
     }
 
     private static long begun(Listener listener, OutcomeSnapshot outcomes) {

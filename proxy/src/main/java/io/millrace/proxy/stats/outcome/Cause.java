@@ -26,6 +26,12 @@ public record Cause(Outcome outcome, String word) {
     public static final Cause LISTENER_FULL = new Cause(Outcome.SHED, "listener_full");
     public static final Cause NODE_FULL = new Cause(Outcome.SHED, "node_full");
     public static final Cause LOCAL_4XX = new Cause(Outcome.REFUSED, "local_4xx");
+    public static final Cause BANNED = new Cause(Outcome.REFUSED, "banned");
+
+    /** Whether an operator has turned this client away, which says nothing about the configuration or a backend. */
+    public boolean byOperator() {
+        return equals(BANNED) || word.equals("disconnected");
+    }
 
     /** Whether it says something about the endpoint that had the request. */
     public boolean concernsEndpoint() {

@@ -40,6 +40,11 @@ public record ConnectionFilter(
         return new ConnectionFilter(ConnectionIds.NONE, null, null, null, destination);
     }
 
+    /** Selects all traffic of these clients. */
+    public static ConnectionFilter ofClients(Predicate<InetAddress> clients) {
+        return new ConnectionFilter(ConnectionIds.NONE, null, clients, null);
+    }
+
     public boolean matches(
             long ofConnection,
             String listenerName,

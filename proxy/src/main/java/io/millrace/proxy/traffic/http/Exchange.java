@@ -11,6 +11,7 @@ import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.HolderState;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.tls.TlsFacts;
+import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.UsualTime;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.stats.tally.Tally;
@@ -98,6 +99,9 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
+    private static final LocalResponse BANNED =
+            LocalResponse.error(403, "access denied").failure(Cause.BANNED.word()).build();
 
     /** The longest pause after which an upload still counts as moving for the memory budget. */
     private static final long UPLOAD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -223,13 +227,21 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
             }
         }
         TlsFacts tls = client.tlsOrNull();
-        if (readings != null && readings.refused()) {
+        if (worker.hasBans() && isBanned()) {
+            respond(BANNED, begunNanos);
+        } else if (readings != null && readings.refused()) {
             fail(Failure.AMBIGUOUS);
         } else if (route != null && tls != null && !tls.covers(head.bytes(), head.hostStart(), head.hostEnd())) {
             fail(Failure.MISDIRECTED);
         } else if (!downstream.tryBodyWait(head, request.plan().intercepts())) {
             act(request.plan().filter(request), begunNanos);
         }
+    }
+
+    /** A banned client's own connection may still be open for a moment. */
+    private boolean isBanned() {
+        return worker.bans(request.client().address().getAddress())
+                || (request.trusted() && worker.bans(request.realClient().address().getAddress()));
     }
 
     /** Continues after {@link DownstreamStream#tryBodyWait}. The wait does not count against the request timeout. */

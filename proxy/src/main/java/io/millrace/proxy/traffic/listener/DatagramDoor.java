@@ -54,6 +54,10 @@ final class DatagramDoor extends PortDoor {
     @Override
     void receive(Listener listener, InetSocketAddress from, InetSocketAddress to, ByteBuf payload) {
         UdpSide side = listener.udp();
+        if (worker.bans(from.getAddress())) {
+            side.counters().drop(Drop.BANNED);
+            return;
+        }
         served.add(side);
         side.relay(worker).onDatagram(port(), from, to, payload);
     }

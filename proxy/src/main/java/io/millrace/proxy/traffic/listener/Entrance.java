@@ -155,6 +155,11 @@ final class Entrance extends DownstreamConnection implements SocketHandler, Sele
     }
 
     private void nextStep() {
+        // Before each step, because a PROXY header changes the address.
+        if (worker.bans(client.address().getAddress())) {
+            refuse(Rejection.BAN);
+            return;
+        }
         step = ahead.poll();
         if (step == null) {
             handOver();

@@ -13,6 +13,8 @@ public enum EntranceFailure {
     UNTRUSTED_PROXY(By.RULES),
     /** The client's address is not among those that may connect. */
     DENIED(By.RULES),
+    /** An operator has banned the client's address. */
+    BANNED(By.RULES),
     /** The client has too many connections, or opens them too fast. */
     CONNECTION_LIMITED(By.RULES),
     /** It did not begin with the header of a proxy in front that was expected. */

@@ -462,7 +462,8 @@ public final class Listener {
     private DownstreamConnection arrival(
             BoundAddress address, Worker worker, TcpSocket socket, ListenerSettings settings) {
         List<Step> steps = settings.entrance().newSteps();
-        return steps.isEmpty()
+        InetSocketAddress peer = worker.hasBans() ? socket.remoteAddress() : null;
+        return steps.isEmpty() && (peer == null || !worker.bans(peer.getAddress()))
                 ? newConnection(address, worker, socket, null)
                 : new Entrance(
                         address,

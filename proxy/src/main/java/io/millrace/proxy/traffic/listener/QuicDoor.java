@@ -56,12 +56,17 @@ final class QuicDoor extends PortDoor implements QuicAcceptor {
     public boolean admits(InetSocketAddress client) {
         Listener listener = owner.owner();
         Networks allowed = owner.address().settings().entrance().clients();
-        if (allowed == null || allowed.contains(client.getAddress())) {
+        Rejection rejection;
+        if (worker.bans(client.getAddress())) {
+            rejection = Rejection.BAN;
+        } else if (allowed == null || allowed.contains(client.getAddress())) {
             return true;
+        } else {
+            rejection = Rejection.ADDRESS;
+            listener.countIfBanned(allowed, client);
         }
-        listener.countIfBanned(allowed, client);
-        listener.countEntranceFailure(EntranceFailure.DENIED);
-        listener.logRefused(worker, Client.of(client, owner.bound()), Rejection.ADDRESS.reason);
+        listener.countEntranceFailure(rejection.failure);
+        listener.logRefused(worker, Client.of(client, owner.bound()), rejection.reason);
         return false;
     }
 

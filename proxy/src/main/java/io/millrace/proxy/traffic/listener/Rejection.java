@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 enum Rejection {
     PROXY(EntranceFailure.UNTRUSTED_PROXY, "not among those whose PROXY header is believed"),
     ADDRESS(EntranceFailure.DENIED, "access does not let its address in"),
+    BAN(EntranceFailure.BANNED, "its address is banned"),
     CERTIFICATE(EntranceFailure.HANDSHAKE_FAILED, "it has shown no certificate that client-auth accepts now");
 
     final EntranceFailure failure;

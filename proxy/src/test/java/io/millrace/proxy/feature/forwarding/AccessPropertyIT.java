@@ -10,6 +10,7 @@ import io.millrace.proxy.backend.pool.Pools;
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.feature.bans.BanTable;
 import io.millrace.proxy.feature.forwarding.AccessProbes.Pair;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.OwnNetwork;
@@ -158,7 +159,7 @@ class AccessPropertyIT {
             process = new ForwardedService(
                     service,
                     () -> retired ? null : wanted,
-                    new ForwardedService.Host(flows, decisions, new FlowLog.Budget(1000), 1, 1, false));
+                    new ForwardedService.Host(flows, decisions, new FlowLog.Budget(1000), 1, 1, false, new BanTable()));
             process.configure(retired ? null : wanted.binding());
         }
 

@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.lab.ChildProcess;
 import io.millrace.proxy.lab.Shell;
 import io.millrace.proxy.lab.state.Probe.Observer;
+import io.millrace.proxy.testing.RawClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.List;
 
 /** What an operator has set or started, and what the node has recorded for one. */
@@ -24,6 +27,9 @@ final class OperatorProbes {
                         .removed()
                         .edited(":8000", ":8001")
                         .withdrawnBy(sample -> sample.post("/pools/$ID/endpoints/$A:8000/restore", "{}")),
+                new Probe("Bans", "ban", OperatorProbes::ban)
+                        .listener(RESPOND)
+                        .withdrawnBy(sample -> sample.post("/bans/remove", "{'address':'127.2.$N.1'}")),
                 new Probe("A running drill", "drill", OperatorProbes::drill)
                         .pool(NO_HOLD_DOWN)
                         .removed()
@@ -47,6 +53,20 @@ final class OperatorProbes {
     private static Observer override(Sample sample) {
         sample.post("/pools/$ID/endpoints/$A:8000", "{'state':'maintenance'}");
         return node -> sample.isServedBy("B", node);
+    }
+
+    private static Observer ban(Sample sample) {
+        sample.post("/bans", "{'address':'127.2.$N.1'}");
+        InetAddress client = InetAddress.ofLiteral(sample.expand("127.2.$N.1"));
+        return node -> {
+            try (RawClient connection = Sample.patient(new Socket(sample.front(node).getAddress(), 80, client, 0))) {
+                try {
+                    return connection.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n").status() != 200;
+                } catch (IOException refused) {
+                    return true;
+                }
+            }
+        };
     }
 
     /** The earlier drill leaves the report that another probe observes. */

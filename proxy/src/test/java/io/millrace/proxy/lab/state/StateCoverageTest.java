@@ -20,6 +20,7 @@ class StateCoverageTest {
     /** For each class that carries state through an upgrade or a rollback, a probe of that state. */
     private static final Map<String, String> PROBE_OF_PART = Map.ofEntries(
             Map.entry("Admin", "admin-socket"),
+            Map.entry("Bans", "ban"),
             Map.entry("ClusterUpgrade", "session"),
             Map.entry("ConnectionTransfer", "relay"),
             Map.entry("DecisionUpgrade", "override"),

@@ -8,6 +8,8 @@ import java.util.Locale;
 public enum Drop {
     /** Its client's address is not among those that may begin a flow. */
     DENIED(Outcome.REFUSED),
+    /** An operator has banned its client's address. */
+    BANNED(Outcome.REFUSED),
     /** Its client has as many flows as one may have. */
     SOURCE_FULL(Outcome.SHED),
     /** The listener has as many flows as it may have, and none that could make room. */

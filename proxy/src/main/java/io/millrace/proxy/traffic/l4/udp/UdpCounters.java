@@ -34,7 +34,7 @@ public record UdpCounters(
                 new OutcomeCounts());
     }
 
-    void drop(Drop reason) {
+    public void drop(Drop reason) {
         drops.get(reason).increment();
         if (reason.causeOrNull() != null) {
             outcomes.add(reason.causeOrNull());
