@@ -267,6 +267,7 @@ class OverrideWaitIT {
                         node.post(path, "{\"state\": \"ready\", \"wait\": \"1m\"}"),
                         node.post(path, "{\"weight\": 0, \"wait\": \"1m\"}"),
                         node.post(path + "/restore", "{\"wait\": \"25h\"}"),
+                        node.post("/reload", "{\"wait\": \"1m\"}"),
                         node.post("/pools/app/failback", "{\"wait\": \"1m\"}")))
                 .allMatch(response -> response.status() == 400);
         assertThat(node.json("/overrides").at("/overrides")).isEmpty();

@@ -1,6 +1,8 @@
 package io.millrace.proxy.testing;
 
-import io.millrace.proxy.node.reload.Reloads;
+import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.node.admin.Admin;
 import io.millrace.proxy.testing.tls.Certificates;
 import io.millrace.proxy.testing.tls.RevocationLists;
 import io.millrace.proxy.testing.udp.GtmSetup;
@@ -21,10 +23,12 @@ public final class EveryMeter implements AutoCloseable {
 
     private final RecordingBackend backend;
     private final TestNode node;
+    private final Admin admin;
 
-    private EveryMeter(RecordingBackend backend, TestNode node) {
+    private EveryMeter(RecordingBackend backend, TestNode node, Admin admin) {
         this.backend = backend;
         this.node = node;
+        this.admin = admin;
     }
 
     /** @param folder for its files */
@@ -89,8 +93,11 @@ public final class EveryMeter implements AutoCloseable {
                   tls: { certificate: %1$s/node.pem, key: %1$s/node.key, ca: %1$s/ca.pem }
                 """.formatted(folder, backend.address(), freePort());
         TestNode node = TestNode.startWithState(folder.resolve("state"), text + GtmSetup.twoRegions());
-        Reloads.of(node.node(), null, null, null, null);
-        return new EveryMeter(backend, node);
+        // Its configuration has no admin section, so that it binds no port.
+        ConfigReader.Valid read = (ConfigReader.Valid) ConfigReader.read("test.yaml", Setup.http(backend.address()));
+        Admin admin = Admin.open(read.config(), Inheritance.none());
+        admin.begin(node.node(), null, read);
+        return new EveryMeter(backend, node, admin);
     }
 
     private static int freePort() throws IOException {
@@ -115,6 +122,7 @@ public final class EveryMeter implements AutoCloseable {
     @Override
     public void close() throws IOException {
         node.close();
+        admin.close();
         backend.close();
     }
 }

@@ -103,7 +103,7 @@ public final class ReloadRoutes {
     }
 
     private Answer reload(Call call) throws Problem {
-        Steering.Reason body = call.body(Steering.Reason.class);
+        Steering.Reason body = Steering.Reason.withoutWait(call);
         Duration window = window(call.query().containsKey("guard") ? call.text("guard") : null);
         Origin origin = Steering.origin(call, body.reason());
         if (isCluster(body.scope())) {
@@ -136,7 +136,7 @@ public final class ReloadRoutes {
     }
 
     private Answer rollBack(Call call) throws Problem {
-        Steering.Reason body = call.body(Steering.Reason.class);
+        Steering.Reason body = Steering.Reason.withoutWait(call);
         Origin origin = Steering.origin(call, body.reason());
         LOG.info("admin: rollback, by {}", origin);
         if (isCluster(body.scope()) || cluster.underWay()) {
