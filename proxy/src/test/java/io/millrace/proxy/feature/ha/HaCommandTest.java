@@ -111,7 +111,7 @@ class HaCommandTest {
                         + " virtual_rules from 192.0.2.10 table 7 priority 9, use_vmac, vmac_xmit_base,"
                         + " static_routes 10.2.0.0/16 dev one, static_ipaddress 192.0.2.3/24 dev one ] }",
                 "addresses: [ 192.0.2.10, \"2001:db8::10/64\" ], vrrp: { interface: one, router-id: 255, priority: 254,"
-                        + " interval: 1s, preempt: true, peers: [ 192.0.2.2, 192.0.2.3 ] }",
+                        + " interval: 1s, preempt: true, peers: [ 127.0.0.1, 192.0.2.2, 192.0.2.3 ] }",
                 "addresses: [ \"2001:db8::10/64\" ], vrrp: { interface: one, router-id: 1, interval: 10ms }",
                 "addresses: [ \"2001:db8::10/64\" ], vrrp: { interface: one, router-id: 1, peers: \"2001:db8::2\" }"
             })

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.ExpectedLog;
+import io.millrace.proxy.testing.ReservedPort;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SyslogTest {
@@ -152,6 +156,35 @@ class SyslogTest {
                 assertThat(counted(second)).isEqualTo(HEADER + "one");
             }
             log.close();
+        }
+    }
+
+    @Test
+    @Tag("process")
+    @ExpectedLog("lines wait")
+    void allLinesFromTheTimeOfAServersRestartArrive() throws IOException {
+        int port = ReservedPort.next();
+        LineSink sink;
+        try (ServerSocket server = new ServerSocket(port, 5, LOOPBACK)) {
+            sink = new LineSink("syslog", syslog(port, true), 1, 1 << 16);
+            sink.addSharedRing();
+            server.accept().close();
+        }
+        try {
+            Await.until("the server is missed", () -> sink.faults().recentError(NanoClock.now()) != null);
+            for (int line = 0; line < 10; line++) {
+                sink.writeShared((line + "\n").getBytes(US_ASCII));
+            }
+            try (ServerSocket server = new ServerSocket(port, 5, LOOPBACK);
+                    Socket accepted = server.accept()) {
+                accepted.setSoTimeout(10_000);
+                for (int line = 0; line < 10; line++) {
+                    assertThat(counted(accepted)).isEqualTo(HEADER + line);
+                }
+            }
+            assertThat(sink.dropped().sum()).isZero();
+        } finally {
+            sink.close(0);
         }
     }
 
