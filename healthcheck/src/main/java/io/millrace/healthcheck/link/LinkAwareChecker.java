@@ -41,11 +41,8 @@ public final class LinkAwareChecker {
         /** The set of checks was replaced. */
         void onChecks(Map<Check, MultiLinkCheck> checks);
 
-        /** A probe over one link has started. */
-        void onStart(Check check, long startedNanos);
-
-        /** A probe over one link has ended. {@code status} is that of its check afterwards. */
-        void onResult(LinkResults results, ProbeResult result, long startedNanos, CheckStatus status);
+        /** Probes over one link have ended. {@code status} is that of their check afterwards. */
+        void onRoundTrips(LinkResults results, List<Long> roundTripsNanos, CheckStatus status);
 
         /** Something that decisions read has changed. */
         void onChange(MultiLinkCheck check);
@@ -220,11 +217,7 @@ public final class LinkAwareChecker {
         /* An unanswered probe says something about its link only when compared with a later one over another link. */
         @Override
         public void onStart(Check check, long startedNanos) {
-            List<Use> users = usesOf(check);
-            if (!users.isEmpty()) {
-                observer.onStart(check, startedNanos);
-            }
-            for (Use use : users) {
+            for (Use use : usesOf(check)) {
                 if (use.results().started(startedNanos) && !use.results().suspect()) {
                     suspect(use.check().check());
                 }
@@ -255,9 +248,14 @@ public final class LinkAwareChecker {
                     observer.onChange(use.check());
                 }
             }
+        }
+
+        @Override
+        public void onRoundTrips(Check check, List<Long> roundTripsNanos) {
+            List<Use> users = usesOf(check);
             CheckStatus status = users.isEmpty() ? null : checker.statusOrNull(check);
             if (status != null) {
-                observer.onResult(users.getFirst().results(), result, startedNanos, status);
+                observer.onRoundTrips(users.getFirst().results(), roundTripsNanos, status);
             }
         }
 

@@ -5,7 +5,6 @@ import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckStatus;
 import io.millrace.healthcheck.schedule.Checker;
-import io.millrace.healthcheck.verdict.ProbeResult;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
@@ -282,13 +281,8 @@ public final class LinkMonitor {
         }
 
         @Override
-        public void onStart(Check check, long startedNanos) {
-            qualities.started(check, startedNanos);
-        }
-
-        @Override
-        public void onResult(LinkResults results, ProbeResult result, long startedNanos, CheckStatus status) {
-            if (qualities.ended(results, result, startedNanos, status, nanoClock.getAsLong())) {
+        public void onRoundTrips(LinkResults results, List<Long> roundTripsNanos, CheckStatus status) {
+            if (qualities.add(results, roundTripsNanos, status, nanoClock.getAsLong())) {
                 decideAll();
             }
         }

@@ -7,21 +7,18 @@ import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.schedule.CheckStatus;
-import io.millrace.healthcheck.verdict.ProbeResult;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The {@link LinkQuality} of each link, kept by name, and its events. A link is measured by its own check, or else by
- * those checks of endpoints that wait only for the network.
+ * the checks of the endpoints.
  */
 @NullMarked
 final class LinkQualities {
@@ -43,7 +40,6 @@ final class LinkQualities {
 
     void configure(List<LinkPlan> plans, Collection<MultiLinkCheck> checks, long nowNanos) {
         Map<String, List<LinkResults>> measuring = checks.stream()
-                .filter(check -> QualityLimits.retransmissionTime(check.check().probe()) != null)
                 .flatMap(check -> check.results().stream())
                 .collect(Collectors.groupingBy(LinkResults::link));
         Map<Check, ProbeSampler> next = new HashMap<>();
@@ -55,8 +51,7 @@ final class LinkQualities {
                 Check check = results.check();
                 if (own == null || own.equals(check)) {
                     source = own == null ? "endpoints" : results.target();
-                    Duration retransmission = Objects.requireNonNull(QualityLimits.retransmissionTime(check.probe()));
-                    next.put(check, samplers.getOrDefault(check, new ProbeSampler(quality, retransmission)));
+                    next.put(check, samplers.getOrDefault(check, new ProbeSampler(quality)));
                 }
             }
             quality.configure(source, plan.limits(), plan.holdDown());
@@ -67,20 +62,13 @@ final class LinkQualities {
         reported.retainAll(byLink.keySet());
     }
 
-    void started(Check check, long startedNanos) {
-        ProbeSampler sampler = samplers.get(check);
-        if (sampler != null) {
-            sampler.started(startedNanos);
-        }
-    }
-
-    /** Returns whether the result has degraded its link or ended that. */
-    boolean ended(LinkResults results, ProbeResult result, long startedNanos, CheckStatus status, long nowNanos) {
+    /** Returns whether the round trips have degraded their link or ended that. */
+    boolean add(LinkResults results, List<Long> roundTripsNanos, CheckStatus status, long nowNanos) {
         ProbeSampler sampler = samplers.get(results.check());
         if (sampler == null) {
             return false;
         }
-        sampler.ended(result, startedNanos, status, nowNanos);
+        sampler.add(roundTripsNanos, status, nowNanos);
         return report(results.link(), nowNanos);
     }
 

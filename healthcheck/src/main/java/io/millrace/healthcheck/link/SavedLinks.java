@@ -18,20 +18,16 @@ public record SavedLinks(List<OfPath> paths, List<OfZone> zones, @Nullable List<
      *
      * @param source what was probed
      * @param roundTripsNanos of the last checks, oldest first; -1 for a lost one
-     * @param excess the evidence so far that it is beyond a limit
-     * @param factor by which flapping has multiplied the hold-down
-     * @param goodSinceNanos the start of the running hold-down; null for none
-     * @param returnedNanos when it last ceased to be degraded; null if it never did
+     * @param returningSinceNanos the start of the running hold-down; null for none
      */
     public record OfLink(
             String link,
             String source,
             List<Long> roundTripsNanos,
-            long excess,
+            Excess loss,
+            Excess delay,
             boolean degraded,
-            int factor,
-            @Nullable Long goodSinceNanos,
-            @Nullable Long returnedNanos) {}
+            @Nullable Long returningSinceNanos) {}
 
     /**
      * The verdict on one target over one link.

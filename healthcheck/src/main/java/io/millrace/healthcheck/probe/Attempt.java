@@ -25,5 +25,8 @@ public interface Attempt {
     interface Listener {
         /** Told once, on the loop, never before the call that started the attempt has returned. */
         void onResult(ProbeResult result);
+
+        /** Called on the loop when a TCP handshake over a link has completed. */
+        default void onConnected() {}
     }
 }

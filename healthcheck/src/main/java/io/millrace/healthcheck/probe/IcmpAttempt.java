@@ -17,11 +17,14 @@ import java.util.concurrent.TimeUnit;
  * One probe by ICMP echo request.
  *
  * <p>Threading: the event loop of its {@link Wire}, but for {@link #run}, which waits on a thread of {@link Pings}.
- * <br>Limits: a thread is held at most {@link Probe.Icmp#ROUND_MILLIS} longer than the attempt lasts.
+ * <br>Limits: a thread is held at most {@link #ROUND_MILLIS} longer than the attempt lasts.
  * <br>Why: the JDK tells replies apart by process number and sender, so probes of different machines do not take each other's
  * replies. Two of the same machine may, and both are right then: it answers.
  */
 final class IcmpAttempt implements Attempt, Runnable {
+
+    /** One request and the wait for its reply: 250 ms. Another one follows until the time is up, which also forgives a lost one. */
+    private static final int ROUND_MILLIS = 250;
 
     /** Between rounds: 20 ms, because a request that the kernel refuses for want of a route comes back at once. */
     private static final int PAUSE_MILLIS = 20;
@@ -65,8 +68,8 @@ final class IcmpAttempt implements Attempt, Runnable {
             InetAddress address = target.address().getAddress();
             while (ended.getCount() > 0) {
                 boolean answers = target.egress() == null
-                        ? pings.echo().answers(address, via, Probe.Icmp.ROUND_MILLIS)
-                        : target.egress().ping(address, Probe.Icmp.ROUND_MILLIS);
+                        ? pings.echo().answers(address, via, ROUND_MILLIS)
+                        : target.egress().ping(address, () -> ended.getCount() > 0);
                 if (answers) {
                     return ProbeResult.passed(Layer.L3);
                 }

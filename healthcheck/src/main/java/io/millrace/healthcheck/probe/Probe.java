@@ -152,10 +152,7 @@ public sealed interface Probe {
     }
 
     /** Whether the machine answers an ICMP echo request. */
-    record Icmp() implements Probe {
-        /** One request and the wait for its reply. Another one follows until the time is up, which also forgives a lost one. */
-        public static final int ROUND_MILLIS = 250;
-    }
+    record Icmp() implements Probe {}
 
     /**
      * Whether a program ends with exit code 0. It is never run through a shell.

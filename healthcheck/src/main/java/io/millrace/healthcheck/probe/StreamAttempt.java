@@ -250,6 +250,9 @@ final class StreamAttempt extends ChannelInboundHandlerAdapter implements Attemp
             return;
         }
         state = State.ASKING;
+        if (target.egress() != null) {
+            listener.onConnected();
+        }
         if (target.proxyHeader() != ProxyHeader.NONE) {
             context.writeAndFlush(ProxyHeaders.of(target.proxyHeader(), channel.localAddress(), target.address()));
         }

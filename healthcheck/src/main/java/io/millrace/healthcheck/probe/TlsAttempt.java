@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the event loop of the prober.
  */
 @NullMarked
-final class TlsAttempt implements Attempt, TlsQuestion.Observer {
+final class TlsAttempt implements Attempt, Attempt.Listener, TlsQuestion.Observer {
 
     /** What starts the probe on a new connection. */
     interface Connector {
@@ -39,7 +39,7 @@ final class TlsAttempt implements Attempt, TlsQuestion.Observer {
     }
 
     TlsAttempt start() {
-        current = connector.connect(choice != Choice.USUAL, this, this::onResult);
+        current = connector.connect(choice != Choice.USUAL, this, this);
         return this;
     }
 
@@ -53,7 +53,13 @@ final class TlsAttempt implements Attempt, TlsQuestion.Observer {
         retry = fallback.onFailure(choice, server, cause);
     }
 
-    private void onResult(ProbeResult result) {
+    @Override
+    public void onConnected() {
+        listener.onConnected();
+    }
+
+    @Override
+    public void onResult(ProbeResult result) {
         if (retry != null) {
             choice = retry;
             retry = null;

@@ -56,6 +56,9 @@ public final class Checker {
         /** Called when a probe has started. */
         default void onStart(Check check, long startedNanos) {}
 
+        /** Called last for each result of a check over a link, with its {@link RoundTrips}. */
+        default void onRoundTrips(Check check, List<Long> roundTripsNanos) {}
+
         /** Whether a probe timed out only because its target is busy. The target's last answer then still holds. */
         default boolean excuses(Check check, ProbeResult timeout, long startedNanos) {
             return false;
@@ -119,7 +122,7 @@ public final class Checker {
         this.random = new SplittableRandom(seed);
         this.listener = listener;
         this.time = new OwnTime(nanoClock.getAsLong());
-        this.flights = new Flights(prober, time, tally, mostInFlight, this::landed);
+        this.flights = new Flights(prober, time, this::ownNanos, tally, mostInFlight, this::landed);
     }
 
     /**
@@ -321,6 +324,11 @@ public final class Checker {
         return nowNanos;
     }
 
+    private long ownNanos() {
+        lookAtClock();
+        return time.nanos();
+    }
+
     private void startDue(long nowNanos) {
         int most = (int) Math.min(MOST_STARTS_PER_TICK, Math.max(FEW_STARTS, CATCH_UP * startsPerTick));
         for (int room = most; room > 0 && !flights.full(); room--) {
@@ -359,11 +367,18 @@ public final class Checker {
         }
         Health before = run.verdict().health();
         Effect effect = run.ended(flight, result, time.nanos(), nowNanos);
-        if (run.settledBy(result)) {
+        boolean settled = run.settledBy(result);
+        List<Long> roundTripsNanos = run.check().target().egress() == null
+                ? null
+                : RoundTrips.of(flight, raw, settled ? run.flights() : List.of(), time.nanos());
+        if (settled) {
             cancelFlights(run);
         }
         plan(run);
         tell(run, flight, result, before, effect);
+        if (roundTripsNanos != null) {
+            guarded(run.check(), () -> listener.onRoundTrips(run.check(), roundTripsNanos));
+        }
     }
 
     private void cancelFlights(CheckRun run) {

@@ -6,6 +6,7 @@ import io.millrace.healthcheck.verdict.ProbeResult.Layer;
 import io.millrace.healthcheck.verdict.ProbeResult.Outcome;
 import io.millrace.healthcheck.verdict.ProbeResult.Reason;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,14 +30,17 @@ final class Flight extends Due implements Attempt.Listener {
     final long missedNanos;
 
     private final BiConsumer<Flight, ProbeResult> landing;
+    private final LongSupplier ownClock;
+    private long connectNanos = RoundTrips.LOST;
     private Attempt attempt;
     private boolean ended;
 
-    Flight(CheckRun run, long startedNanos, OwnTime time, BiConsumer<Flight, ProbeResult> landing) {
+    Flight(CheckRun run, long startedNanos, OwnTime time, LongSupplier ownClock, BiConsumer<Flight, ProbeResult> landing) {
         this.run = run;
         this.startedNanos = startedNanos;
         this.tookOffNanos = time.nanos();
         this.missedNanos = time.missedNanos();
+        this.ownClock = ownClock;
         this.landing = landing;
     }
 
@@ -50,6 +54,18 @@ final class Flight extends Due implements Attempt.Listener {
             ended = true;
             landing.accept(this, result);
         }
+    }
+
+    @Override
+    public void onConnected() {
+        if (connectNanos == RoundTrips.LOST) {
+            connectNanos = ownClock.getAsLong() - tookOffNanos;
+        }
+    }
+
+    /** How long its first TCP handshake over a link took; {@link RoundTrips#LOST} if none has completed. */
+    long connectNanos() {
+        return connectNanos;
     }
 
     /** Its time is up. An attempt that has nothing to say even now says nothing of its target. */

@@ -8,6 +8,7 @@ import io.millrace.healthcheck.verdict.ProbeResult.Outcome;
 import io.millrace.healthcheck.verdict.ProbeResult.Reason;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,16 +34,27 @@ final class Flights {
      */
     private final Prober prober;
     private final OwnTime time;
+    private final LongSupplier ownClock;
     private final Tally tally;
     private final int most;
     private final BiConsumer<Flight, ProbeResult> landed;
     private final DueQueue<Flight> deadlines = new DueQueue<>();
     private long lastTickNanos;
 
-    /** @param landed told when one has ended by itself or for want of time, but not when it was cancelled */
-    Flights(Prober prober, OwnTime time, Tally tally, int most, BiConsumer<Flight, ProbeResult> landed) {
+    /**
+     * @param ownClock brings {@code time} up to date and returns it
+     * @param landed told when one has ended by itself or for want of time, but not when it was cancelled
+     */
+    Flights(
+            Prober prober,
+            OwnTime time,
+            LongSupplier ownClock,
+            Tally tally,
+            int most,
+            BiConsumer<Flight, ProbeResult> landed) {
         this.prober = prober;
         this.time = time;
+        this.ownClock = ownClock;
         this.tally = tally;
         this.most = most;
         this.landed = landed;
@@ -57,7 +69,7 @@ final class Flights {
     }
 
     void start(CheckRun run, long nowNanos) {
-        Flight flight = new Flight(run, nowNanos, time, landed);
+        Flight flight = new Flight(run, nowNanos, time, ownClock, landed);
         flight.attempt(attempt(run.check(), flight));
         run.started(flight);
         deadlines.set(flight, time.nanos() + run.timeoutNanos());

@@ -36,6 +36,15 @@ class DegradedLinkTest {
         rig.run(4000);
     }
 
+    private void repairUntilHalfwayThroughTheHoldDown() {
+        rig.dropped = (link, endpoint) -> false;
+        for (int millis = 0; rig.status("one", "a").holdDownNanos() == 0; millis += 50) {
+            assertThat(millis).as("time for 400 checks").isLessThan(25_000);
+            rig.run(50);
+        }
+        rig.run(1000);
+    }
+
     @Test
     void listedBackupsTakeOverAndGiveWayInOrder() {
         rig.apply(100, 100).deadLinks.add("one");
@@ -63,8 +72,7 @@ class DegradedLinkTest {
         assertThat(rig.events(Kind.LINK_FAILOVER).getFirst().causes().toString())
                 .contains("one is degraded", "max-loss is 3%");
 
-        rig.dropped = (link, endpoint) -> false;
-        rig.run(6000);
+        repairUntilHalfwayThroughTheHoldDown();
         assertThat(rig.quality("one").loss()).isZero();
         assertThat(rig.active(1)).containsOnly("two");
         rig.run(2000);
@@ -98,7 +106,7 @@ class DegradedLinkTest {
     void aDelayLongerThanTheIntervalIsNoLoss() {
         rig.ownTimeoutMillis = 300;
         rig.apply(2000, 1000).delayMillis.put("one", 120);
-        rig.run(8000);
+        rig.run(20_000);
         assertThat(rig.quality("one").loss()).isZero();
         assertThat(rig.quality("one").delaySeconds()).isCloseTo(0.12, within(0.006));
         assertThat(rig.active(1)).containsOnly("two");
@@ -161,8 +169,7 @@ class DegradedLinkTest {
     void aSuccessorContinuesWithTheChecksAndTheHoldDown() {
         degrade("one");
         assertThat(rig.successor(2000, 1000).quality("one")).isEqualTo(rig.quality("one"));
-        rig.dropped = (link, endpoint) -> false;
-        rig.run(6000);
+        repairUntilHalfwayThroughTheHoldDown();
         LinkRig next = rig.successor(2000, 1000);
         assertThat(next.active(1)).containsOnly("two");
         assertThat(next.events(Kind.LINK_DEGRADED)).hasSize(1);
@@ -180,5 +187,26 @@ class DegradedLinkTest {
         assertThat(plain.quality("one").loss()).isEqualTo(0.1);
         assertThat(plain.quality("vpn").loss()).isZero();
         assertThat(plain.quality("vpn").delaySeconds()).isCloseTo(0.04, within(0.006));
+    }
+
+    @Test
+    void aSlowServerIsNeitherLossNorDelayOfItsLinks() {
+        LinkRig http = new LinkRig(1);
+        http.serverMillis = 1200;
+        http.apply(200, 2000).dropped = everyNth(2, 1, "one");
+        http.run(60_000);
+        assertThat(http.quality("one").loss()).isBetween(0.05, 0.25);
+        assertThat(http.quality("vpn").loss()).isZero();
+        assertThat(http.quality("vpn").delaySeconds()).isCloseTo(0.04, within(0.006));
+    }
+
+    @Test
+    void aLineThatAlwaysNeedsARetransmissionIsDegraded() {
+        rig.ownIntervalMillis = 1500;
+        rig.ownTimeoutMillis = 3000;
+        rig.retransmits = true;
+        rig.apply(2000, 1000).dropped = everyNth(1, LinkRig.ROUTER, "one");
+        rig.run(20_000);
+        assertThat(rig.state("one", "a")).isEqualTo(LinkState.DEGRADED);
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.healthcheck.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.healthcheck.schedule.RoundTrips;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -53,7 +54,7 @@ class LinkQualityTest {
     }
 
     private static ToLongFunction<SplittableRandom> losing(double percent) {
-        return random -> 100 * random.nextDouble() < percent ? LinkQuality.LOST : MILLI;
+        return random -> 100 * random.nextDouble() < percent ? RoundTrips.LOST : MILLI;
     }
 
     private static ToLongFunction<SplittableRandom> taking(int fromMillis, int toMillis) {
@@ -61,14 +62,24 @@ class LinkQualityTest {
     }
 
     @Test
-    void aLineThatLosesFivePercentIsDegradedAndStaysSo() {
-        for (int seed = 0; seed < 20; seed++) {
+    void aLineThatLosesFivePercentIsDegradedInAboutAMinuteAndStaysSo() {
+        int[] seconds = new int[101];
+        for (int seed = 0; seed < seconds.length; seed++) {
             Line line = new Line(seed).run(100, losing(0));
-            assertThat(line.secondsUntil(true, losing(5))).as("seed %d", seed).isLessThan(150);
+            seconds[seed] = line.secondsUntil(true, losing(5));
             assertThat(line.run(HOUR / 10, losing(5)).checksDegraded)
                     .as("seed %d", seed)
-                    .isGreaterThan(HOUR / 12);
+                    .isGreaterThan(HOUR / 10);
         }
+        Arrays.sort(seconds);
+        assertThat(seconds[50]).isLessThan(80);
+        assertThat(seconds[90]).isLessThan(150);
+    }
+
+    @Test
+    void aLineClearlyWithinItsLimitStaysInService() {
+        assertThat(new Line(1).run(24 * HOUR, losing(1.25)).degradations).isLessThanOrEqualTo(1);
+        assertThat(new Line(1).run(24 * HOUR, losing(2)).checksDegraded).isLessThan(2 * HOUR);
     }
 
     @Test
@@ -90,34 +101,33 @@ class LinkQualityTest {
     void aLineAtALimitDoesNotFlap() {
         for (int seed = 0; seed < 3; seed++) {
             assertThat(new Line(seed).run(HOUR, losing(3)).degradations).isBetween(1, 5);
-            assertThat(new Line(seed).run(HOUR, taking(40, 60)).degradations).isOne();
+            assertThat(new Line(seed).run(HOUR, taking(40, 60)).degradations).isLessThanOrEqualTo(1);
+            assertThat(new Line(seed).run(HOUR, taking(41, 61)).degradations).isOne();
         }
     }
 
     @Test
     void aSlowLineReturnsEvenIfItIsUsuallyJustWithinTheLimit() {
         Line line = new Line(1).run(100, taking(48, 49));
-        assertThat(line.secondsUntil(true, taking(80, 80))).isEqualTo(13);
-        assertThat(line.run(100, taking(80, 80)).quality.cause())
-                .isEqualTo("100 of 100 checks took longer than the max-delay of 50ms");
-        assertThat(line.run(60, taking(48, 49)).quality.cause()).endsWith("; it returns at 25");
-        assertThat(line.secondsUntil(false, taking(48, 49))).isEqualTo(3 + 10);
+        assertThat(line.secondsUntil(true, taking(80, 80))).isEqualTo(22);
+        assertThat(line.quality.cause())
+                .isEqualTo("100 of 100 checks took longer than the max-delay of 50ms; good checks needed: 165");
+        assertThat(line.run(165, taking(48, 49)).quality.cause()).isEqualTo("recovered, in hold-down");
+        assertThat(line.secondsUntil(false, taking(48, 49))).isEqualTo(10);
     }
 
     @Test
-    void theHoldDownDoublesUntilTheLineHasBeenGoodForAnHour() {
+    void aRepairedLineReturnsEquallySoonEachTime() {
         Line line = new Line(1);
-        for (int holdDown : new int[] {10, 20, 40, 80, 160, 320, 320}) {
-            assertThat(line.run(100, losing(100)).run(99, losing(0)).secondsUntil(false, losing(0)))
-                    .isEqualTo(holdDown);
+        for (int lost : new int[] {9, 100, 10_000}) {
+            assertThat(line.run(lost, losing(100)).secondsUntil(false, losing(0)))
+                    .isEqualTo(80 + 10);
         }
-        line.run(HOUR, losing(0)).run(100, losing(100)).run(99, losing(0));
-        assertThat(line.secondsUntil(false, losing(0))).isEqualTo(10);
     }
 
     @Test
     void anOutageRestartsTheHoldDown() {
-        Line line = new Line(1).run(100, losing(100)).run(140, losing(0));
+        Line line = new Line(1).run(100, losing(100)).run(440, losing(0));
         line.quality.interrupt();
         assertThat(line.secondsUntil(false, losing(0))).isEqualTo(10);
     }
@@ -136,7 +146,7 @@ class LinkQualityTest {
     @Tag("soak")
     void noRateOfLossMovesTrafficOften() {
         int days = 10;
-        for (double percent : new double[] {0.1, 0.5, 1, 1.25, 1.5, 2, 3, 5, 15}) {
+        for (double percent : new double[] {1, 1.25, 1.5, 2, 2.25, 2.5, 2.75, 3, 5, 15}) {
             int degradations = 0;
             long checksDegraded = 0;
             for (int day = 0; day < days; day++) {

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 
 /** A monitor in simulated time. Zone a has the endpoints 1 and 2, zone b has 3 and 4; both use the same three links. */
 final class LinkRig {
@@ -51,7 +52,7 @@ final class LinkRig {
         public void bind(Channel channel) {}
 
         @Override
-        public boolean ping(InetAddress destination, int waitMillis) {
+        public boolean ping(InetAddress destination, BooleanSupplier wanted) {
             return false;
         }
     }
@@ -69,6 +70,9 @@ final class LinkRig {
 
     /** Whether an unanswered probe tries again after a second, as TCP does. */
     boolean retransmits;
+
+    /** How long an endpoint takes to respond after the handshake, as in an HTTP check; 0 for no request. */
+    int serverMillis;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Map<Integer, LinkChoice> choices = new HashMap<>();
@@ -145,7 +149,12 @@ final class LinkRig {
                     ? ProbeResult.failed(Layer.L4, Reason.REFUSED, "")
                     : ProbeResult.passed(Layer.L4);
             Runnable answer = () -> waiting.forEach(each -> each.onResult(result));
-            var unused = channel.eventLoop().schedule(answer, delayMillis.getOrDefault(link, 1), TimeUnit.MILLISECONDS);
+            int delay = delayMillis.getOrDefault(link, 1);
+            if (serverMillis > 0) {
+                Runnable connect = () -> waiting.forEach(Attempt.Listener::onConnected);
+                var unused = channel.eventLoop().schedule(connect, delay, TimeUnit.MILLISECONDS);
+            }
+            var unused = channel.eventLoop().schedule(answer, (long) delay + serverMillis, TimeUnit.MILLISECONDS);
         } else if (retransmits) {
             Runnable answer = () -> waiting.stream()
                     .filter(each -> !deadLinks.contains(link))
@@ -223,11 +232,14 @@ final class LinkRig {
     }
 
     LinkState state(String link, String zone) {
+        return status(link, zone).state();
+    }
+
+    ZoneLinkStatus status(String link, String zone) {
         return monitor.withLinks(LinkMonitor::status, List.<ZoneLinkStatus>of()).stream()
                 .filter(status -> status.link().equals(link) && status.zone().equals(zone))
                 .findFirst()
-                .orElseThrow()
-                .state();
+                .orElseThrow();
     }
 
     QualityStatus quality(String link) {

@@ -31,7 +31,7 @@ class LinkQualityIT {
     private static final String VPN_1 = "10.9.2.2";
     private static final String VPN_2 = "10.9.3.2";
 
-    /** The line: it copies packets between two tun devices. SIGUSR1 delays each by 60 ms, and SIGUSR2 ends that. */
+    /** The line: it copies packets between two tun devices. SIGUSR1 delays each by 300 ms, and SIGUSR2 ends that. */
     private static final String RELAY = """
             import collections, fcntl, os, select, signal, struct, time
             def tun(name):
@@ -40,7 +40,7 @@ class LinkQualityIT {
                 return device
             near, far = tun(b"link1"), tun(b"far1")
             delay, queue, parent = [0], collections.deque(), os.getppid()
-            signal.signal(signal.SIGUSR1, lambda *_: delay.append(0.06))
+            signal.signal(signal.SIGUSR1, lambda *_: delay.append(0.3))
             signal.signal(signal.SIGUSR2, lambda *_: delay.append(0))
             print("relaying", flush=True)
             while os.getppid() == parent:
@@ -80,7 +80,7 @@ class LinkQualityIT {
               - name: line
                 source: [ 10.9.1.2 ]
                 hold-down: 1s
-                health-check: { type: icmp, address: 10.9.1.1, interval: 50ms, timeout: 2s, max-loss: 3%, max-delay: 50ms }
+                health-check: { type: icmp, address: 10.9.1.1, interval: 50ms, timeout: 2s, max-loss: 3%, max-delay: 300ms }
               - name: vpn-1
                 source: [ 10.9.2.2 ]
                 hold-down: 1s
@@ -110,7 +110,7 @@ class LinkQualityIT {
 
     /** The node and its clients. A failed check ends the process with exit code 1. */
     static final class Site {
-        private static final Duration PATIENCE = Duration.ofSeconds(60);
+        private static final Duration PATIENCE = Duration.ofSeconds(120);
         private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
         private final TestNode node;
@@ -156,8 +156,8 @@ class LinkQualityIT {
             await("no loss", LINE, State.UP, State.UP);
 
             line.signal("USR1");
-            await("120 ms on the line", VPN_1, State.DEGRADED, State.UP);
-            assertThat(links().getFirst().delayMillis()).isGreaterThan(50);
+            await("600 ms on the line", VPN_1, State.DEGRADED, State.UP);
+            assertThat(links().getFirst().delayMillis()).isGreaterThan(300);
             assertThat(links().getFirst().cause()).contains("max-delay");
             assertThat(node.node().health().transitions())
                     .extracting(Transition::kind)

@@ -7,6 +7,7 @@ import io.millrace.proxy.net.socket.SocketBinding;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Sends probes over a link, from its first source address of the target's family. */
@@ -19,8 +20,8 @@ record LinkEgress(String link, SocketBinding binding) implements Egress {
     }
 
     @Override
-    public boolean ping(InetAddress destination, int waitMillis) throws IOException {
-        return IcmpEcho.answers(binding, destination, waitMillis);
+    public boolean ping(InetAddress destination, BooleanSupplier wanted) throws IOException {
+        return IcmpEcho.answers(binding, destination, RETRANSMISSION, wanted);
     }
 
     /** The link must be able to reach {@code destination}. */

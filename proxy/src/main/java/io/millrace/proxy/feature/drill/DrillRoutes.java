@@ -17,6 +17,7 @@ import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.feature.capacity.NodeCapacity;
 import io.millrace.proxy.feature.capacity.Prediction;
 import io.millrace.proxy.feature.capacity.PredictionText;
+import io.millrace.proxy.feature.links.NodeLinks;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -199,12 +200,15 @@ public final class DrillRoutes {
         if (plan.nodes().size() < plan.fail().size()) {
             text.addAll(PredictionText.lines(impact));
         }
+        List<String> degraded = leftDegraded(plan);
+        text.addAll(degraded);
         return Answer.json(new DrillPreview(
                 plan.name(),
                 impact.lost(),
                 plan.depth(),
                 plan.duration().toSeconds(),
-                Stream.concat(nodeRefusals.stream(), refusals(impact).stream()).toList(),
+                Stream.concat(nodeRefusals.stream(), refusals(impact, degraded).stream())
+                        .toList(),
                 nodeRefusals.isEmpty(),
                 warnings,
                 impact,
@@ -227,10 +231,13 @@ public final class DrillRoutes {
         return node.part(NodeCapacity.class).whatIf().without(plan.fail());
     }
 
-    private static List<String> refusals(Prediction impact) {
-        return impact.findings().stream()
+    private List<String> leftDegraded(DrillPlan plan) {
+        return node.part(NodeLinks.class).health().leftDegraded(plan.links());
+    }
+
+    private static List<String> refusals(Prediction impact, List<String> degraded) {
+        return Stream.concat(impact.findings().stream().map(Prediction.Shortfall::message), degraded.stream())
                 .limit(MAX_REFUSALS)
-                .map(Prediction.Shortfall::message)
                 .toList();
     }
 
@@ -241,7 +248,7 @@ public final class DrillRoutes {
         if (conflict != null) {
             throw new Problem(HttpResponseStatus.CONFLICT, conflict);
         }
-        List<String> refusals = refusals(predict(plan));
+        List<String> refusals = refusals(predict(plan), leftDegraded(plan));
         boolean force = Boolean.TRUE.equals(request.force());
         Origin origin = Steering.origin(call, request.reason());
         String nodeRefusals = String.join("; ", drills().nodes().refusals(plan.nodes()));

@@ -49,12 +49,13 @@ final class LinkCheckSpec {
             "max-loss",
             Portions.percent(1, 50),
             "none",
-            "Lost checks among the last 100, above which the link is degraded");
+            "Share of lost checks above which the link is degraded");
+    // A check that takes as long as Egress.RETRANSMISSION counts as lost.
     private static final Key<Duration> MAX_DELAY = Key.optional(
             "max-delay",
-            Scalars.duration("1ms", "1s"),
+            Scalars.duration("1ms", "999ms"),
             "none",
-            "Median round trip of the last 100 checks, above which the link is degraded");
+            "Median round trip of the checks above which the link is degraded");
 
     static final Key<Values> HEALTH_CHECK = Key.optional(
             "health-check",
@@ -87,33 +88,14 @@ final class LinkCheckSpec {
                     check.located(ADDRESS).spot(),
                     "the link cannot reach this address (expected: the address family of one of its source addresses)");
         }
-        if (type != null) {
-            checkMaxDelay(check, type, reading);
-        }
-    }
-
-    /** A check that takes as long as its timeout or a retransmission is lost, so it cannot show a delay. */
-    private static void checkMaxDelay(Values check, Type type, Reading reading) {
         Duration maxDelay = check.of(MAX_DELAY);
         Duration timeout = check.of(TIMEOUT);
-        if (maxDelay == null || timeout == null) {
-            return;
-        }
-        Duration longest = Objects.requireNonNull(QualityLimits.retransmissionTime(probe(type)));
-        if (maxDelay.compareTo(longest) >= 0) {
+        if (maxDelay != null && timeout != null && maxDelay.compareTo(timeout) >= 0) {
             reading.refuse(
                     check.located(MAX_DELAY).spot(),
-                    "this type of check cannot measure such a delay (expected: less than " + longest.toMillis() + "ms"
-                            + (type == Type.ICMP ? ", or type tcp)" : ")"));
-        } else if (maxDelay.compareTo(timeout) >= 0) {
-            reading.refuse(
-                    check.located(MAX_DELAY).spot(),
-                    "the check would time out first (expected: less than its timeout of " + timeout.toMillis() + "ms)");
+                    "the check would time out first (expected: less than its timeout of " + timeout.toMillis()
+                            + "ms, or a longer timeout)");
         }
-    }
-
-    private static Probe probe(Type type) {
-        return type == Type.TCP ? new Probe.Tcp() : new Probe.Icmp();
     }
 
     static QualityLimits limits(Values link) {
@@ -130,7 +112,7 @@ final class LinkCheckSpec {
         InetSocketAddress address =
                 new InetSocketAddress(check.of(ADDRESS), Objects.requireNonNullElse(check.of(PORT), 0));
         return new Check(
-                probe(check.of(TYPE)),
+                check.of(TYPE) == Type.TCP ? new Probe.Tcp() : new Probe.Icmp(),
                 new Target(address, null, null, Target.ProxyHeader.NONE),
                 new CheckTiming(
                         interval,

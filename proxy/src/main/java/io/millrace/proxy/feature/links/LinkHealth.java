@@ -205,6 +205,19 @@ public final class LinkHealth {
                 : monitor.withLinks(monitored -> headroom(monitored.status(), rates.lastDay()), LinkHeadroom.NONE);
     }
 
+    /** One sentence for each group of zones that would move to degraded links without those in {@code lost}. */
+    public List<String> leftDegraded(List<String> lost) {
+        Set<String> degraded = zones().stream()
+                .filter(ZoneLinkStatus::degraded)
+                .map(ZoneLinkStatus::link)
+                .collect(Collectors.toSet());
+        return headroom().without(Set.copyOf(lost)).stream()
+                .filter(loss -> loss.remaining().stream().anyMatch(degraded::contains))
+                .map(loss -> "without " + String.join(" and ", lost) + ", " + loss.describeZones()
+                        + " has only degraded links")
+                .toList();
+    }
+
     private LinkHeadroom headroom(List<ZoneLinkStatus> zones, List<Map<String, Traffic>> samples) {
         Map<String, Long> bandwidths = links.stream()
                 .collect(Collectors.toMap(Link::name, link -> link.config().bitsPerSecond()));

@@ -1,7 +1,6 @@
 package io.millrace.proxy.feature.links;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.millrace.healthcheck.link.ZoneLinkStatus;
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.NodeContext;
@@ -15,10 +14,10 @@ import io.millrace.proxy.control.decision.Delivery;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -117,20 +116,11 @@ public final class LinkRoutes {
 
     private List<String> warnings(String name) {
         LinkHealth health = node.part(NodeLinks.class).health();
-        List<String> degraded = health.zones().stream()
-                .filter(ZoneLinkStatus::degraded)
-                .map(ZoneLinkStatus::link)
+        Stream<String> overloads = health.headroom().without(Set.of(name)).stream()
+                .filter(loss -> loss.overloads() || loss.remaining().isEmpty())
+                .map(loss -> warning(name, loss));
+        return Stream.concat(overloads, health.leftDegraded(List.of(name)).stream())
                 .toList();
-        List<String> warnings = new ArrayList<>();
-        for (LinkLoss loss : health.headroom().without(Set.of(name))) {
-            if (loss.overloads() || loss.remaining().isEmpty()) {
-                warnings.add(warning(name, loss));
-            }
-            if (loss.remaining().stream().anyMatch(degraded::contains)) {
-                warnings.add("without " + name + ", " + loss.describeZones() + " has only degraded links");
-            }
-        }
-        return warnings;
     }
 
     private static String warning(String name, LinkLoss loss) {

@@ -62,7 +62,7 @@ final class LinkSpec {
             "hold-down",
             Scalars.duration("0s", "24h"),
             "10s",
-            "How long a failed or degraded link must be good again before traffic returns; longer if it flaps");
+            "How long a failed or degraded link must be good again before traffic returns; up to 8 times as long if it keeps failing");
 
     static final Section SECTION =
             new Section(List.of(NAME, SOURCE, INTERFACE, MARK, BANDWIDTH, HOLD_DOWN, LinkCheckSpec.HEALTH_CHECK));

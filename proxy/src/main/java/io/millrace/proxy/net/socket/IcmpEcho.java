@@ -10,7 +10,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -33,13 +34,21 @@ public final class IcmpEcho {
 
     private static final int TOKEN_OFFSET = 4;
 
+    /** How soon a ping that is no longer wanted frees its thread. */
+    private static final long POLL_MICROS = 100_000;
+
     /** Holds the longest IPv4 header and an ICMP header. Direct buffers are freed late, so each thread keeps one. */
     private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(128));
 
     private IcmpEcho() {}
 
-    /** Whether {@code destination} replies in time. Throws only if there is no raw socket to be had. */
-    public static boolean answers(SocketBinding binding, InetAddress destination, int waitMillis) throws IOException {
+    /**
+     * Whether {@code destination} replies while that is {@code wanted}. The request is repeated every {@code interval},
+     * and a reply to any of them counts. Throws only if there is no raw socket to be had.
+     */
+    public static boolean answers(
+            SocketBinding binding, InetAddress destination, Duration interval, BooleanSupplier wanted)
+            throws IOException {
         boolean ipv6 = destination instanceof Inet6Address;
         long descriptor = Epoll.isAvailable() && SystemCall.awaitReady()
                 ? SystemCall.SOCKET.make(ipv6 ? AF_INET6 : AF_INET, SOCK_RAW_CLOEXEC, ipv6 ? ICMPV6 : ICMP, 0)
@@ -55,9 +64,20 @@ public final class IcmpEcho {
                 socket.bind(new InetSocketAddress(binding.source(), 0));
             }
             socket.connect(new InetSocketAddress(destination, 0));
-            int token = (int) NanoClock.now();
-            socket.write(request(ipv6, token), 0, HEADER_BYTES);
-            return awaitReply(socket, ipv6, token, waitMillis);
+            ByteBuffer timeval = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.nativeOrder());
+            socket.setRawOpt(LEVEL_SOCKET, SO_RCVTIMEO, timeval.putLong(Long.BYTES, POLL_MICROS));
+            long dueNanos = NanoClock.now();
+            int token = (int) dueNanos;
+            while (wanted.getAsBoolean()) {
+                if (NanoClock.now() - dueNanos >= 0) {
+                    socket.write(request(ipv6, token), 0, HEADER_BYTES);
+                    dueNanos = NanoClock.now() + interval.toNanos();
+                }
+                if (readReply(socket, ipv6, token)) {
+                    return true;
+                }
+            }
+            return false;
         } catch (IOException noRouteOrInterface) {
             return false;
         } finally {
@@ -77,21 +97,12 @@ public final class IcmpEcho {
                 .putInt(TOKEN_OFFSET, token);
     }
 
-    private static boolean awaitReply(Socket socket, boolean ipv6, int token, int waitMillis) throws IOException {
+    private static boolean readReply(Socket socket, boolean ipv6, int token) throws IOException {
         ByteBuffer packet = BUFFER.get();
-        long deadlineNanos = NanoClock.now() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
-        for (long micros = waitMillis * 1000L; micros > 0; micros = (deadlineNanos - NanoClock.now()) / 1000) {
-            ByteBuffer timeval = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.nativeOrder());
-            timeval.putLong(0, micros / 1_000_000).putLong(Long.BYTES, micros % 1_000_000);
-            socket.setRawOpt(LEVEL_SOCKET, SO_RCVTIMEO, timeval);
-            int length = socket.read(packet, 0, packet.capacity());
-            int start = ipv6 ? 0 : 4 * (packet.get(0) & 0x0f);
-            if (length >= start + HEADER_BYTES
-                    && (packet.get(start) & 0xff) == (ipv6 ? 129 : 0)
-                    && packet.getInt(start + TOKEN_OFFSET) == token) {
-                return true;
-            }
-        }
-        return false;
+        int length = socket.read(packet, 0, packet.capacity());
+        int start = ipv6 ? 0 : 4 * (packet.get(0) & 0x0f);
+        return length >= start + HEADER_BYTES
+                && (packet.get(start) & 0xff) == (ipv6 ? 129 : 0)
+                && packet.getInt(start + TOKEN_OFFSET) == token;
     }
 }

@@ -75,7 +75,7 @@ class LinkConfigTest {
         assertThat(problemsOfCheck("max-delay: 1s, timeout: 3s"))
                 .singleElement()
                 .asString()
-                .contains("less than 1000ms");
+                .contains("1ms..999ms");
         for (String share : List.of("0.5%", "3", "0%", "51%")) {
             assertThat(problemsOfCheck("max-loss: " + share))
                     .singleElement()

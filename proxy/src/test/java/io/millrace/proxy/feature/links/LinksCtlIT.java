@@ -127,9 +127,20 @@ class LinksCtlIT {
             assertThat(metrics()).containsPattern("millrace_link_loss_ratio\\{link=\"line-1\"} 0\\.[0-9]*[1-9]");
             assertThat(run(0, "ctl drain line-2")).doesNotContain("warning");
             assertThat(activeLinks()).containsOnly("vpn");
+            Files.writeString(directory.resolve("vpn.yaml"), plan().replace("line-1", "vpn"));
+            assertThat(run(1, "drill run " + directory.resolve("vpn.yaml")))
+                    .contains("without vpn, zone erp/dc has only degraded links", "the drill is refused");
             assertThat(run(0, "ctl drain vpn")).contains("warning: without vpn, zone erp/dc has only degraded links");
             assertThat(activeLinks()).containsOnly("line-1");
         }
+    }
+
+    @Test
+    void httpChecksMeasureALinkByTheirConnects() throws Exception {
+        String setup = SETUP.formatted("", backend.address());
+        node = AdminNode.start(directory, setup + "    health-check: { type: http, interval: 100ms }\n");
+        Await.until("a delay", () -> json("/links").at("/links/2/delayMillis").asDouble(0) > 0);
+        assertThat(run(0, "ctl links")).containsPattern("vpn +up +0 of 1 +0 % +[0-9.]+ ms");
     }
 
     private String metrics() {
