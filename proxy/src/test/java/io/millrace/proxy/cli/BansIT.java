@@ -11,14 +11,12 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.Ending;
 import io.millrace.proxy.testing.Http2Client;
+import io.millrace.proxy.testing.PeerBans;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestTransport;
 import io.millrace.proxy.testing.udp.UdpBackend;
 import io.millrace.proxy.testing.udp.UdpClient;
-import io.millrace.sessionsync.shared.SharedRecord;
-import io.millrace.sessionsync.shared.SharedRecord.Author;
-import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -226,18 +224,10 @@ class BansIT {
     @Test
     void bansHaveTheirOwnLimitAndAChangeWritesOneFile() throws Exception {
         start("state");
-        Author ann = new Author("n0", "ann", "", "", 1);
-        long untilMillis = Instant.now().plus(Duration.ofHours(1)).toEpochMilli();
-        node.node()
-                .context()
-                .decisions()
-                .store()
-                .shared()
-                .bulkRecords()
-                .merge(IntStream.range(0, 99_999)
-                        .mapToObj(i -> new RecordKey("ban/1", "10.%d.%d.%d".formatted(i >> 16, i >> 8 & 255, i & 255)))
-                        .map(key -> new SharedRecord(key, 1, "banned", ann, untilMillis))
-                        .toList());
+        List<String> many = IntStream.range(0, 99_999)
+                .mapToObj(i -> "10.%d.%d.%d".formatted(i >> 16, (i >> 8) & 255, i & 255))
+                .toList();
+        PeerBans.ban(node.node(), many, Duration.ofHours(1));
         ctl(node, 0, "ban " + BANNED);
 
         assertThat(ctl(node, ExitCode.FAILED, "ban " + OTHER)).contains("100000 bans, which is the limit");

@@ -15,7 +15,7 @@ public record RecordKind(String name) {
         return matches(decision.key());
     }
 
-    boolean matches(RecordKey key) {
+    public boolean matches(RecordKey key) {
         return key.kind().equals(name);
     }
 }

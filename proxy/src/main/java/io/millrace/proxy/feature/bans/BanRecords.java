@@ -44,7 +44,7 @@ final class BanRecords {
     /** Null for the key of a later release, which is only stored and replicated. */
     static @Nullable Block block(RecordKey key) {
         try {
-            return key.kind().equals(KIND.name()) ? Block.parse(key.subject()) : null;
+            return KIND.matches(key) ? Block.parse(key.subject()) : null;
         } catch (IllegalArgumentException unknown) {
             return null;
         }

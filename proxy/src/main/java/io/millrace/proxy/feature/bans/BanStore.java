@@ -71,8 +71,8 @@ final class BanStore {
         savedProgress = records.progressFile();
     }
 
-    /** Writes the buckets of these keys in the background. */
-    void save(List<RecordKey> changed) {
+    /** Writes the buckets of these keys, and the progress, in the background. */
+    void save(List<RecordKey> changed, BanFile progress) {
         BitSet buckets = new BitSet();
         changed.forEach(key -> buckets.set(records.bucket(key)));
         buckets.stream().forEach(bucket -> {
@@ -80,7 +80,6 @@ final class BanStore {
             save(DIRECTORY + "/" + HexFormat.of().toHexDigits((byte) bucket) + ".bin", () -> records.bucketFile(bucket)
                     .encode());
         });
-        BanFile progress = records.progressFile();
         if (!progress.equals(savedProgress)) {
             savedProgress = progress;
             save(PROGRESS, progress::encode);

@@ -13,6 +13,7 @@ import io.millrace.proxy.testing.ExpectedLog;
 import io.millrace.proxy.testing.Http2Client;
 import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.Http3Client.Call;
+import io.millrace.proxy.testing.PeerBans;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.tls.Certificates;
@@ -319,6 +320,24 @@ class Http3ListenerIT {
                 site.awaitMeter(2, FAILURES, "reason", "denied");
                 assertThat(other.get("/").status()).isEqualTo("200");
             }
+        }
+    }
+
+    @Test
+    void endsAndRefusesABannedClient() throws Exception {
+        site.node = TestNode.start(site.setup());
+        try (UdpDetour detour = new UdpDetour(site.node.web());
+                Http3Client client = Http3Client.connect(detour.address());
+                DatagramSocket banned = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+            assertThat(client.get("/").status()).isEqualTo("200");
+
+            PeerBans.ban(site.node.node(), List.of("127.0.0.1"), Duration.ofHours(1));
+
+            Await.until("the connection is closed", client::closed);
+            Await.until("a handshake is refused", () -> {
+                assertThatCode(() -> send(banned, detour.firstDatagram())).doesNotThrowAnyException();
+                return site.node.meter(FAILURES, "reason", "banned") > 0;
+            });
         }
     }
 

@@ -9,12 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.feature.forwarding.ForwardingLab.Client;
 import io.millrace.proxy.lab.Poll;
 import io.millrace.proxy.testing.OwnNetwork;
-import io.millrace.sessionsync.shared.SharedMap;
-import io.millrace.sessionsync.shared.SharedRecord;
-import io.millrace.sessionsync.shared.SharedRecord.Author;
-import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
+import io.millrace.proxy.testing.PeerBans;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,20 +26,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class BannedFlowsIT {
     private static final List<Service> ALL = Stream.concat(TCP.stream(), UDP.stream()).toList();
     private static final List<String> CLIENTS = List.of("10.9.0.1", "fd00:9::/64");
-
-    /** Writes the records as a peer would send them. */
-    private static void ban(ForwardingLab lab, List<String> blocks, Duration lasting) {
-        SharedMap records = lab.node(0).context().decisions().store().shared().bulkRecords();
-        Instant now = Instant.now();
-        records.merge(blocks.stream()
-                .map(block -> new SharedRecord(
-                        new RecordKey("ban/1", block),
-                        records.nextVersion(now.toEpochMilli()),
-                        "banned",
-                        new Author("peer", "ann", "", "", now.toEpochMilli()),
-                        now.plus(lasting).toEpochMilli()))
-                .toList());
-    }
 
     private static void awaitLookups(ForwardingLab lab, int count) {
         Supplier<String> rules = () -> lab.hosts.get(0).run("nft list ruleset | grep 'goto banned' || true");
@@ -61,11 +43,11 @@ class BannedFlowsIT {
             List<Client> udp = lab.connect(UDP, 1, 'a');
             lab.await(0, state -> state.flows().open() == 1);
 
-            ban(lab, List.of("10.9.0.2", "fd00:a::/64"), Duration.ofDays(365));
+            PeerBans.ban(lab.node(0), List.of("10.9.0.2", "fd00:a::/64"), Duration.ofDays(365));
             awaitLookups(lab, ALL.size());
             expect(tcp, 'a');
 
-            ban(lab, CLIENTS, Duration.ofHours(1));
+            PeerBans.ban(lab.node(0), CLIENTS, Duration.ofHours(1));
             lab.await(0, state -> state.flows().open() == 0);
             expect(tcp, '!');
             lab.connect(TCP, 1, '!');
@@ -75,7 +57,7 @@ class BannedFlowsIT {
                 client.udp().setSoTimeout(5_000);
             }
 
-            ban(lab, CLIENTS, Duration.ZERO);
+            PeerBans.ban(lab.node(0), CLIENTS, Duration.ZERO);
             lab.awaitNewClients(TCP, 'a');
             expect(udp, 'a');
         }
@@ -85,18 +67,18 @@ class BannedFlowsIT {
     void theKernelKeepsBansWithoutTheNodeAndTheNextProcessReplacesThem() throws Exception {
         try (ForwardingLab lab = new ForwardingLab(null)) {
             lab.start(0, config(TCP, "", ""));
-            ban(lab, CLIENTS, Duration.ofHours(1));
+            PeerBans.ban(lab.node(0), CLIENTS, Duration.ofHours(1));
             awaitLookups(lab, TCP.size());
             lab.stop(0);
             lab.connect(TCP, 1, '!');
 
             lab.start(0, config(TCP, "", ""));
             awaitLookups(lab, 0);
-            ban(lab, List.of("10.9.0.2", "fd00:a::/64"), Duration.ofHours(1));
+            PeerBans.ban(lab.node(0), List.of("10.9.0.2", "fd00:a::/64"), Duration.ofHours(1));
             awaitLookups(lab, TCP.size());
             lab.connect(TCP, 1, 'a');
 
-            ban(lab, List.of("0.0.0.0/0", "::/0"), Duration.ofHours(1));
+            PeerBans.ban(lab.node(0), List.of("0.0.0.0/0", "::/0"), Duration.ofHours(1));
             awaitLookups(lab, 2 * TCP.size());
             lab.hosts.get(0).run("nft flush ruleset");
             awaitLookups(lab, 2 * TCP.size());
