@@ -106,6 +106,8 @@ public record Transition(
         WAIT_FAILED(false),
         /** An operator ended client connections. */
         CONNECTIONS_ENDED(false),
+        /** A read-only token has asked the admin API for a change, a tap or the configuration. */
+        READER_DENIED(false),
         /** A certificate cannot be obtained, or its renewal is overdue. */
         CERTIFICATE_FAILING(true),
         CERTIFICATE_RENEWED(false),
@@ -179,6 +181,7 @@ public record Transition(
                         RELOAD_ROLLED_BACK,
                         WAIT_FAILED,
                         CONNECTIONS_ENDED,
+                        READER_DENIED,
                         CERTIFICATE_FAILING,
                         CERTIFICATE_RENEWED,
                         DISCOVERY_STALE,

@@ -36,6 +36,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.acme.AcmeFeature(),
             new io.millrace.proxy.feature.tap.TapFeature(),
             new io.millrace.proxy.feature.connections.ConnectionsFeature(),
+            new io.millrace.proxy.feature.clients.ClientsFeature(),
             new io.millrace.proxy.feature.importer.ImportFeature(),
             new io.millrace.proxy.feature.policy.files.PrivateFilesFeature(),
 

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Address blocks, searched for the longest prefix that matches an address. Blocks may repeat and overlap.
  *
- * <p>Threading: immutable. Limits: up to 34 bytes for each block, and 256 KiB for the index of a large set.
+ * <p>Threading: immutable. Limits: up to 34 bytes for each block, and 768 KiB for the indexes of a large set.
  */
 @NullMarked
 public final class CidrSet {
@@ -29,6 +30,7 @@ public final class CidrSet {
     private static final long IPV4 = 0xffff_0000_0000L;
     private static final int IPV4_PREFIX_BITS = 96;
     private static final int INDEX_BITS = 16;
+    private static final int MARK_SHIFT = 10;
     private static final int INDEXED_RANGES = 4096;
 
     private final long[] highs;
@@ -39,6 +41,9 @@ public final class CidrSet {
 
     /** The range in which each IPv4 /16 begins, which spares a large set most of its cache misses. May be empty. */
     private final int[] ipv4Index;
+
+    /** Each IPv4 /22 that a block of a large set touches. For other clients, a lookup reads only this. */
+    private final BitSet marked = new BitSet(0);
 
     /** Builds the set in the time of one sort. */
     public CidrSet(Stream<Cidr> blocks) {
@@ -56,6 +61,12 @@ public final class CidrSet {
         }
         ipv4Index = new int[ranges.size() < INDEXED_RANGES ? 0 : (1 << INDEX_BITS) + 1];
         Arrays.setAll(ipv4Index, i -> search(0, IPV4 + ((long) i << INDEX_BITS), 0, lows.length));
+        for (int i = 0; ipv4Index.length > 0 && i < ranges.size(); i++) {
+            if (prefixBits[i] != NONE && highs[i] == 0 && (lows[i] & -1L << Integer.SIZE) == IPV4) {
+                // Another range begins behind the last IPv4 address.
+                marked.set((int) lows[i] >>> MARK_SHIFT, ((int) (lows[i + 1] - 1) >>> MARK_SHIFT) + 1);
+            }
+        }
     }
 
     /** Each range is given as a block that has its first address and its prefix. */
@@ -102,6 +113,9 @@ public final class CidrSet {
         }
         int ipv4 = bytes.getInt(0);
         boolean indexed = ipv4Index.length > 0;
+        if (indexed && !marked.get(ipv4 >>> MARK_SHIFT)) {
+            return NONE;
+        }
         int from = indexed ? ipv4Index[ipv4 >>> INDEX_BITS] : 0;
         int to = indexed ? ipv4Index[(ipv4 >>> INDEX_BITS) + 1] + 1 : lows.length;
         return prefixBits[search(0, IPV4 | Integer.toUnsignedLong(ipv4), from, to)];

@@ -155,7 +155,10 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
             Caller caller = found.route().forAll()
                     ? new Caller(Caller.ANYBODY, "", false)
                     : access.caller(request.headers(), certifiedOrNull(channel), address(channel));
-            caller.require(route);
+            if (!caller.mayUse(route)) {
+                server.denials().ofReader(caller, route, requestedNanos);
+                throw caller.refusal();
+            }
             byte[] body = ByteBufUtil.getBytes(request.content());
             Call call = new Call(
                     caller, found.names(), found.query(), request.headers().copy(), body);
@@ -285,7 +288,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private void answer(ChannelHandlerContext channel, Answer.Whole answer, boolean keepAlive) {
         if (answer.status().equals(HttpResponseStatus.UNAUTHORIZED)
                 || answer.status().equals(HttpResponseStatus.FORBIDDEN)) {
-            server.countDenied();
+            server.denials().count().increment();
         }
         send(channel, response(answer, keepAlive && mayGoOn()), keepAlive);
     }
@@ -421,10 +424,9 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private boolean isStillAllowed(ChannelHandlerContext channel, HttpHeaders headers) {
         try {
-            server.accessOrNull()
+            return server.accessOrNull()
                     .caller(headers, certifiedOrNull(channel), address(channel))
-                    .require(route);
-            return true;
+                    .mayUse(route);
         } catch (Problem unknown) {
             return false;
         }

@@ -29,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -84,7 +83,6 @@ public final class AdminServer implements AutoCloseable {
      * @param scraping for scrapes, which take seconds on a large, busy node
      * @param reloading for the order that waits, a reload: its thread keeps its priority, see {@code Admin.THREAD_PREFIX}
      * @param users for finding the user of a connection, which may take a pass over all sockets
-     * @param denied counts the responses with 401 or 403
      */
     public record Crew(
             EventLoop loop,
@@ -96,7 +94,7 @@ public final class AdminServer implements AutoCloseable {
             Work users,
             EventClients events,
             Unsent unsent,
-            LongAdder denied) {
+            Denials denials) {
 
         private Work workFor(Route route) {
             return switch (route.delay()) {
@@ -275,8 +273,8 @@ public final class AdminServer implements AutoCloseable {
         return crew.events();
     }
 
-    void countDenied() {
-        crew.denied().increment();
+    Denials denials() {
+        return crew.denials();
     }
 
     Unsent unsent() {

@@ -30,17 +30,19 @@ public record Caller(String name, String address, boolean readOnly) {
                         Identity.class,
                         call -> Answer.json(
                                 new Identity(call.caller().name(), call.caller().readOnly())))
-                .thatDependsOnCaller();
+                .thatIsNeverShared();
     }
 
-    /** Refuses a privileged route to a read-only token. */
-    void require(Route route) throws Problem {
-        if (readOnly && route.privileged()) {
-            throw new Problem(
-                    HttpResponseStatus.FORBIDDEN,
-                    "permission denied: the token of " + name + " is read-only (expected: a token of admin.token-file"
-                            + " to make changes, tap or read the configuration)");
-        }
+    boolean mayUse(Route route) {
+        return !readOnly || !route.privileged();
+    }
+
+    /** The response for a route that it may not use. */
+    Problem refusal() {
+        return new Problem(
+                HttpResponseStatus.FORBIDDEN,
+                "permission denied: the token of " + name + " is read-only (expected: a token of admin.token-file to"
+                        + " make changes, tap or read the configuration)");
     }
 
     @Override

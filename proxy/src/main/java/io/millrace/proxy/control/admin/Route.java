@@ -101,7 +101,8 @@ public record Route(
         return with(Delay.WAITS);
     }
 
-    Route thatDependsOnCaller() {
+    /** The same for an action that returns at once, with a response that is only for its caller. */
+    public Route thatIsNeverShared() {
         return with(Delay.NEVER);
     }
 

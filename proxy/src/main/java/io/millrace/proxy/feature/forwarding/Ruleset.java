@@ -266,7 +266,13 @@ final class Ruleset {
                 .filter(block -> (block.network() instanceof Inet4Address) == service.ipv4())
                 .distinct()
                 .collect(Collectors.groupingBy(
-                        Cidr::prefixBits, Collectors.mapping(Cidr::toString, Collectors.joining(", "))));
+                        Cidr::prefixBits, Collectors.mapping(Ruleset::element, Collectors.joining(", "))));
+    }
+
+    /** nft loads a set of bare addresses four times as fast. */
+    private static String element(Cidr block) {
+        boolean single = block.prefixBits() == Byte.SIZE * block.network().getAddress().length;
+        return single ? block.network().getHostAddress() : block.toString();
     }
 
     private String accessRule(@Nullable String blocks, String verdict) {

@@ -11,6 +11,7 @@ import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.admin.Access;
 import io.millrace.proxy.control.admin.AdminServer;
 import io.millrace.proxy.control.admin.AdminServer.Crew;
+import io.millrace.proxy.control.admin.Denials;
 import io.millrace.proxy.control.admin.EventClients;
 import io.millrace.proxy.control.admin.Tokens;
 import io.millrace.proxy.control.admin.Turns;
@@ -38,7 +39,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,9 +181,9 @@ public final class Admin implements AutoCloseable, UpgradePart {
         Turns turns = new Turns(loop.loop());
         Unsent unsent = new Unsent();
         BooleanSupplier idle = new IdleWorkers(node.context().workers())::isIdle;
-        LongAdder denied = new LongAdder();
+        Denials denials = new Denials(node.health()::record);
         Registration metrics = new Registration(node.meters());
-        metrics.counter("millrace.admin.denied", "Admin requests that got 401 or 403", Tags.empty(), denied);
+        metrics.counter("millrace.admin.denied", "Admin requests that got 401 or 403", Tags.empty(), denials.count());
         Waits waits = node.context().waits();
         metrics.gauge("millrace.admin.waits", "Admin calls that are waiting", Tags.empty(), waits, Waits::waiting);
         metrics.counter(
@@ -201,7 +201,7 @@ public final class Admin implements AutoCloseable, UpgradePart {
                 new Work(THREAD_PREFIX + "-users", loop.loop(), NanoClock::now, idle),
                 new EventClients(loop.loop(), turns, node.health().journal(), unsent),
                 unsent,
-                denied);
+                denials);
         if (door != null) {
             server = new AdminServer(crew, service.routes(), access());
             inheritance.onceServing(this::listen);

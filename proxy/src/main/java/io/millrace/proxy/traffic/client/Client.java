@@ -25,8 +25,8 @@ public final class Client {
     private final InetSocketAddress localAddress;
     private final TlsFacts tls;
     private final ProxyTlvs told;
-    private final byte[] addressText;
     private final String tlsSession;
+    private byte[] addressText;
     private SourceKey sourceKey;
 
     private Client(
@@ -42,7 +42,6 @@ public final class Client {
         this.localAddress = localAddress;
         this.tls = tls;
         this.tlsSession = tlsSession;
-        this.addressText = ClientAddress.text(address.getAddress()).getBytes(StandardCharsets.US_ASCII);
     }
 
     /** The client at the other end of {@code socket}. */
@@ -110,6 +109,10 @@ public final class Client {
 
     /** Its IP address as text. Ownership: shared, not to be changed. */
     public byte[] addressText() {
+        if (addressText == null) {
+            // An access list needs no text, and has a new real client for each request.
+            addressText = ClientAddress.text(address.getAddress()).getBytes(StandardCharsets.US_ASCII);
+        }
         return addressText;
     }
 

@@ -43,6 +43,7 @@ import io.millrace.proxy.traffic.route.OwnPath;
 import io.millrace.proxy.traffic.route.Preflight;
 import io.millrace.proxy.traffic.route.Route;
 import io.millrace.proxy.traffic.route.RouteRequest;
+import io.millrace.proxy.traffic.tap.ClientCounter;
 import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.EntityTags;
 import io.millrace.proxy.traffic.wire.HeaderName;
@@ -467,6 +468,13 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     public void captureRunning() {
         if (state != State.IDLE) {
             tap.capture(true);
+        }
+    }
+
+    /** Shows the request in progress, or the tunnel that it has become, to a count of clients. */
+    public void visitOpen(ClientCounter.Visitor visitor, boolean tunnel) {
+        if (tunnel || state != State.IDLE) {
+            visitor.request(tap.client(), course());
         }
     }
 

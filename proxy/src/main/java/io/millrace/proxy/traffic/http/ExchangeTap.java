@@ -5,10 +5,12 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.tap.ClientCounter;
 import io.millrace.proxy.traffic.tap.TapPoint;
 import io.millrace.proxy.traffic.tap.Timeline;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
+import java.net.InetAddress;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,10 @@ final class ExchangeTap {
     /** Captures the current request, unless that is done already. It is partial if the request has begun earlier. */
     void capture(boolean partial) {
         TapPoint taps = exchange.http.taps();
+        if (taps.counter() != null) {
+            // The request remembers it, because its head is gone by its end.
+            exchange.request.realClient();
+        }
         String listener = taps.active() ? exchange.downstream.listenerOrNull() : null;
         if (listener == null || (timeline != null && !timeline.capture().closed())) {
             return;
@@ -38,7 +44,7 @@ final class ExchangeTap {
         Capture.Arrival arrival = new Capture.Arrival(
                 listener,
                 exchange.downstream.spoken(),
-                request.realClient().address().getAddress(),
+                client(),
                 request.plan().label(),
                 exchange.recorder.requestId(request));
         Capture capture = new Capture(
@@ -115,6 +121,14 @@ final class ExchangeTap {
             exchange.http.taps().end(timeline.capture(), exchange.recorder.state(exchange.request.user(), null));
         }
         timeline = null;
+        ClientCounter counter = exchange.http.taps().counter();
+        if (counter != null && exchange.downstream.listenerOrNull() != null) {
+            counter.requestEnded(client(), exchange.course(), exchange.recorder.outcome.counted());
+        }
+    }
+
+    InetAddress client() {
+        return exchange.request.realClient().address().getAddress();
     }
 
     int heldBytes() {

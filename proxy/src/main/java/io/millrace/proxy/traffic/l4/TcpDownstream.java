@@ -43,9 +43,11 @@ import io.millrace.proxy.traffic.l4.DetachedConnection.RelayTarget;
 import io.millrace.proxy.traffic.l4.DetachedConnection.Relayed;
 import io.millrace.proxy.traffic.log.TrafficDebug;
 import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.tap.ClientCounter;
 import io.millrace.proxy.traffic.tap.TapPoint;
 import io.millrace.proxy.traffic.tap.Timeline;
 import io.netty.buffer.ByteBuf;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +74,8 @@ public final class TcpDownstream extends ProtocolConnection
                 RoutedRelay,
                 Relay.Observer,
                 SelectableConnection,
-                TapPoint.Source {
+                TapPoint.Source,
+                ClientCounter.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpDownstream.class);
 
@@ -174,7 +177,7 @@ public final class TcpDownstream extends ProtocolConnection
 
     private void beginRecord() {
         course.begin(settings.route().tally(), acceptedNanos, worker.nowNanos());
-        if (TrafficDebug.isEnabled()) {
+        if (TrafficDebug.isEnabled() || TapPoint.of(worker).counter() != null) {
             // A closed socket no longer has its peer's address.
             client();
         }
@@ -214,7 +217,20 @@ public final class TcpDownstream extends ProtocolConnection
         }
     }
 
+    @Override
+    public void visitOpen(ClientCounter.Visitor visitor) {
+        if (pool != null && (client != null || socket.open())) {
+            InetAddress address = client().address().getAddress();
+            visitor.connection(address);
+            visitor.request(address, course);
+        }
+    }
+
     private void tapEnd(Cause cause, String failureOrNull) {
+        ClientCounter counter = TapPoint.of(worker).counter();
+        if (counter != null && client != null) {
+            counter.relayEnded(client.address().getAddress(), course, cause);
+        }
         capture(true);
         if (timeline != null) {
             timeline.finish(failureOrNull);

@@ -35,6 +35,7 @@ import io.millrace.proxy.traffic.l4.TcpDownstream;
 import io.millrace.proxy.traffic.l4.TcpSettings;
 import io.millrace.proxy.traffic.l4.udp.UdpCounters;
 import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.tap.ClientCounter;
 import io.millrace.proxy.traffic.tap.TapPoint;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -413,7 +414,7 @@ public final class Listener {
             EntranceFailure failure,
             String messageOrNull,
             long ageNanos) {
-        if (TapPoint.of(worker).active()) {
+        if (TapPoint.of(worker).watched()) {
             Cause cause = Objects.requireNonNullElse(failure.causeOrNull(), Cause.CANCELLED);
             tapRefused(
                     worker,
@@ -445,6 +446,10 @@ public final class Listener {
             Capture.Result result,
             int status,
             long ageNanos) {
+        ClientCounter counter = TapPoint.of(worker).counter();
+        if (counter != null && clientOrNull != null) {
+            counter.connectionEnded(clientOrNull.getAddress(), result.cause());
+        }
         Capture.Arrival arrival =
                 new Capture.Arrival(name, spoken, clientOrNull == null ? null : clientOrNull.getAddress(), null, null);
         Capture capture = new Capture(arrival, null, worker.nowNanos() - ageNanos, false);
@@ -508,7 +513,7 @@ public final class Listener {
         Cause cause =
                 limit > 0 && limit - open() <= process.limit() - process.open() ? Cause.LISTENER_FULL : Cause.NODE_FULL;
         outcomes.add(cause);
-        if (TapPoint.of(worker).active()) {
+        if (TapPoint.of(worker).watched()) {
             tapRefused(worker, client.get(), spoken, new Capture.Result(cause, null), status, 0);
         }
         if (refusalLog.tryTake(worker.coarseNanos())) {

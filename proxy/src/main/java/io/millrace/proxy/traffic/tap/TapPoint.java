@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The taps on one worker, and the captures that are under way. Without a tap, traffic only reads {@link #active}. */
+/** The taps on one worker, and the captures that are under way. Without a tap, traffic only reads two fields. */
 @NullMarked
 public final class TapPoint extends Deadline implements AutoCloseable {
 
@@ -45,6 +45,10 @@ public final class TapPoint extends Deadline implements AutoCloseable {
     private final Map<Capture, Supplier<Capture.State>> open = new LinkedHashMap<>();
     private boolean active;
 
+    /** Set by the counter itself. */
+    @Nullable
+    ClientCounter counter;
+
     private TapPoint(Worker worker) {
         this.worker = worker;
     }
@@ -55,6 +59,16 @@ public final class TapPoint extends Deadline implements AutoCloseable {
 
     public boolean active() {
         return active;
+    }
+
+    /** Null unless {@code ctl clients} runs. */
+    public @Nullable ClientCounter counter() {
+        return counter;
+    }
+
+    /** Whether a tap or a count runs. */
+    public boolean watched() {
+        return active || counter != null;
     }
 
     public void attach(Observer observer) {

@@ -44,6 +44,7 @@ import io.millrace.proxy.traffic.listener.Listener;
 import io.millrace.proxy.traffic.listener.ListenerSettings;
 import io.millrace.proxy.traffic.log.TrafficDebug;
 import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.tap.ClientCounter;
 import io.millrace.proxy.traffic.tap.TapPoint;
 import java.net.InetAddress;
 import java.util.Objects;
@@ -59,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class MovedRelay extends DownstreamConnection
-        implements EndpointUser, MovableConnection, RoutedRelay, SelectableConnection {
+        implements EndpointUser, MovableConnection, RoutedRelay, SelectableConnection, ClientCounter.Source {
 
     /** The heap of a connection with its relay and its description, without its sockets and logged texts. */
     private static final int OBJECT_BYTES = 1536;
@@ -175,10 +176,15 @@ public final class MovedRelay extends DownstreamConnection
         course.end(worker.nowNanos());
         worker.reports().ended(course);
         By by = relay.endedByOrNull();
+        Cause cause = by == null || tunnel != null
+                ? Cause.SERVED
+                : ConnectionFailure.of(by, true).cause();
+        ClientCounter counter = TapPoint.of(worker).counter();
+        if (counter != null) {
+            counter.relayEnded(client.address().getAddress(), course, cause);
+        }
         // A tunnel has had its outcome since its 101.
         if (tunnel == null) {
-            Cause cause =
-                    by == null ? Cause.SERVED : ConnectionFailure.of(by, true).cause();
             ClientOutcome.count(
                     cause, binding.listener().outcomes(), binding.route(), binding.pool(), binding.endpoint());
             tapEnd(cause, by == null ? null : ConnectionFailure.of(by, true).word());
@@ -195,6 +201,12 @@ public final class MovedRelay extends DownstreamConnection
             log(settings.accessLog(), by == null ? Ending.COMPLETE : Ending.of(by, Ending.Phase.DATA), failure);
         }
         leave();
+    }
+
+    @Override
+    public void visitOpen(ClientCounter.Visitor visitor) {
+        visitor.connection(client.address().getAddress());
+        visitor.request(client.address().getAddress(), course);
     }
 
     private void tapEnd(Cause cause, @Nullable String failure) {

@@ -125,7 +125,8 @@ class AccessIT {
 
     @Test
     void aReaderIsRefusedEveryRouteButTheReports() throws Exception {
-        try (AdminNode node = withAliceAndReaderBob()) {
+        try (AdminNode node = withAliceAndReaderBob();
+                EventReader events = EventReader.open(node, "/events", "Authorization: Bearer " + BOB + "\r\n")) {
             JsonNode paths = AdminNode.json(node.exchange(request("GET", "/openapi.json", BOB)))
                     .get("paths");
             assertThat(paths.propertyNames()).contains("/tap", "/reload/preview", "/config", "/metrics");
@@ -147,6 +148,8 @@ class AccessIT {
             }
             assertThat(node.exchange(request("GET", "/metrics", BOB)).text())
                     .containsPattern("millrace_admin_denied_total " + refused + "\\b");
+            assertThat(events.await(event -> true).toString()).contains("READER_DENIED", ", by bob from 127.0.0.1");
+            assertThat(node.exchange(request("GET", "/events", BOB)).text()).containsOnlyOnce("\"read-only\"");
             assertThat(node.exchange(request("GET", "/whoami", BOB)).text())
                     .isEqualToIgnoringWhitespace("{\"name\":\"bob\",\"readOnly\":true}");
             assertThat(node.exchange(request("GET", "/whoami", ALICE)).text())
@@ -174,7 +177,7 @@ class AccessIT {
             node.edit("admin: { bind: 127.0.0.1:0, token-file: tokens, read-token-file: readers }\n"
                     + REST.replace("127.0.0.1:9 ", "{ address: 127.0.0.1:9, weight: 2 } "));
             assertThat(node.exchange(request("POST", "/reload", BOB)).status()).isEqualTo(200);
-            assertThat(events.await(event -> true).at("/after").asString()).isEqualTo("READY weight 2");
+            events.await(event -> event.at("/after").asString().equals("READY weight 2"));
         }
     }
 

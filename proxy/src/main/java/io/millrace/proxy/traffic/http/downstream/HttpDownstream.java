@@ -26,6 +26,7 @@ import io.millrace.proxy.traffic.http.HttpWorker;
 import io.millrace.proxy.traffic.http.PrivateUpstreams;
 import io.millrace.proxy.traffic.http.RequestId;
 import io.millrace.proxy.traffic.tap.Capture;
+import io.millrace.proxy.traffic.tap.ClientCounter;
 import io.millrace.proxy.traffic.tap.TapPoint;
 import io.millrace.proxy.traffic.wire.Refusal;
 import java.util.function.Consumer;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: its worker.
  */
 abstract class HttpDownstream extends ProtocolConnection
-        implements EndpointUser, SelectableConnection, TapPoint.Source {
+        implements EndpointUser, SelectableConnection, TapPoint.Source, ClientCounter.Source {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpDownstream.class);
 
@@ -122,6 +123,18 @@ abstract class HttpDownstream extends ProtocolConnection
     @Override
     protected final void onEnded() {
         privateUpstreams.close();
+        ClientCounter counter = http.taps().counter();
+        if (counter != null && client != null) {
+            counter.connectionEnded(client.address().getAddress(), Cause.SERVED);
+        }
+    }
+
+    @Override
+    public final void visitOpen(ClientCounter.Visitor visitor) {
+        if (client != null) {
+            visitor.connection(client.address().getAddress());
+            forEachStream(stream -> stream.exchange.visitOpen(visitor, stream.relay() != null));
+        }
     }
 
     private void know(Client known) {
@@ -242,6 +255,10 @@ abstract class HttpDownstream extends ProtocolConnection
         refusedId = status != 0 && settings.forwarded().config().requestId() ? new RequestId() : null;
         if (refusedId != null) {
             refusedId.renew(worker.random());
+        }
+        ClientCounter counter = http.taps().counter();
+        if (counter != null) {
+            counter.requestEnded(client.address().getAddress(), course, why);
         }
         if (http.taps().active()) {
             Capture.Arrival arrival = new Capture.Arrival(
