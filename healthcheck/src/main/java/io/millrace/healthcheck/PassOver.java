@@ -79,6 +79,12 @@ public final class PassOver {
         return current != null && !current.trial() && !current.over(nowNanos);
     }
 
+    /** Whether a connect has also failed after the first moment, and none has succeeded in between. */
+    public boolean failedAgain() {
+        Moment current = moment;
+        return current != null && current.lengthNanos() > FIRST_MOMENT_NANOS;
+    }
+
     /** Whether nothing is held against the endpoint: neither a moment, nor a trial that is due or under way. */
     public boolean inUse() {
         return moment == null;

@@ -5,6 +5,7 @@ import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Ejection;
 import io.millrace.healthcheck.Health;
 import io.millrace.healthcheck.ListDiff;
+import io.millrace.healthcheck.PassOver;
 import io.millrace.healthcheck.event.Cause;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.outlier.OngoingEjection;
@@ -461,7 +462,14 @@ public final class PoolHealth {
     void lookAtPassOver(Member member, long nowNanos) {
         PassOverWatch watch = member.watch();
         boolean wasOut = watch.pending();
-        if (!watch.look(member.plan().passOver(), nowNanos)) {
+        PassOver passOver = member.plan().passOver();
+        if (plan.patient() && !wasOut && !passOver.failedAgain()) {
+            if (passOver.failedLately(nowNanos)) {
+                suspect(member);
+            }
+            return;
+        }
+        if (!watch.look(passOver, nowNanos)) {
             return;
         }
         news = true;

@@ -16,6 +16,8 @@ import java.util.List;
  * @param firstCheck how members are treated until their health check has a result
  * @param discovered whether members come and go by themselves. A tier that loses all of them has then failed, and fails
  *     back like any other
+ * @param patient whether failed connects take a member out only once they have outlasted its first backoff, because a
+ *     failover costs the clients their open connections
  */
 public record PoolPlan(
         String name,
@@ -25,7 +27,8 @@ public record PoolPlan(
         OutlierPolicy ejection,
         List<MemberPlan> members,
         FirstCheck firstCheck,
-        boolean discovered) {
+        boolean discovered,
+        boolean patient) {
     public PoolPlan {
         members = List.copyOf(members);
     }
@@ -39,7 +42,7 @@ public record PoolPlan(
             OutlierPolicy ejection,
             List<MemberPlan> members,
             FirstCheck firstCheck) {
-        this(name, localZone, tiers, slowStart, ejection, members, firstCheck, false);
+        this(name, localZone, tiers, slowStart, ejection, members, firstCheck, false, false);
     }
 
     /** A pool whose traffic does not wait for first checks. */
@@ -55,7 +58,7 @@ public record PoolPlan(
 
     /** This pool with the same members in other states. */
     public PoolPlan with(List<MemberPlan> others) {
-        return new PoolPlan(name, localZone, tiers, slowStart, ejection, others, firstCheck, discovered);
+        return new PoolPlan(name, localZone, tiers, slowStart, ejection, others, firstCheck, discovered, patient);
     }
 
     /** The members that {@code next} has to plan again: those that differ, or all if the pool's settings do. */

@@ -76,7 +76,7 @@ class MonitorTest {
                 new MemberPlan(name, "zone-0", 0, 1, AdminState.READY, check, new PassOver(), new Traffic(1));
         return new WatchedPool(
                 new PoolPlan(
-                        name, null, MonitorRig.TIERS, Duration.ZERO, null, List.of(member), FirstCheck.AWAIT, true),
+                        name, null, MonitorRig.TIERS, Duration.ZERO, null, List.of(member), FirstCheck.AWAIT, true, false),
                 onRouting,
                 null);
     }
@@ -198,7 +198,7 @@ class MonitorTest {
 
     private static PoolPlan discovered(MemberPlan... members) {
         return new PoolPlan(
-                "web", null, MonitorRig.TIERS, Duration.ZERO, null, List.of(members), FirstCheck.AWAIT, true);
+                "web", null, MonitorRig.TIERS, Duration.ZERO, null, List.of(members), FirstCheck.AWAIT, true, false);
     }
 
     @Test

@@ -98,7 +98,7 @@ class PlanChangesTest {
 
     private static PoolPlan plan(MonitorRig rig, List<Listed> listed) {
         List<MemberPlan> members = listed.stream().map(each -> each.in(rig)).toList();
-        return new PoolPlan("web", null, NO_HOLD_DOWN, Duration.ZERO, EJECTION, members, FirstCheck.AWAIT, true);
+        return new PoolPlan("web", null, NO_HOLD_DOWN, Duration.ZERO, EJECTION, members, FirstCheck.AWAIT, true, false);
     }
 
     private static List<String> members(MonitorRig rig) {

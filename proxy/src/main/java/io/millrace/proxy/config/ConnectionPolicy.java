@@ -34,4 +34,8 @@ public record ConnectionPolicy(
     public boolean closeOnDown() {
         return closeOn.contains(CloseOn.DOWN);
     }
+
+    public boolean closeOnFailback() {
+        return closeOn.contains(CloseOn.FAILBACK);
+    }
 }

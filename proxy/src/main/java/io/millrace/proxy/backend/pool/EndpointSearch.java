@@ -140,6 +140,7 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
     /** As {@link #skip}, after a failed connect. */
     public final void failOver(Endpoint endpoint) {
         pool().counters().connectFailovers().increment();
+        RecoveryProbe.beginIfNeeded(worker, pool(), endpoint);
         skip(endpoint);
     }
 
@@ -161,7 +162,8 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
 
     public void next(long nowNanos) {
         Pool current = refresh();
-        if (current.live().fence().delays(current.ref())) {
+        EndpointFence fence = current.live().fence();
+        if (fence.delays(current.ref())) {
             awaitSwitch();
             return;
         }
@@ -189,20 +191,21 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
             onWait("first_check");
         } else if (tryAwaitRestart(nowNanos)) {
             onWait("connect_retry");
-        } else if (expectsSwitch(current)) {
+        } else if (fence.delays(current.ref()) || tryForgetUnreachable(fence)) {
             awaitSwitch();
         } else {
             fail(Reason.NO_ENDPOINT);
         }
     }
 
-    /** With {@code close-on: failback}, a client cannot go to the standby by itself. */
-    private boolean expectsSwitch(Pool current) {
-        EndpointFence fence = current.live().fence();
-        return fence.delays(current.ref())
-                || (fence.hasStandby()
-                        && tried != null
-                        && tried.stream().anyMatch(each -> !each.passOver().inUse()));
+    /**
+     * With {@code close-on: failback}, a client cannot go to the standby by itself. It tries the unreachable endpoints
+     * again, until one accepts or their failures have moved the traffic.
+     */
+    private boolean tryForgetUnreachable(EndpointFence fence) {
+        return fence.hasStandby()
+                && tried != null
+                && tried.removeIf(each -> !each.passOver().inUse());
     }
 
     private void awaitSwitch() {

@@ -133,6 +133,7 @@ record PoolMembers(ListDiff diff, EndpointTable table, PoolPlan plan) {
                 // A zone is empty while its host names have no address.
                 config.discovered()
                         || config.zones().stream()
-                                .anyMatch(zone -> zone.endpoints().isEmpty()));
+                                .anyMatch(zone -> zone.endpoints().isEmpty()),
+                config.connections().closeOnFailback());
     }
 }

@@ -25,6 +25,7 @@ public final class Outage {
     private volatile boolean held;
     private volatile long beganNanos;
     private long lastRefusalNanos;
+    private boolean probing;
 
     /** Records a connect that was refused, found no route, or was closed before its TLS or HTTP/2 handshake ended. */
     public synchronized void refused(long nowNanos) {
@@ -65,6 +66,17 @@ public final class Outage {
     /** Whether the health check has marked the endpoint DOWN. */
     public boolean down() {
         return down;
+    }
+
+    /** Returns true for one caller, who then tests the endpoint until it calls {@link #endProbing}. */
+    public synchronized boolean tryBeginProbing() {
+        boolean begins = !probing;
+        probing = true;
+        return begins;
+    }
+
+    public synchronized void endProbing() {
+        probing = false;
     }
 
     public void markHeld(boolean now) {

@@ -89,6 +89,11 @@ final class ConnectionPolicySpec {
         }
     }
 
+    /** With {@code failback}, a few failed connects must not cost a working server all its connections. */
+    static boolean allowsEjection(Values pool) {
+        return pool.says(PoolSpec.EJECTION) || !closeOn(pool).contains(CloseOn.FAILBACK);
+    }
+
     private static Set<CloseOn> closeOn(Values pool) {
         Set<CloseOn> events = EnumSet.noneOf(CloseOn.class);
         pool.items(CLOSE_ON).forEach(event -> events.add(event.value()));

@@ -160,7 +160,7 @@ public final class PoolSpec {
             Values.NONE,
             null,
             "Outlier detection (passive health check): temporarily eject endpoints that fail live traffic; off"
-                    + " disables it");
+                    + " disables it. With close-on: failback, it is off unless set");
     static final Key<Values> FAILOVER =
             Key.section("failover", FailoverSpec.SECTION, "Failover and failback between tiers of zones");
     static final Key<List<Located<Values>>> ZONES = Key.optional(
@@ -265,7 +265,7 @@ public final class PoolSpec {
                 ConnectionPolicySpec.build(pool),
                 UpstreamSpec.build(pool),
                 healthCheckOrNull(pool, pool.of(HEALTH_CHECK)),
-                EjectionSpec.buildOrNull(pool.of(EJECTION)),
+                EjectionSpec.buildOrNull(ConnectionPolicySpec.allowsEjection(pool) ? pool.of(EJECTION) : null),
                 FailoverSpec.build(pool.of(FAILOVER), layer4),
                 FailoverSpec.slowStart(pool.of(FAILOVER)),
                 zones(pool).stream().map(zone -> zone(pool, zone.value())).toList(),

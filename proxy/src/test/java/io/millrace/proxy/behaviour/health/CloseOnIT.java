@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.healthcheck.Availability;
 import io.millrace.healthcheck.Health;
+import io.millrace.proxy.backend.pool.EndpointFence;
+import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -17,11 +20,15 @@ import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestNode;
 import io.millrace.proxy.testing.udp.UdpClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -189,6 +196,50 @@ class CloseOnIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"tcp", "http"})
+    void aBurstOfRefusedConnectsLeavesTheTrafficOnThePrimary(String protocol) throws Exception {
+        TestNode node = start(text(protocol, FAILBACK));
+        primary.service.refuse();
+        List<RawClient> waiting = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            waiting.add(ask());
+        }
+        Await.until("refusals", () -> node.meter("millrace.pool.connect.failovers") >= waiting.size());
+        primary.service.comeBack();
+
+        for (RawClient client : waiting) {
+            assertThat(client.response().text()).isEqualTo("primary");
+        }
+        servedBy("primary");
+        assertThat(backup.arrivals()).isZero();
+    }
+
+    @Test
+    @Tag("ha")
+    void withoutAHealthCheckTheTrafficReturnsOnlyToAPrimaryThatAccepts() throws Exception {
+        try (TestNode node = TestNode.start("""
+                listeners: [ { name: web, bind: 127.0.0.1:0, protocol: tcp, pool: db } ]
+                pools:
+                  - { name: db, failover: { overprovisioning: off, hold-down: 0s }, close-on: [ down, maintenance, failback ],
+                      zones: [ { name: a, endpoints: [ %s ] }, { name: b, role: backup, endpoints: [ %s ] } ] }
+                """.formatted(primary.service.address(), backup.service.address()))) {
+            Endpoint first = node.node().inForce().pools().getFirst().endpoints().getFirst();
+            primary.service.refuse();
+            try (RawClient client = node.connect()) {
+                assertThat(client.exchange(Watched.GET).text()).isEqualTo("backup");
+                // These trials outlast the backoff, and the second for which it awaits a trial.
+                long trials = first.connects().sum() + 8;
+                Await.until(Duration.ofSeconds(30), () -> "trials", () -> first.connects().sum() >= trials);
+                assertThat(client.exchange(Watched.GET).text()).isEqualTo("backup");
+
+                primary.service.comeBack();
+
+                assertThat(client.ending()).isEqualTo(Ending.RESET);
+            }
+        }
+    }
+
     @Test
     void aConnectInProgressMovesWithTheTier() throws Exception {
         try (FullBacklog silent = new FullBacklog()) {
@@ -234,6 +285,23 @@ class CloseOnIT {
 
         assertThat(stray.ending()).isEqualTo(Ending.RESET);
         assertThat(kept.exchange(Watched.GET).text()).isEqualTo("primary");
+    }
+
+    @Test
+    void aDatagramWaitsUntilTheOldTierIsClosed() throws Exception {
+        TestNode node = start(text("udp", FAILBACK));
+        Pool pool = node.node().inForce().pools().getFirst();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        pool.live().fence().succeed(new EndpointFence.Predecessor(Set.of("192.0.2.1:1"), () -> closed));
+        try (UdpClient client = UdpClient.of(node.web())) {
+            client.send("a");
+            Await.until("a second pick", () -> pool.picksByTier()[0] > 1);
+            assertThat(node.meter("millrace.udp.flows.open")).isZero();
+
+            closed.complete(null);
+
+            assertThat(client.receive()).isEqualTo("primary:a");
+        }
     }
 
     @Test

@@ -14,7 +14,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The datagrams of one listener on one worker that wait for their pool's first health check results, in arrival order.
+ * The datagrams of one listener on one worker that wait for their pool's first health check results, or for its
+ * change of tiers, in arrival order.
  *
  * <p>Threading: its worker. Limits: {@value #MAX_DATAGRAMS} datagrams and {@value #MAX_BYTES} bytes, for as long as a
  * {@link FirstCheckWait} lasts.
@@ -56,11 +57,11 @@ final class HeldDatagrams {
     /**
      * Keeps a copy of a datagram. Returns false if there is no room.
      *
-     * @param triedRouting the pool's routing from before the pick that failed
+     * @param triedRouting the pool's routing from before the pick that failed; null to retry under any routing
      */
     boolean tryHold(
             Pool pool,
-            Object triedRouting,
+            @Nullable Object triedRouting,
             UdpPort port,
             InetSocketAddress from,
             InetSocketAddress to,

@@ -270,11 +270,12 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         Endpoint endpoint = session == null
                 ? pool.pickOrNull(worker, tried, hash, nowNanos)
                 : session.pickOrNull(tried, hash, nowNanos);
-        if (endpoint == null) {
+        boolean fenced = endpoint != null && pool.live().fence().blocks(endpoint);
+        if (endpoint == null || fenced) {
             if (session != null) {
                 session.end();
             }
-            if (!awaitsChecks || !held.tryHold(pool, routing, port, from, to, payload)) {
+            if (!(awaitsChecks || fenced) || !held.tryHold(pool, fenced ? null : routing, port, from, to, payload)) {
                 pool.counters().unavailable().increment();
                 pool.counters().outcomes().add(Drop.NO_ENDPOINT.causeOrNull());
                 counters.drop(Drop.NO_ENDPOINT);
