@@ -5,7 +5,9 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -44,6 +46,13 @@ public record StateMessage<T>(TransferMessage.Kind kind, Class<T> type) {
     /** Hands the states that the predecessor has offered to {@code reader}. A second call finds none. */
     public void take(Inheritance inheritance, Consumer<T> reader) {
         inheritance.take(kind).forEach(message -> receive(message, reader));
+    }
+
+    /** The state in a message; empty for another kind, or if it cannot be read. */
+    public Optional<T> read(TransferMessage message) {
+        List<T> states = new ArrayList<>();
+        receive(message, states::add);
+        return states.stream().findFirst();
     }
 
     /** Hands the state to {@code reader}, or logs why it cannot be read. Returns false for a message of another kind. */

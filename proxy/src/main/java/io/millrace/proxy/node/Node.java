@@ -472,7 +472,7 @@ public final class Node {
         List<UpgradePart> parts = new ArrayList<>(List.of(listeners.upgrade(), connections));
         parts.addAll(features.parts(UpgradePart.class));
         parts.add(new HealthUpgrade(health, hostNames));
-        parts.add(new FenceUpgrade(this::snapshot, inheritance));
+        parts.add(new FenceUpgrade(this::snapshot, workers, inheritance));
         parts.add(new SecretsUpgrade(this::snapshot, active.cookieSecrets()));
         parts.add(new SessionUpgrade(sessions));
         parts.add(new DecisionUpgrade(decisions.store()));

@@ -105,6 +105,23 @@ class DisconnectIT {
     }
 
     @Test
+    void aCacheFetchLeavesItsEndpoint() throws Exception {
+        backend.script(BackendScript.onceAndHold(PARTIAL.replace("OK\r\n", "OK\r\nCache-Control: max-age=60\r\n")));
+        node = TestNode.start("""
+                listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, routes: [ { pool: p, cache: on } ] } ]
+                pools: [ { name: p, endpoints: [ %s ] } ]
+                """.formatted(backend.address()));
+        try (RawClient client = node.connect().send(GET)) {
+            client.readExactly(12);
+
+            assertThat(disconnect(ConnectionFilter.at(_ -> false))).isZero();
+            assertThat(disconnect(ConnectionFilter.at(_ -> true))).isEqualTo(1);
+
+            assertThat(client.ending()).isEqualTo(Ending.FIN);
+        }
+    }
+
+    @Test
     void aConnectionThatHasNotBegunItsProtocolEnds() throws Exception {
         node = TestNode.start(Setup.http(logged("proxy-protocol: { from: 127.0.0.1 }"), List.of(), backend.address()));
         try (RawClient client = node.connect()) {

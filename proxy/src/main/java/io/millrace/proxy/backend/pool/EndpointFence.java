@@ -42,8 +42,8 @@ public final class EndpointFence {
             boolean standby,
             @Nullable PoolRef outdated) {}
 
-    /** The old process of an upgrade, which may have connections to these {@code addresses} until it has ended. */
-    public record Predecessor(Set<String> addresses, Supplier<CompletableFuture<?>> end) {}
+    /** The old process of an upgrade, which may have connections to these {@code addresses} until it has left the pool. */
+    public record Predecessor(Set<String> addresses, Supplier<CompletableFuture<?>> leave) {}
 
     private static final Rule OPEN = new Rule(null, Set.of(), false, null);
 
@@ -152,12 +152,18 @@ public final class EndpointFence {
 
     /** Whether no connection or request to the endpoint may begin now. */
     public boolean blocks(Endpoint endpoint) {
-        return excludes(endpoint) || closing.get() > 0;
+        return isSet() && (excludes(endpoint) || closing.get() > 0);
     }
 
     /** Whether a client of this version has to wait a moment before it picks an endpoint. */
     boolean delays(PoolRef version) {
-        return closing.get() > 0 || (version.equals(rule.outdated()) && !version.replaced());
+        return isSet() && (closing.get() > 0 || (version.equals(rule.outdated()) && !version.replaced()));
+    }
+
+    /** This one read is all that a pool without {@code close-on} pays. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isSet() {
+        return rule != OPEN;
     }
 
     /** Whether a connect that has failed may soon be followed by a failover. */
@@ -172,12 +178,17 @@ public final class EndpointFence {
         return texts(serving);
     }
 
+    /** Excludes all servers, because the successor has moved the traffic. */
+    public void leave() {
+        handedOver = Set.of();
+    }
+
     /** Undoes {@link #handOver}. */
     public void resume() {
         handedOver = null;
     }
 
-    /** Makes a move away from the predecessor's servers end that process, which this one cannot reach otherwise. */
+    /** Makes a move away from the predecessor's servers wait until that process has left the pool. */
     public synchronized void succeed(Predecessor old) {
         predecessor = old;
         endPredecessorOutside(rule.serving());
@@ -185,7 +196,7 @@ public final class EndpointFence {
 
     private void endPredecessorOutside(@Nullable Set<InetSocketAddress> serving) {
         if (predecessor != null && serving != null && !texts(serving).containsAll(predecessor.addresses())) {
-            blockUntil(predecessor.end().get());
+            blockUntil(predecessor.leave().get());
             predecessor = null;
         }
     }

@@ -215,7 +215,30 @@ final class Predecessor {
             last = node.admission().idle() || elapsedNanos >= limitNanos || stop.isDone();
             if (!successorLost) {
                 runAll(UpgradePart::whileDraining);
+                serveRequests();
             }
+        }
+    }
+
+    private void serveRequests() {
+        try {
+            for (var next = successor.poll(); next.isPresent(); next = successor.poll()) {
+                successor.send(UpgradeProtocol.ENDED.of(new UpgradeProtocol.Ended(endConnections(next.get()))));
+            }
+        } catch (IOException gone) {
+            successorLost = true;
+        }
+    }
+
+    private int endConnections(TransferMessage request) {
+        try {
+            return parts.stream()
+                    .flatMap(part -> part.endConnections(request).stream())
+                    .findFirst()
+                    .orElse(-1);
+        } catch (RuntimeException e) {
+            LOG.error("cannot serve the successor's request {}", request.kind(), e);
+            return -1;
         }
     }
 

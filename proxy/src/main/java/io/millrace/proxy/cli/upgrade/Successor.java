@@ -8,6 +8,7 @@ import io.millrace.proxy.control.Handover;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.WallClock;
 import io.millrace.proxy.net.transfer.Inheritance;
+import io.millrace.proxy.net.transfer.OldProcess;
 import io.millrace.proxy.net.transfer.TransferChannel;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.UpgradePart;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,14 +41,13 @@ final class Successor {
     private static final Duration MAX_RELEASE_STEP = Duration.ofSeconds(30);
 
     private static final Duration LOAD_SAMPLE = Duration.ofMillis(200);
+    private static final Duration REQUEST_DELAY = Duration.ofMillis(50);
     private static final Path SELF = Path.of("/proc/self");
 
     private final TransferChannel channel;
     private final long predecessorPid;
     private final Optional<ProcessHandle> predecessor;
     private final CompletableFuture<Void> graceOver = new CompletableFuture<>();
-    private final CompletableFuture<Void> gone = new CompletableFuture<>();
-    private final AtomicBoolean ending = new AtomicBoolean();
     private final boolean busy;
     private volatile boolean overtime;
     private Inheritance inheritance = Inheritance.none();
@@ -121,18 +120,16 @@ final class Successor {
             offered.add(message);
         }
         inheritance = Inheritance.of(offered);
-        inheritance.predecessorEnd(this::endPredecessor);
+        oldProcess().killWith(this::killPredecessor);
         return inheritance;
     }
 
-    private CompletableFuture<?> endPredecessor() {
-        if (!gone.isDone() && ending.compareAndSet(false, true)) {
-            inheritance.onceReleased(() -> {
-                LOG.info("stopping the old process {}, because a pool with close-on leaves its servers", predecessorPid);
-                predecessor.ifPresent(ProcessHandle::destroy);
-            });
-        }
-        return gone;
+    private OldProcess oldProcess() {
+        return inheritance.oldProcess().orElseThrow();
+    }
+
+    private void killPredecessor() {
+        inheritance.onceReleased(() -> predecessor.ifPresent(ProcessHandle::destroyForcibly));
     }
 
     /**
@@ -187,11 +184,11 @@ final class Successor {
         try {
             channel.timeout(NO_LIMIT);
             channel.send(TransferMessage.of(UpgradeProtocol.DONE));
-            receiveUntil(UpgradeProtocol.OVERTIME.kind(), parts);
-            overtime = true;
-            graceOver.complete(null);
             while (true) {
-                deliver(channel.receive(), parts);
+                oldProcess().sendQueued(channel);
+                if (channel.hasInput(REQUEST_DELAY)) {
+                    onDrainMessage(channel.receive(), parts);
+                }
             }
         } catch (IOException ended) {
             LOG.info("the old process {} has ended", predecessorPid);
@@ -200,12 +197,20 @@ final class Successor {
         }
     }
 
+    private void onDrainMessage(TransferMessage message, List<UpgradePart> parts) throws IOException {
+        if (message.kind().equals(UpgradeProtocol.OVERTIME.kind())) {
+            overtime = true;
+            graceOver.complete(null);
+        } else if (!UpgradeProtocol.ENDED.receive(message, ended -> oldProcess().onReply(ended.count()))) {
+            deliver(message, parts);
+        }
+    }
+
     private void disconnect() {
         channel.close();
         inheritance.onPredecessorEnded();
         overtime = false;
         graceOver.complete(null);
-        gone.complete(null);
     }
 
     private void receiveUntil(TransferMessage.Kind end, List<UpgradePart> parts) throws IOException {

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -117,6 +118,12 @@ final class SuccessorProcess implements TransferSink {
 
     void limitBacklog() throws IOException {
         channel().limitBacklog();
+    }
+
+    /** The next request of the successor, if it has sent one. */
+    Optional<TransferMessage> poll() throws IOException {
+        TransferChannel channel = channel();
+        return channel.hasInput(Duration.ZERO) ? Optional.of(channel.receive()) : Optional.empty();
     }
 
     /** Waits for the successor to report a step, or its failure. */

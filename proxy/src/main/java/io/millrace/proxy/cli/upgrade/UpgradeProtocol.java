@@ -50,6 +50,9 @@ final class UpgradeProtocol {
     static final TransferMessage.Kind PAUSED = new TransferMessage.Kind("paused");
     static final TransferMessage.Kind RELEASED = new TransferMessage.Kind("released");
 
+    /** To the successor, for each of its requests during the drain. */
+    static final StateMessage<Ended> ENDED = new StateMessage<>("connections-ended/1", Ended.class);
+
     /** To the successor: the grace period of the drain is over, so the next upgrade may end the sender. */
     static final StateMessage<Overtime> OVERTIME = new StateMessage<>("drain-overtime/1", Overtime.class);
 
@@ -62,6 +65,9 @@ final class UpgradeProtocol {
     private UpgradeProtocol() {}
 
     record Overtime() {}
+
+    /** The {@code count} is -1 if the request has failed. */
+    record Ended(int count) {}
 
     /** @param busy whether an upgrade of the node is running */
     record Greeting(int version, String release, Path file, boolean busy) {

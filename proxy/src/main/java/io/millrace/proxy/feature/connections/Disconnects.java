@@ -10,6 +10,7 @@ import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.Registration;
+import io.millrace.proxy.control.StateMessage;
 import io.millrace.proxy.control.admin.Call;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.admin.Scoped;
@@ -20,12 +21,15 @@ import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.feature.forwarding.KernelFlows;
 import io.millrace.proxy.net.loop.ConnectionIds;
+import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.net.transfer.UpgradePart;
 import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,10 +40,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Ends connections on this node or on all. Nothing is stored, so a node that misses the call keeps its connections. */
 @NullMarked
-final class Disconnects implements FeaturePart {
+final class Disconnects implements FeaturePart, UpgradePart {
 
     /** Within the time that a cluster call has. */
     private static final long WAIT_MILLIS = 1_000;
+
+    private static final StateMessage<Query> TO_OLD_PROCESS = new StateMessage<>("disconnect/1", Query.class);
 
     /** Which connections to end. It needs a client, an endpoint, both, or an ID. */
     record Disconnect(
@@ -80,10 +86,19 @@ final class Disconnects implements FeaturePart {
         Selection selection() throws Problem {
             return Selection.of(id, null, client, endpoint);
         }
+
+        /** For a query that its sender has checked. */
+        Selection checkedSelection() {
+            try {
+                return selection();
+            } catch (Problem unreadable) {
+                throw new IllegalArgumentException(unreadable);
+            }
+        }
     }
 
-    /** {@code ended} is null if the node is still at it. */
-    record Reply(@Nullable Integer ended, boolean configured, boolean oldProcessDrains) {}
+    /** A count is null if it was not confirmed in time. */
+    record Reply(@Nullable Integer ended, @Nullable Integer endedInOldProcess, boolean configured) {}
 
     private final NodeContext node;
     private final ClusterCall<Query, Reply> calls;
@@ -124,10 +139,10 @@ final class Disconnects implements FeaturePart {
             if (reply.ended() == null) {
                 missing.add(new UnconfirmedDisconnect(name, NoReply.TIMEOUT.text()));
             } else {
-                nodes.add(new EndedOnNode(name, reply.ended()));
+                nodes.add(new EndedOnNode(name, reply.ended() + Objects.requireNonNullElse(reply.endedInOldProcess(), 0)));
             }
-            if (reply.oldProcessDrains() && !byId) {
-                missing.add(new UnconfirmedDisconnect(name, "the old process of its upgrade keeps its connections"));
+            if (reply.endedInOldProcess() == null) {
+                missing.add(new UnconfirmedDisconnect(name, "the old process of its upgrade did not reply"));
             }
         });
         int total = nodes.stream().mapToInt(EndedOnNode::ended).sum();
@@ -138,24 +153,37 @@ final class Disconnects implements FeaturePart {
     }
 
     private Reply endHere(Query query) {
-        Selection selection;
-        try {
-            selection = query.selection();
-        } catch (Problem unreadable) {
-            throw new IllegalArgumentException(unreadable);
-        }
+        Selection selection = query.checkedSelection();
         ConnectionFilter filter = selection.filter();
-        CompletableFuture<Integer> forwarded = query.id() != ConnectionIds.NONE
-                ? CompletableFuture.completedFuture(0)
+        boolean byId = query.id() != ConnectionIds.NONE;
+        CompletableFuture<Integer> none = CompletableFuture.completedFuture(0);
+        CompletableFuture<Integer> forwarded = byId
+                ? none
                 : node.parts(KernelFlows.class).getFirst().end(filter.client(), selection.pool(), selection.endpoint());
-        CompletableFuture<@Nullable Integer> count = filter.disconnect(node.workers())
-                .thenCombine(forwarded, (relayed, inKernel) -> record(selection, relayed + inKernel, query.by()));
-        return new Reply(
-                count.copy()
-                        .completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                        .join(),
-                selection.isConfigured(node.active()),
-                node.inheritance().predecessorDrains());
+        CompletableFuture<Integer> draining = node.inheritance()
+                .oldProcess()
+                .filter(_ -> !byId)
+                .map(old -> old.endConnections(TO_OLD_PROCESS.of(query)))
+                .orElse(none);
+        var here = inTime(filter.disconnect(node.workers())
+                .thenCombine(forwarded, (relayed, inKernel) -> record(selection, relayed + inKernel, query.by())));
+        var inOldProcess = inTime(draining.thenApply(count -> record(selection, count, query.by()))
+                .exceptionally(_ -> null));
+        return new Reply(here.join(), inOldProcess.join(), selection.isConfigured(node.active()));
+    }
+
+    private static CompletableFuture<@Nullable Integer> inTime(CompletableFuture<Integer> count) {
+        return count.copy().completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public Optional<Integer> endConnections(TransferMessage request) {
+        return TO_OLD_PROCESS
+                .read(request)
+                .map(query -> query.checkedSelection()
+                        .filter()
+                        .disconnect(node.workers())
+                        .join());
     }
 
     private int record(Selection selection, int count, String by) {

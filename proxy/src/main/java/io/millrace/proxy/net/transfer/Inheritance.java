@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a starting node has received from its predecessor. It is empty after an ordinary start, and once the node serves.
@@ -22,8 +22,7 @@ public final class Inheritance {
     private InheritedSockets sockets = new InheritedSockets(List.of());
     private boolean waiting;
     private boolean shared;
-    private volatile boolean predecessorDrains;
-    private volatile Supplier<CompletableFuture<?>> predecessorEnd = () -> CompletableFuture.completedFuture(null);
+    private volatile @Nullable OldProcess oldProcess;
 
     /** For a start without a predecessor. */
     public static Inheritance none() {
@@ -35,7 +34,7 @@ public final class Inheritance {
         Inheritance inheritance = new Inheritance();
         inheritance.waiting = true;
         inheritance.shared = true;
-        inheritance.predecessorDrains = true;
+        inheritance.oldProcess = new OldProcess();
         offered.forEach(message -> inheritance
                 .byKind
                 .computeIfAbsent(message.kind(), kind -> new ArrayList<>())
@@ -86,14 +85,9 @@ public final class Inheritance {
         task.run();
     }
 
-    /** Sets what {@link #endPredecessor} does. */
-    public void predecessorEnd(Supplier<CompletableFuture<?>> end) {
-        predecessorEnd = end;
-    }
-
-    /** Cuts the predecessor's drain short. The result completes when its connections are closed. It does not block. */
-    public CompletableFuture<?> endPredecessor() {
-        return predecessorEnd.get();
+    /** The predecessor, until it has ended. */
+    public Optional<OldProcess> oldProcess() {
+        return Optional.ofNullable(oldProcess);
     }
 
     /** The predecessor has finished its release, or is gone. */
@@ -109,11 +103,12 @@ public final class Inheritance {
 
     /** Whether the predecessor may still send requests to endpoints. Overrides do not reach it. */
     public boolean predecessorDrains() {
-        return predecessorDrains;
+        return oldProcess != null;
     }
 
     public void onPredecessorEnded() {
-        predecessorDrains = false;
+        oldProcess().ifPresent(OldProcess::onEnded);
+        oldProcess = null;
     }
 
     /** Starts what has waited, and closes the sockets that no part has taken. */

@@ -132,6 +132,11 @@ public final class TransferChannel implements TransferSink, Closeable {
         }
     }
 
+    /** Whether a message begins, or the other process closes, within {@code wait}. */
+    public boolean hasInput(Duration wait) throws IOException {
+        return select(SelectionKey.OP_READ, wait.toMillis());
+    }
+
     /** Throws {@link EOFException} when the other process has closed, and {@link SocketTimeoutException} after the timeout. */
     public TransferMessage receive() throws IOException {
         long deadlineNanos = NanoClock.now() + timeoutNanos;
@@ -189,15 +194,21 @@ public final class TransferChannel implements TransferSink, Closeable {
         if (leftNanos <= 0 || Thread.currentThread().isInterrupted()) {
             throw new SocketTimeoutException("no response in time");
         }
+        select(operation, TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
+    }
+
+    private boolean select(int operation, long millis) throws IOException {
+        int ready;
         try {
             key.interestOps(operation);
-            selector.select(ready -> {}, TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
+            ready = millis == 0 ? selector.selectNow(_ -> {}) : selector.select(_ -> {}, millis);
         } catch (ClosedSelectorException | CancelledKeyException closed) {
             throw new ClosedChannelException();
         }
         if (!selector.isOpen()) {
             throw new ClosedChannelException();
         }
+        return ready > 0;
     }
 
     @Override

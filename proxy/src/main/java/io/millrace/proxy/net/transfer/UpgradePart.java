@@ -1,6 +1,7 @@
 package io.millrace.proxy.net.transfer;
 
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -32,6 +33,11 @@ public interface UpgradePart {
 
     /** Sends what has come up since the release. Called every 10 to 100 ms until the old process exits. */
     default void whileDraining(TransferSink successor) throws IOException {}
+
+    /** While it drains: serves {@link OldProcess#endConnections}, and returns the count. Empty for another part's request. */
+    default Optional<Integer> endConnections(TransferMessage request) {
+        return Optional.empty();
+    }
 
     /** The successor has exited: frees the ports that a new start needs. Called once at most. */
     default void onSuccessorExit() {}

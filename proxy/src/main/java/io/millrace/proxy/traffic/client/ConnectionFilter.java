@@ -45,6 +45,11 @@ public record ConnectionFilter(
         return new ConnectionFilter(ConnectionIds.NONE, null, clients, null);
     }
 
+    /** Selects all traffic at these endpoints. */
+    public static ConnectionFilter at(Predicate<Endpoint> endpoint) {
+        return new ConnectionFilter(ConnectionIds.NONE, null, null, endpoint);
+    }
+
     public boolean matches(
             long ofConnection,
             String listenerName,

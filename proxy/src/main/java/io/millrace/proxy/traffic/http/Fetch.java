@@ -7,6 +7,8 @@ import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.backend.upstream.EndpointUser;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.traffic.client.ConnectionFilter;
+import io.millrace.proxy.traffic.client.Disconnectable;
 import io.millrace.proxy.traffic.policy.Forwarding;
 import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.wire.BodyFraming;
@@ -156,13 +158,28 @@ public final class Fetch {
     }
 
     /** The fetches of one worker, which no client connection leads to. */
-    private static final class Running implements EndpointUser, AutoCloseable {
+    private static final class Running implements EndpointUser, Disconnectable, AutoCloseable {
 
         final Set<Fetch> fetches = new HashSet<>();
 
         @Override
         public void disconnectFrom(Predicate<Endpoint> leave, boolean down) {
             List.copyOf(fetches).forEach(fetch -> fetch.exchange.backend().disconnectFrom(leave, down, null));
+        }
+
+        /** A fetch serves many clients, so only a filter by endpoint alone selects it. */
+        @Override
+        public int disconnect(ConnectionFilter filter) {
+            Predicate<Endpoint> leave = filter.endpoint();
+            if (leave == null || !filter.equals(ConnectionFilter.at(leave))) {
+                return 0;
+            }
+            List<BackendCall> selected = fetches.stream()
+                    .map(fetch -> fetch.exchange.backend())
+                    .filter(call -> call.endpointOrNull() instanceof Endpoint at && leave.test(at))
+                    .toList();
+            selected.forEach(call -> call.disconnectFrom(leave, false, null));
+            return selected.size();
         }
 
         /** The loop has ended. */

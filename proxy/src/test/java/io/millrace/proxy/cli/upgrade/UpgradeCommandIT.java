@@ -321,7 +321,7 @@ final class UpgradeCommandIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("upgrade")
-    void aPoolThatLeavesItsServersEndsTheOldProcessFirst(boolean inTheUpgrade) throws Exception {
+    void theOldProcessClosesOnlyThePoolThatLeavesItsServers(boolean inTheUpgrade) throws Exception {
         String admin = "127.0.0.1:" + ReservedPort.next();
         try (RecordingBackend standby = RecordingBackend.start(BackendScript.ok("standby"))) {
             String pool = """
@@ -329,31 +329,40 @@ final class UpgradeCommandIT {
                     pools:
                       - { name: p, failover: { overprovisioning: off }, close-on: failback, zones: [
                           { name: a, endpoints: [ { address: "%s" } ] }, { name: b, role: backup, endpoints: [ "%s" ] } ] }
+                      - { name: q, endpoints: [ "%2$s" ] }
                     """.formatted(admin, backend.address(), standby.address());
-            config = config.replaceAll("pools: .*\n", pool);
+            config = config.replaceAll("pools: .*\n", pool)
+                    .replace("pool: p,", "routes: [ { match: { host: q }, pool: q }, { pool: p } ],");
             Files.writeString(file, config);
             backend.script(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\npart"));
             Process old = start(Map.of());
-            try (RawClient download = RawClient.connect(web).send(GET)) {
+            try (RawClient download = RawClient.connect(web).send(GET);
+                    RawClient other = RawClient.connect(web).send(GET.replace("Host: a", "Host: q"))) {
                 download.readExactly(12);
+                other.readExactly(12);
                 if (inTheUpgrade) {
                     Files.writeString(file, config.replace("{ address:", "{ state: draining, address:"));
                 }
                 assertThat(upgrade().exitCode()).as(this::log).isZero();
+                StringWriter text = new StringWriter();
+                PrintWriter out = new PrintWriter(text, true);
                 if (!inTheUpgrade) {
-                    assertThat(log()).doesNotContain("stopping the old process");
-                    PrintWriter quiet = new PrintWriter(new StringWriter());
-                    String[] disconnect = {"ctl", "disconnect", "--client", "127.0.0.1", "--address", admin};
-                    assertThat(Commands.execute(quiet, quiet, disconnect)).isOne();
-                    assertThat(Commands.execute(quiet, quiet, "ctl", "drain", "p/a", "--address", admin))
+                    assertThat(log()).doesNotContain("close-on closes");
+                    assertThat(Commands.execute(out, out, "ctl", "drain", "p/a", "--address", admin))
                             .isZero();
                 }
 
                 try (RawClient next = RawClient.connect(web)) {
                     assertThat(next.exchange(GET).text()).as(this::log).isEqualTo("standby");
                 }
-                assertThat(log()).contains("the old process " + old.pid() + " has ended");
-                assertThat(download.ending()).isEqualTo(Ending.RESET);
+                assertThat(log()).contains("pool p: the successor moves the traffic, so close-on closes 1 ");
+                assertThat(download.ending()).isEqualTo(Ending.FIN);
+                assertThat(old.isAlive()).isTrue();
+
+                String[] disconnect = {"ctl", "disconnect", "--endpoint", backend.address(), "--address", admin};
+                assertThat(Commands.execute(out, out, disconnect)).isZero();
+                assertThat(text.toString()).contains("ended 1 connection");
+                assertThat(other.ending()).isEqualTo(Ending.FIN);
             }
         }
     }

@@ -24,6 +24,7 @@ class StateCoverageTest {
             Map.entry("ClusterUpgrade", "session"),
             Map.entry("ConnectionTransfer", "relay"),
             Map.entry("DecisionUpgrade", "override"),
+            Map.entry("Disconnects", "relay"),
             Map.entry("DrillUpgrade", "drill"),
             Map.entry("FenceUpgrade", "relay"),
             Map.entry("ForwardingPart", "flow"),
