@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * A node that was last in sync before a peer's horizon may have missed a tombstone that no longer exists, so it drops
  * what it had then and takes the peer's records instead.
  *
+ * <p>A {@link #bulk} map has no horizon: it turns over so fast that both sides of a partition could drop active records.
+ * Its records must expire, because one whose tombstone was evicted can return.
+ *
  * <p>Threading: any thread. Limits: {@link #MAX_RECORDS}, or {@link #MAX_BULK_RECORDS} in a {@link #bulk} map.
  */
 @NullMarked
@@ -47,9 +50,14 @@ public final class SharedMap {
     private static final Comparator<SharedRecord> BY_END =
             Comparator.comparingLong(SharedRecord::endMillis).thenComparing(SharedRecord.ORDER);
 
+    /** Versions can stay ahead of the clock, and tombstones that ended by them would displace active records. */
+    private static final Comparator<SharedRecord> BY_EXPIRY =
+            Comparator.comparingLong(SharedRecord::untilMillis).thenComparing(SharedRecord.ORDER);
+
     private final int maxRecords;
+    private final boolean bulk;
     private final List<Map<RecordKey, SharedRecord>> buckets = new ArrayList<>();
-    private final NavigableSet<SharedRecord> byEnd = new TreeSet<>(BY_END);
+    private final NavigableSet<SharedRecord> byEnd;
     private final long[] sums;
     private Runnable onChange;
     private Consumer<RecordKey> onKey = _ -> {};
@@ -78,21 +86,26 @@ public final class SharedMap {
     }
 
     SharedMap(int maxRecords, Runnable onChange) {
-        this(maxRecords, BUCKETS, onChange);
+        this(maxRecords, false, onChange);
     }
 
-    private SharedMap(int maxRecords, int bucketCount, Runnable onChange) {
+    SharedMap(int maxRecords, boolean bulk, Runnable onChange) {
         this.maxRecords = maxRecords;
         this.onChange = onChange;
-        this.sums = new long[bucketCount];
-        for (int i = 0; i < bucketCount; i++) {
+        this.bulk = bulk;
+        this.byEnd = new TreeSet<>(bulk ? BY_EXPIRY : BY_END);
+        this.sums = new long[bulk ? BULK_BUCKETS : BUCKETS];
+        for (int i = 0; i < sums.length; i++) {
             buckets.add(new HashMap<>());
         }
     }
 
-    /** An empty map for so many records that its user must {@link #watch} single keys instead of taking snapshots. */
+    /**
+     * An empty map for so many records that its user must {@link #watch} single keys instead of taking snapshots. The
+     * {@code untilMillis} of a tombstone is the time at which it was written.
+     */
     public static SharedMap bulk() {
-        return new SharedMap(MAX_BULK_RECORDS, BULK_BUCKETS, () -> {});
+        return new SharedMap(MAX_BULK_RECORDS, true, () -> {});
     }
 
     /** Sets who learns of each key whose record came or went, and then of the change. Neither may block. */
@@ -167,7 +180,9 @@ public final class SharedMap {
         }
         SharedRecord evicted = byEnd.first();
         remove(evicted);
-        horizon = Math.max(horizon, evicted.version());
+        if (!bulk) {
+            horizon = Math.max(horizon, evicted.version());
+        }
         return !evicted.equals(record);
     }
 
@@ -188,11 +203,6 @@ public final class SharedMap {
         List<SharedRecord> all = new ArrayList<>(byEnd);
         all.sort(SharedRecord.ORDER);
         return new Snapshot(all, horizon, syncedVersion);
-    }
-
-    /** A snapshot without its records, for a map that is stored bucket by bucket. */
-    public synchronized Snapshot progress() {
-        return new Snapshot(List.of(), horizon, syncedVersion);
     }
 
     /** Continues from a stored snapshot. Call it before the map is replicated. */

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SharedMapTest {
@@ -54,8 +55,45 @@ class SharedMapTest {
         map.merge(List.of(old, cleared, expiring, recent));
 
         assertThat(map.snapshot().records()).containsExactly(old, expiring, recent);
-        assertThat(map.progress().horizon()).isEqualTo(cleared.version());
+        assertThat(map.snapshot().horizon()).isEqualTo(cleared.version());
         assertThat(map.merge(List.of(cleared))).isFalse();
+    }
+
+    @Test
+    void bulkMapsThatTurnedOverInAPartitionKeepTheirActiveRecords() {
+        List<SharedMap> maps = Stream.generate(() -> new SharedMap(8, true, () -> {})).limit(3).toList();
+        SharedRecord before = record("before", 1, "on", 9_000);
+        SharedRecord during = record("during", 2, "on", 9_000);
+        maps.forEach(map -> map.merge(List.of(before)));
+        repair(maps);
+        List<SharedMap> majority = maps.subList(0, 2);
+        majority.getFirst().merge(List.of(during));
+        repair(majority);
+        for (int millis = 10; millis < 30; millis++) {
+            maps.getLast().merge(List.of(record("brief" + millis, millis, "on", millis + 1)));
+        }
+
+        repair(maps);
+
+        assertThat(maps).allSatisfy(map -> assertThat(map.snapshot().records()).hasSize(8).contains(before, during));
+    }
+
+    /** Two rounds, in each of which all maps compare their summaries before any records arrive. */
+    private static void repair(List<SharedMap> maps) {
+        for (int round = 0; round < 2; round++) {
+            maps.forEach(map -> maps.forEach(peer -> map.compare(peer.summary())));
+            maps.forEach(map -> maps.forEach(peer -> map.merge(peer.snapshot().records())));
+        }
+    }
+
+    @Test
+    void tombstonesWithVersionsAheadOfTheClockDisplaceNoActiveBulkRecord() {
+        SharedMap map = new SharedMap(2, true, () -> {});
+        SharedRecord active = record("active", 9_000_003, "on", 100);
+
+        map.merge(List.of(record("a", 9_000_001, null, 10), record("b", 9_000_002, null, 20), active));
+
+        assertThat(map.get(active.key())).isEqualTo(active);
     }
 
     @Test

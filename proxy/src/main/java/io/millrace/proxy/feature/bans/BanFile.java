@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.bans;
 
-import io.millrace.sessionsync.shared.SharedMap.Snapshot;
 import io.millrace.sessionsync.shared.SharedRecord;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -16,15 +15,15 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One file below {@code bans/}: the records of one bucket, or the progress of replication. Its format is a version
- * byte, and then the components in gzip, which has a checksum.
+ * One file below {@code bans/}: the records of one bucket. Its format is a version byte, and then the components in
+ * gzip, which has a checksum.
  *
  * @param cluster the cluster's name; empty for none
  * @param own the records of this node alone
  * @param shared those of the cluster
  */
 @NullMarked
-record BanFile(String cluster, List<SharedRecord> own, Snapshot shared) {
+record BanFile(String cluster, List<SharedRecord> own, List<SharedRecord> shared) {
 
     private static final int VERSION = 1;
 
@@ -34,9 +33,7 @@ record BanFile(String cluster, List<SharedRecord> own, Snapshot shared) {
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {
             out.writeUTF(cluster);
             write(own, out);
-            write(shared.records(), out);
-            out.writeLong(shared.horizon());
-            out.writeLong(shared.syncedVersion());
+            write(shared, out);
         }
         return bytes.toByteArray();
     }
@@ -56,7 +53,7 @@ record BanFile(String cluster, List<SharedRecord> own, Snapshot shared) {
             throw new IOException("of format version " + version + " (expected: " + VERSION + ")");
         }
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(new GZIPInputStream(content)))) {
-            BanFile file = new BanFile(in.readUTF(), read(in), new Snapshot(read(in), in.readLong(), in.readLong()));
+            BanFile file = new BanFile(in.readUTF(), read(in), read(in));
             // The checksum is compared at the end of the stream.
             in.readAllBytes();
             return file;

@@ -5,7 +5,6 @@ import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.RecordKind;
 import io.millrace.sessionsync.shared.SharedMap;
-import io.millrace.sessionsync.shared.SharedMap.Snapshot;
 import io.millrace.sessionsync.shared.SharedRecord;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.time.Instant;
@@ -58,7 +57,7 @@ final class BanRecords {
                 Math.max(own.nextVersion(nowMillis), shared.nextVersion(nowMillis)),
                 until == null ? null : BANNED,
                 decisions.author(origin),
-                until == null ? SharedRecord.FOREVER : until.toEpochMilli());
+                until == null ? nowMillis : until.toEpochMilli());
     }
 
     void merge(OverrideScope scope, SharedRecord record) {
@@ -68,13 +67,7 @@ final class BanRecords {
     /** Adds what an earlier process had. The bans of another cluster then apply to this node alone. */
     void merge(BanFile file) {
         own.merge(file.own());
-        if (!file.cluster().equals(decisions.clusterName())) {
-            own.merge(file.shared().records());
-        } else if (file.shared().horizon() == 0 && file.shared().syncedVersion() == 0) {
-            shared.merge(file.shared().records());
-        } else {
-            shared.restore(file.shared());
-        }
+        (file.cluster().equals(decisions.clusterName()) ? shared : own).merge(file.shared());
     }
 
     /** The keys whose records have changed since the last call. */
@@ -96,7 +89,7 @@ final class BanRecords {
             // Otherwise it would return when the cluster's record is evicted.
             merge(
                     OverrideScope.NODE,
-                    new SharedRecord(key, ofNode.version() + 1, null, ofCluster.author(), SharedRecord.FOREVER));
+                    new SharedRecord(key, ofNode.version() + 1, null, ofCluster.author(), wallMillis));
         }
         return ofCluster != null && ofCluster.activeAt(wallMillis)
                 ? new Ban(block, ofCluster, OverrideScope.CLUSTER)
@@ -119,10 +112,6 @@ final class BanRecords {
     }
 
     BanFile bucketFile(int bucket) {
-        return new BanFile(decisions.clusterName(), own.inBucket(bucket), new Snapshot(shared.inBucket(bucket), 0, 0));
-    }
-
-    BanFile progressFile() {
-        return new BanFile(decisions.clusterName(), List.of(), shared.progress());
+        return new BanFile(decisions.clusterName(), own.inBucket(bucket), shared.inBucket(bucket));
     }
 }

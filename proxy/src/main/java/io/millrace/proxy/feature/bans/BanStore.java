@@ -6,15 +6,12 @@ import io.millrace.proxy.control.store.StoredFiles;
 import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
-import io.millrace.sessionsync.shared.SharedMap.Snapshot;
 import io.millrace.sessionsync.shared.SharedRecord.RecordKey;
 import java.io.IOException;
 import java.util.Base64;
-import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -41,9 +38,6 @@ final class BanStore {
     private static final String DIRECTORY = "bans";
     private static final int MAX_FILE_BYTES = 4 << 20;
 
-    /** Files are written in the order of their names, so this one is never ahead of the buckets. */
-    private static final String PROGRESS = DIRECTORY + "/progress.bin";
-
     static final StateMessage<Inherited> MESSAGE = new StateMessage<>("bans/1", Inherited.class);
 
     /** A {@link BanFile} in Base64. */
@@ -53,12 +47,10 @@ final class BanStore {
     private final @Nullable StoredFiles files;
     private final Set<Integer> unsent = ConcurrentHashMap.newKeySet();
     private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
-    private BanFile savedProgress;
 
     BanStore(BanRecords records, @Nullable StateDirectory directory) {
         this.records = records;
         this.files = directory == null ? null : directory.files(DIRECTORY, MAX_FILE_BYTES);
-        this.savedProgress = records.progressFile();
     }
 
     void load() {
@@ -68,28 +60,17 @@ final class BanStore {
                     .flatMap(name -> Stream.ofNullable(files.load(name, BanFile::decode)))
                     .forEach(records::merge);
         }
-        savedProgress = records.progressFile();
     }
 
-    /** Writes the buckets of these keys, and the progress, in the background. */
-    void save(List<RecordKey> changed, BanFile progress) {
-        BitSet buckets = new BitSet();
-        changed.forEach(key -> buckets.set(records.bucket(key)));
-        buckets.stream().forEach(bucket -> {
+    /** Writes the buckets of these keys in the background. */
+    void save(List<RecordKey> changed) {
+        changed.stream().mapToInt(records::bucket).distinct().forEach(bucket -> {
             unsent.add(bucket);
-            save(DIRECTORY + "/" + HexFormat.of().toHexDigits((byte) bucket) + ".bin", () -> records.bucketFile(bucket)
-                    .encode());
+            if (files != null) {
+                String name = DIRECTORY + "/" + HexFormat.of().toHexDigits((byte) bucket) + ".bin";
+                saved = files.save(name, () -> records.bucketFile(bucket).encode()).toCompletableFuture();
+            }
         });
-        if (!progress.equals(savedProgress)) {
-            savedProgress = progress;
-            save(PROGRESS, progress::encode);
-        }
-    }
-
-    private void save(String name, Callable<byte[]> content) {
-        if (files != null) {
-            saved = files.save(name, content).toCompletableFuture();
-        }
     }
 
     /** Waits until what was saved so far is written. Returns why it is not; null if it is, or without a directory. */
@@ -115,15 +96,15 @@ final class BanStore {
     void sendChanges(TransferSink successor) throws IOException {
         for (Integer bucket : List.copyOf(unsent)) {
             unsent.remove(bucket);
-            send(records.bucketFile(bucket), successor);
+            BanFile file = records.bucketFile(bucket);
+            if (!file.own().isEmpty() || !file.shared().isEmpty()) {
+                successor.send(message(file));
+            }
         }
-        send(records.progressFile(), successor);
     }
 
-    private static void send(BanFile file, TransferSink successor) throws IOException {
-        if (!file.own().isEmpty() || !file.shared().equals(Snapshot.EMPTY)) {
-            successor.send(MESSAGE.of(new Inherited(Base64.getEncoder().encodeToString(file.encode()))));
-        }
+    static TransferMessage message(BanFile file) throws IOException {
+        return MESSAGE.of(new Inherited(Base64.getEncoder().encodeToString(file.encode())));
     }
 
     void inherit(Inheritance inheritance) {

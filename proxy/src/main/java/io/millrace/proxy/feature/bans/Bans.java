@@ -171,11 +171,9 @@ public final class Bans implements FeaturePart, UpgradePart {
     }
 
     private void refresh() {
-        // In this order, so that the stored progress is never ahead of the stored records.
-        BanFile progress = records.progressFile();
         List<RecordKey> changed = records.takeChanged();
         apply(changed);
-        store.save(changed, progress);
+        store.save(changed);
         if (table.size() > 0 && !expiryScheduled) {
             expiryScheduled = true;
             after(EXPIRY_CHECK_MILLIS, () -> expiryScheduled = false);

@@ -3,7 +3,6 @@ package io.millrace.proxy.feature.bans;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.sessionsync.shared.SharedMap.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +18,7 @@ class BanFileTest {
     private static final BanFile FILE = new BanFile(
             "site",
             List.of(BanTableTest.ban("192.0.2.1", 10).record()),
-            new Snapshot(List.of(BanTableTest.ban("2001:db8::/64", 20).record()), 3, 4));
+            List.of(BanTableTest.ban("2001:db8::/64", 20).record()));
 
     @Test
     void theRecordedFormatIsRead() throws Exception {
