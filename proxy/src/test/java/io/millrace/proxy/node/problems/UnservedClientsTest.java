@@ -262,6 +262,15 @@ class UnservedClientsTest {
         assertThat(run(6, 1, DENIED)).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"banned", "disconnected"})
+    void clientsThatAnOperatorTurnsAwayAreNoProblem(String word) {
+        run(20, 10, Cause.SERVED);
+        run(10, 10, new Cause(Outcome.REFUSED, word));
+
+        assertThat(seen).isEmpty();
+    }
+
     @Test
     void ordinaryLifeRaisesNothing() {
         run(1, 30, Cause.SERVED);
