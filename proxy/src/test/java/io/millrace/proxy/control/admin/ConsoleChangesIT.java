@@ -4,7 +4,6 @@ import static io.millrace.proxy.control.admin.ConsolePage.DIALOG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.lab.Browser;
-import io.millrace.proxy.testing.ReservedPort;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -32,7 +31,7 @@ class ConsoleChangesIT extends ConsoleSession {
 
     @Test
     void theEventsAreThoseOfTheRestartedNode() throws Exception {
-        String text = text().replace("admin: { bind: 127.0.0.1:0", "admin: { bind: 127.0.0.1:" + ReservedPort.next());
+        String text = withFixedAdminPort(text());
         AdminNode node = open(text);
         page.awaitMatch(EVENTS, "is up.*is up");
 

@@ -1,6 +1,7 @@
 package io.millrace.proxy.control.admin;
 
 import io.millrace.proxy.lab.Browser;
+import io.millrace.proxy.testing.ReservedPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -39,6 +40,10 @@ abstract class ConsoleSession {
     void stopNodes() throws IOException {
         browser.open("about:blank");
         zones.close();
+    }
+
+    static String withFixedAdminPort(String text) throws IOException {
+        return text.replace("admin: { bind: 127.0.0.1:0", "admin: { bind: 127.0.0.1:" + ReservedPort.next());
     }
 
     /** Starts the node {@code lb-1}, and waits until its page shows it. */

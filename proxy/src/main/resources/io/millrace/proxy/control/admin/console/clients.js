@@ -97,7 +97,7 @@ export class ClientsView {
 function banRow(ban) {
   const {address, scope, until, by, reason} = ban;
   return {key: `${scope} ${address}`, state: 'hand', name: address, steerings: [unbanning(ban)],
-    cells: [until ? `until ${clock(until)}` : 'until it is lifted', `by ${by}${scope === 'cluster' ? ', on all nodes' : ''}`, reason]};
+    cells: [`until ${clock(until)}`, `by ${by}${scope === 'cluster' ? ', on all nodes' : ''}`, reason]};
 }
 
 export class BansView {
