@@ -61,6 +61,9 @@ final class ConsoleRows {
         timings.time(REFRESH, () -> console.time("""
                 const parse = Response.prototype.json;
                 await new Promise((done) => Response.prototype.json = async function () {
+                  if (!this.url.endsWith('/status')) {
+                    return parse.call(this);
+                  }
                   const text = await this.text();
                   Response.prototype.json = parse;
                   began = performance.now();

@@ -99,7 +99,7 @@ class DrillReportIT {
                 .hasToString("{\"total\":40,\"failed\":0,\"retried\":0,\"toFailedTargets\":0,\"baselineShare\":1.0,"
                         + "\"failedDuringReturn\":0,\"dnsQueries\":1}");
         assertThat(report.at("/verdict").asString()).isEqualTo("stopped");
-        assertThat(report.at("/passed").asBoolean()).isFalse();
+        assertThat(report.at("/passed").asBoolean()).isTrue();
         assertThat(report.at("/times/move90Millis").asLong(-1)).isZero();
         assertThat(report.at("/dns/0/during/0").asString()).isEqualTo(GtmSetup.WEST);
         assertThat(report.at("/addressPools").findValuesAsString("name")).containsExactly("east", "west");
@@ -115,7 +115,7 @@ class DrillReportIT {
         assertThat(finished.at("/times").propertyNames()).contains("returnMillis", "dnsReturnMillis");
         assertThat(node.exchange("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n")
                         .text())
-                .contains("millrace_drill_verdicts_total{verdict=\"stopped\"} 1", "millrace_drill_last_passed 0");
+                .contains("millrace_drill_verdicts_total{verdict=\"stopped\"} 1", "millrace_drill_last_passed 1");
         assertThePageIsAllowed(node);
 
         zones.stop(node);
@@ -224,6 +224,7 @@ class DrillReportIT {
         for (AdminNode node : List.of(n0, n1)) {
             JsonNode report = awaitVerdict(node);
             assertThat(report.at("/requests/total").asInt()).isEqualTo(60);
+            assertThat(report.at("/passed").asBoolean()).isFalse();
             assertThat(report.at("/summary").asString()).endsWith("Measurements are missing from n2.");
             assertThat(report.at("/nodes/2/detail").asString()).startsWith("it was last heard");
         }

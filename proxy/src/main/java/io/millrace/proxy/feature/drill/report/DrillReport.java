@@ -35,6 +35,8 @@ public record DrillReport(
         EndCause end,
 
         Verdict verdict,
+
+        @JsonPropertyDescription("Whether every expectation held, also in a drill that was stopped")
         boolean passed,
 
         @JsonPropertyDescription("Whether the verdict has been given")
@@ -246,7 +248,7 @@ public record DrillReport(
     public record ChartLine(String name, boolean failed, List<Double> rates) {}
 
     /**
-     * This report as operators see it: a timed drill that was stopped has not passed. It is stored and sent with the
+     * This report as operators see it: a timed drill that was cut short says so. It is stored and sent with the
      * verdict on its measurements alone, which every release reads.
      */
     public DrillReport shown() {
@@ -281,7 +283,7 @@ public record DrillReport(
                 durationMillis,
                 end,
                 verdict,
-                verdict == Verdict.PASSED,
+                passed,
                 true,
                 returning,
                 summary,

@@ -285,11 +285,7 @@ public final class DrillReports implements DrillListener {
 
     /** The newest report that has a verdict. It does not block for long, so metrics may call it. */
     public @Nullable DrillReport lastJudged() {
-        return store.all().stream()
-                .filter(DrillReport::complete)
-                .findFirst()
-                .map(DrillReport::shown)
-                .orElse(null);
+        return store.all().stream().filter(DrillReport::complete).findFirst().orElse(null);
     }
 
     /** Null unless this node measures that drill and has its first figures. */

@@ -81,8 +81,8 @@ const views = [top, now, traffic, gtm, banner,
   new ReloadPanel(beside, dialogs, api),
   new ForwardingView(beside), new OverloadView(beside), new CacheView(beside), new CertificatesView(beside),
   new DrillPanel(beside, api, (picture) => newDrill.ask(picture)),
-  new CapacityView(beside, api.get), new EventsView(beside),
-  new AccountView(beside, orders, (pool, client) => link.endpointOf(pool, client))];
+  new CapacityView(beside, api.get), new AccountView(beside, orders, (pool, client) => link.endpointOf(pool, client)),
+  new EventsView(beside)];
 
 keepFocus(document.getElementById('now'));
 link.start();

@@ -11,13 +11,16 @@ export function matcherOf(query) {
 
 /** Those of a pool, its zones and its endpoints that match, in any form in which the page and `ctl` name them. */
 export function foundIn(pool, matches) {
-  const found = matches(`pool ${pool.name}`) ? [pool] : [];
+  const found = new Set(matches(`pool ${pool.name}`) ? [pool] : []);
   for (const zone of pool.zones) {
     const path = `${pool.name}/${zone.name}`;
     const endpoints = zone.endpoints.filter(({name, words}) => matches(`${path}/${name} ${pool.name}/${name} ${words} zone of pool`));
-    found.push(...endpoints.length > 0 || matches(`${path} zone of pool`) ? [zone] : [], ...endpoints);
+    for (const endpoint of endpoints) found.add(endpoint);
+    if (endpoints.length > 0 || matches(`${path} zone of pool`)) {
+      found.add(zone);
+    }
   }
-  return new Set(found);
+  return found;
 }
 
 /** Buttons that lead to the other sections in which a search has a match. */

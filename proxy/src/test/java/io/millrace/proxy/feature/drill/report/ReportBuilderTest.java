@@ -75,7 +75,7 @@ class ReportBuilderTest {
         DrillEnd stop = new DrillEnd(DrillEnd.Reason.STOPPED, "by ann", "ann", "n1", SimulatedNode.START);
         DrillReport stored = SimulatedNode.report(DRILL, stop, Map.of(), node);
         assertThat(stored.verdict()).as("which every release reads").isEqualTo(Verdict.PASSED);
-        assertThat(stored.shown().passed()).isFalse();
+        assertThat(stored.shown().passed()).as("which gives the exit code").isTrue();
         assertThat(ReportText.of(stored.shown()))
                 .startsWith("Drill lose-a: STOPPED\nStopped early, after 10 s. Every expectation held.");
         assertThat(report(node).shown().verdict()).isEqualTo(Verdict.PASSED);
