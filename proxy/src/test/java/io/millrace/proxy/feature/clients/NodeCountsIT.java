@@ -162,6 +162,23 @@ final class NodeCountsIT {
     }
 
     @Test
+    void datagramsCountAsRequests() throws IOException {
+        try (UdpClient client = UdpClient.from("127.0.0.2", node.address("dns"));
+                UdpClient denied = UdpClient.from("127.0.0.9", node.address("dns"))) {
+            client.ask("before");
+            start(1);
+            int answered = client.ask("abc").length() + client.ask("de").length();
+            denied.send("x");
+            Await.until("the drop", () -> node.meter("millrace.listener.outcomes", "outcome", "refused") > 0);
+
+            assertThat(finish(1))
+                    .containsExactly(
+                            new ClientTraffic("127.0.0.2", 2, 0, 5 + answered, 1),
+                            new ClientTraffic("127.0.0.9", 1, 1, 1, 0));
+        }
+    }
+
+    @Test
     void countsAreLimitedAndEndByThemselves() {
         for (int id = 0; id < NodeCounts.MAX_COUNTS; id++) {
             start(id);

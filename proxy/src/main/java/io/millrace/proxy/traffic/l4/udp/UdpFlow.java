@@ -137,8 +137,8 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
         return port;
     }
 
-    /** Counts its outcome. A flow that is only moved or evicted loses nothing unless a response is due. */
-    void count(FlowEnd reason, OutcomeCounts listener) {
+    /** Counts and returns its outcome. A flow that is only moved or evicted loses nothing unless a response is due. */
+    Cause count(FlowEnd reason, OutcomeCounts listener) {
         boolean responseDue = settings.responses() > 0 && answers() == 0;
         Cause cause = switch (reason) {
             case ANSWERED, STOPPED, DISCONNECTED -> Cause.SERVED;
@@ -148,6 +148,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
             case FAILED -> FAULT;
         };
         ClientOutcome.count(cause, listener, null, settings.pool(), endpoint);
+        return cause;
     }
 
     /** Has a line written, if there is a log. To be called once, after {@link #release}. */

@@ -14,6 +14,9 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.UdpPort;
 import io.millrace.proxy.net.transfer.TransferMessage;
+import io.millrace.proxy.stats.outcome.Cause;
+import io.millrace.proxy.traffic.tap.ClientCounter;
+import io.millrace.proxy.traffic.tap.TapPoint;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,6 +60,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
 
     private final String name;
     private final Worker worker;
+    private final TapPoint taps;
     private final Supplier<UdpSettings> settings;
     private final Supplier<BandwidthGroup> bandwidthGroup;
     private final FlowSeats seats;
@@ -95,6 +99,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             UdpCounters counters) {
         this.name = name;
         this.worker = worker;
+        this.taps = TapPoint.of(worker);
         this.settings = settings;
         this.bandwidthGroup = bandwidthGroup;
         this.seats = seats;
@@ -113,6 +118,10 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     public void onDatagram(UdpPort port, InetSocketAddress from, InetSocketAddress to, ByteBuf payload) {
         counters.clientDatagrams().increment();
         counters.clientBytes().add(payload.readableBytes());
+        ClientCounter counter = taps.counter();
+        if (counter != null) {
+            counter.datagramReceived(from.getAddress(), payload.readableBytes());
+        }
         UdpSettings current = settings.get();
         held.releaseIfRouted(current.pool());
         BandwidthGroup group = bandwidthGroup.get();
@@ -136,6 +145,8 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
             if (!flow.sendToEndpoint(payload)) {
                 counters.drop(Drop.ENDPOINT_SEND);
             }
+        } else if (taps.counter() != null) {
+            taps.counter().datagramRefused(from.getAddress());
         }
     }
 
@@ -328,6 +339,10 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     void onAnswer(UdpFlow flow, ByteBuf payload) {
         counters.endpointDatagrams().increment();
         counters.endpointBytes().add(payload.readableBytes());
+        ClientCounter counter = taps.counter();
+        if (counter != null) {
+            counter.datagramSent(flow.client().getAddress(), payload.readableBytes());
+        }
         flow.noteAnswer(worker.coarseNanos());
         table.endpointSpoke(flow, worker.coarseNanos());
         BandwidthGroup group = bandwidthGroup.get();
@@ -370,7 +385,10 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
         flow.release();
         if (!isPaused(flow.port())) {
             flow.log(reason);
-            flow.count(reason, counters.outcomes());
+            Cause cause = flow.count(reason, counters.outcomes());
+            if (taps.counter() != null) {
+                taps.counter().connectionEnded(flow.client().getAddress(), cause);
+            }
             counters.ended().get(reason).increment();
         }
         seats.giveBack();
@@ -421,6 +439,10 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
 
     Pool pool() {
         return settings.get().pool();
+    }
+
+    void visitOpen(ClientCounter.Visitor visitor) {
+        table.inOrder(flow -> true).forEach(flow -> visitor.connection(flow.client().getAddress()));
     }
 
     List<UdpFlow> flowsOf(UdpPort port) {

@@ -8,6 +8,7 @@ import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.traffic.client.ConnectionFilter;
 import io.millrace.proxy.traffic.client.Disconnectable;
+import io.millrace.proxy.traffic.tap.ClientCounter;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The relays of one worker that have flows, including those of removed listeners. Threading: that worker. */
 @NullMarked
-public final class WorkerFlows implements Disconnectable, EndpointUser, AutoCloseable {
+public final class WorkerFlows implements Disconnectable, EndpointUser, ClientCounter.Source, AutoCloseable {
 
     final Set<UdpRelay> relays = new HashSet<>();
 
@@ -70,6 +71,11 @@ public final class WorkerFlows implements Disconnectable, EndpointUser, AutoClos
     public void disconnectFrom(Predicate<Endpoint> leave, boolean down) {
         FlowEnd reason = down ? FlowEnd.ENDPOINT_LOST : FlowEnd.DISCONNECTED;
         relays.forEach(relay -> relay.end(reason, flow -> leave.test(flow.endpoint())));
+    }
+
+    @Override
+    public void visitOpen(ClientCounter.Visitor visitor) {
+        relays.forEach(relay -> relay.visitOpen(visitor));
     }
 
     @Override
