@@ -201,6 +201,7 @@ final class ReleaseUpgradeIT {
         post("/pools/former/endpoints/" + endpoint(), "{ \"weight\": 9 }");
         get("/cached/later");
         post("/cache/purge", "{ \"prefix\": \"/former/\" }");
+        post("/bans", "{ \"address\": \"192.0.2.7\" }");
         String laterCookie = newCookie();
 
         replace(release.home(), live);
@@ -215,6 +216,7 @@ final class ReleaseUpgradeIT {
         assertThat(get("/api/", token)).endsWith("content of /api/");
         assertThat(get("/limited")).startsWith(live ? "HTTP/1.1 429" : "HTTP/1.1 200");
         assertThat(directory.resolve("state")).isDirectoryContaining("glob:**/state.json");
+        assertThat(directory.resolve("state/bans")).isDirectoryContaining("glob:**/*.bin");
         assertThat(log()).doesNotContain("cannot read the state", ".rejected-", " ERROR ");
     }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 final class RollingUpgradeIT {
 
     private static final int CLIENTS = 40;
+    private static final String BAN = "{\"address\": \"192.0.2.7\"}";
 
     @Test
     void noSessionOrSharedDecisionIsLost() throws Exception {
@@ -33,9 +34,12 @@ final class RollingUpgradeIT {
             decisions.makeOn(2);
             replace(lab, 1, 2, ProgramLab.CURRENT);
             ProgramLab.await(() -> lab.metric(1, "millrace_cluster_peers{link=\"direct\"}") == 2, lab::logs);
+            assertThat(lab.admin(1, "/bans", "-H", "Content-Type: application/json", "-d", BAN))
+                    .contains("{\"node\":\"n2\",\"reason\":\"too-old\"}");
             decisions.undoOn(1, 2);
             assertThat(lab.metric(2, "millrace_cluster_unread_messages_total")).isZero();
             upgradeInPlace(lab, 2, ProgramLab.HOME);
+            ProgramLab.await(() -> lab.metric(2, "millrace_bans") == 1, lab::logs);
             replace(lab, 3, 2, ProgramLab.CURRENT);
 
             decisions.makeOn(3);
