@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,15 @@ final class BanRecords {
 
     int bucket(RecordKey key) {
         return shared.bucket(key);
+    }
+
+    /** The records of these keys. */
+    BanFile file(List<RecordKey> keys) {
+        return new BanFile(decisions.clusterName(), recordsOf(keys, own), recordsOf(keys, shared));
+    }
+
+    private static List<SharedRecord> recordsOf(List<RecordKey> keys, SharedMap map) {
+        return keys.stream().flatMap(key -> Stream.ofNullable(map.get(key))).toList();
     }
 
     BanFile bucketFile(int bucket) {

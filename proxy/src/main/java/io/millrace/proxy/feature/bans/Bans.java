@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -66,8 +67,9 @@ public final class Bans implements FeaturePart, UpgradePart {
     private final BanRecords records;
     private final BanStore store;
     private final BanDelivery delivery;
+    private final OldProcessBans oldProcess;
 
-    /** Null until the node has started, because the bans that it finds then are no news. */
+    /** Null until the node has started, because the bans that it finds then are no news, and after a handover. */
     private @Nullable BanEvents events;
 
     private boolean expiryScheduled;
@@ -81,6 +83,7 @@ public final class Bans implements FeaturePart, UpgradePart {
         records = new BanRecords(decisions, this::refreshSoon);
         store = new BanStore(records, node.store());
         delivery = new BanDelivery(node.decisions(), store, this::receiveFromPeer);
+        oldProcess = new OldProcessBans(records, node.inheritance(), thread);
     }
 
     public BanTable table() {
@@ -92,6 +95,10 @@ public final class Bans implements FeaturePart, UpgradePart {
         store.load();
         apply(records.takeChanged());
         store.inherit(node.inheritance());
+        // Taken here, so that they are not sent back to the old process.
+        List<RecordKey> inherited = records.takeChanged();
+        apply(inherited);
+        store.save(inherited);
         refresh();
     }
 
@@ -174,6 +181,7 @@ public final class Bans implements FeaturePart, UpgradePart {
         List<RecordKey> changed = records.takeChanged();
         apply(changed);
         store.save(changed);
+        oldProcess.send(changed);
         if (table.size() > 0 && !expiryScheduled) {
             expiryScheduled = true;
             after(EXPIRY_CHECK_MILLIS, () -> expiryScheduled = false);
@@ -248,6 +256,7 @@ public final class Bans implements FeaturePart, UpgradePart {
         synchronized (this) {
             handedOver = true;
             refresh();
+            events = null;
         }
         store.sendChanges(successor);
     }
@@ -255,6 +264,12 @@ public final class Bans implements FeaturePart, UpgradePart {
     @Override
     public boolean receive(TransferMessage message) {
         return store.receive(message);
+    }
+
+    /** Takes the successor's records. The refresh that follows ends the connections, and nobody needs their number. */
+    @Override
+    public Optional<Integer> endConnections(TransferMessage request) {
+        return store.receive(request) ? Optional.of(0) : Optional.empty();
     }
 
     @Override

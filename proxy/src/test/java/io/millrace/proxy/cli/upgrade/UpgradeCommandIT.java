@@ -318,6 +318,28 @@ final class UpgradeCommandIT {
         assertThat(upgrade().exitCode()).as(this::log).isZero();
     }
 
+    @Test
+    @Tag("upgrade")
+    void aBanEndsAConnectionThatTheOldProcessDrains() throws Exception {
+        String admin = "127.0.0.1:" + ReservedPort.next();
+        Files.writeString(file, config + "admin: { bind: \"" + admin + "\" }\n");
+        backend.script(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\npart"));
+        start(Map.of());
+        try (RawClient download = RawClient.connect(web).send(GET)) {
+            download.readExactly(12);
+            assertThat(upgrade().exitCode()).as(this::log).isZero();
+            PrintWriter quiet = new PrintWriter(new StringWriter());
+
+            for (String client : List.of("192.0.2.7", "127.0.0.1")) {
+                assertThat(Commands.execute(quiet, quiet, "ctl", "ban", client, "--address", admin))
+                        .isZero();
+            }
+
+            assertThat(download.ending()).as(this::log).isEqualTo(Ending.RESET);
+            assertThat(log()).doesNotContain("has not confirmed the bans");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("upgrade")
