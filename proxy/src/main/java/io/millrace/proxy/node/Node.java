@@ -633,10 +633,15 @@ public final class Node {
         stopped = true;
         problems.stop();
         announceStop();
+        boolean kernelForwards = inForce().listeners().stream().anyMatch(bound -> bound.listener().forwards());
         listeners.shutDown();
         LOG.info("stopping: {} connections are under way, up to {} s for them", admission.open(), grace.toSeconds());
         awaitConnections(grace);
         int cut = admission.open();
+        // The kernel and an old process go on without this one, so the peers' waits must not take it for idle.
+        if (cluster != null && !kernelForwards && !inheritance.predecessorDrains()) {
+            decisions.store().shared().announceStop();
+        }
         // An interrupt ends the grace time, but must not cut the last writes of state and logs.
         boolean interrupted = Thread.interrupted();
         closeParts();

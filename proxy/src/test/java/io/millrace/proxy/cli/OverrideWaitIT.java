@@ -13,6 +13,8 @@ import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.SwitchableCheck;
 import io.millrace.proxy.testing.TestTransport;
+import io.millrace.proxy.testing.udp.UdpBackend;
+import io.millrace.proxy.testing.udp.UdpClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -180,16 +182,85 @@ class OverrideWaitIT {
     }
 
     @Test
-    void aPeerThatIsGoneOrWasNeverSeenDoesNotCountAsIdle() throws Exception {
+    void eachAddressInThePeersOfAnyNodeNeedsItsNode() throws Exception {
+        String third = "127.0.0.1:" + ReservedPort.next();
         AdminNode n0 = start(member(0, ", ready-within: 1s"));
-        assertExit(ctl(n0, "maintain " + server + " --wait 1s"), 1, "no other node of the cluster has been seen");
+        assertExit(ctl(n0, "maintain " + server + " --wait 1s"), 1, "n0: it has seen no node at " + peers.get(1));
         assertExit(ctl(n0, "restore " + server), 0);
-        AdminNode n1 = start(member(1, ""));
-        nodes.remove(n1);
-        n1.close();
+        start(member(1, "").replace("peers: [", "peers: [" + third + ", "));
 
-        assertExit(ctl(n0, "maintain " + server + " --wait 1s"), 1, "n1: it ");
+        assertExit(ctl(n0, "maintain " + server + " --wait 1s"), 1, "n1: it has seen no node at " + third);
         assertExit(ctl(n0, "maintain " + second.address() + " --wait 1m --scope node --force"), 0);
+    }
+
+    @Test
+    void aPeerThatHasStoppedGracefullyIsNotAwaitedWhileItsPortRefuses() throws Exception {
+        AdminNode n0 = start(member(0, ""));
+        start(member(1, "")).close();
+        nodes.removeLast();
+
+        assertExit(ctl(n0, "maintain " + server + " --wait 20s"), 0);
+        assertExit(ctl(n0, "restore " + server + " --wait 20s"), 0);
+        start(member(1, "").replace("cluster: {", "cluster: { name: other, ready-within: 1s,"));
+        assertExit(ctl(n0, "maintain " + server + " --wait 1s"), 1, "n1: it is unreachable");
+    }
+
+    @Test
+    void aLostPeerIsAwaitedUntilItIsRemovedFromThePeers() throws Exception {
+        AdminNode n0 = start(member(0, ""));
+        AdminNode n1 = start(member(1, ""));
+        n1.node().clusterOrNull().leave();
+        awaitValue(n0, "/cluster", "/unreachable/0", "n1");
+        assertExit(ctl(n0, "maintain " + server + " --wait 1s"), 1, "n1: it is unreachable");
+
+        n0.edit(member(0, "").replace(", " + peers.get(1), ""));
+        n0.change("/reload", "{}");
+        assertExit(ctl(n0, "maintain " + server + " --wait 20s"), 0);
+    }
+
+    @Test
+    void twoCallersOnDifferentNodesCannotCauseAFailoverBetweenThem() throws Exception {
+        AdminNode n0 = start(member(0, ""));
+        AdminNode n1 = start(member(1, ""));
+        String body = "{\"state\": \"draining\", \"wait\": \"20s\"}";
+        for (int round = 0; round < 10; round++) {
+            Future<Integer> other =
+                    background.start(() -> n1.post("/endpoints/" + second.address(), body).status());
+            assertThat(List.of(n0.post("/endpoints/" + server, body).status(), Background.result(other)))
+                    .contains(422)
+                    .isSubsetOf(200, 422);
+            for (String address : List.of(server, second.address())) {
+                n0.change("/endpoints/" + address + "/restore", "{\"wait\": \"20s\"}");
+            }
+        }
+        assertExit(ctl(n1, "drain " + server + " --wait 20s"), 0);
+    }
+
+    @Test
+    void waitsForAUdpFlowUntilItMoves() throws Exception {
+        try (UdpBackend one = UdpBackend.start("one");
+                UdpBackend two = UdpBackend.start("two")) {
+            String listener = "listeners: [ { name: udp, bind: 127.0.0.1:0, protocol: udp, pool: udp, access-log: off },";
+            AdminNode node = start(text("n0", "").replace("listeners: [", listener)
+                    + unchecked("udp", "balance: first-available, ", one.endpoint(), two.endpoint()));
+            try (UdpClient client = UdpClient.of(node.node().addresses("udp").getFirst())) {
+                assertThat(client.ask("x")).startsWith("one");
+                assertExit(ctl(node, "maintain " + one.endpoint() + " --wait 1s"), 1, "1 in flight");
+                assertThat(client.ask("x")).startsWith("two");
+                assertExit(ctl(node, "maintain " + one.endpoint() + " --wait 20s"), 0);
+                assertExit(ctl(node, "restore " + one.endpoint() + " --wait 20s"), 0);
+            }
+        }
+    }
+
+    @Test
+    void aHostNameIsRefusedWithItsAddresses() throws Exception {
+        String name = server.replace("127.0.0.1", "localhost");
+        AdminNode node = startAlone(unchecked("named", "", name, second.address()));
+
+        assertExit(ctl(node, "maintain " + name + " --wait 1m"), 2, name + " is a host name", server);
+        assertExit(ctl(node, "drain named/" + name), 2, name + " is a host name", server);
+        assertThat(node.json("/overrides").at("/overrides")).isEmpty();
     }
 
     @Test
@@ -231,12 +302,12 @@ class OverrideWaitIT {
     }
 
     @Test
-    void aDrainCannotPromiseThatStickyClientsAreGone() throws Exception {
+    void aDrainWarnsThatStickyClientsCanStillCome() throws Exception {
         AdminNode node = startAlone(unchecked("cart", "affinity: { table: { on: source } }, ", server, second.address()));
 
-        assertExit(ctl(node, "drain " + server + " --wait 1m"), 1, "sticky clients of pool cart");
-        assertExit(ctl(node, "drain app/" + server + " --wait 1m"), 0);
-        assertExit(ctl(node, "maintain " + server + " --wait 1m"), 0);
+        assertExit(ctl(node, "drain " + server + " --wait 1m"), 0, "sticky clients of pool cart");
+        assertThat(state(node, "cart")).isEqualTo("draining");
+        assertThat(ctl(node, "maintain " + server + " --wait 1m").text()).doesNotContain("sticky");
     }
 
     @Test

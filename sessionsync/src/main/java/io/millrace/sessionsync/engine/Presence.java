@@ -1,6 +1,7 @@
 package io.millrace.sessionsync.engine;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -35,6 +36,16 @@ final class Presence {
             return false;
         } finally {
             knocking.forEach(Presence::close);
+        }
+    }
+
+    /** Whether the machine at an address replies that nobody listens there. */
+    static boolean refuses(InetSocketAddress address, int withinMillis) {
+        try (SocketChannel channel = SocketChannel.open()) {
+            channel.socket().connect(address, withinMillis);
+            return false;
+        } catch (IOException failed) {
+            return failed instanceof ConnectException;
         }
     }
 

@@ -33,6 +33,7 @@ public final class Replication implements AutoCloseable {
     private final Router router;
     private final ReplicaThread thread;
     private final Companion companion;
+    private final Attendance attendance;
     private volatile boolean left;
     private List<PeerLink> links = List.of();
     private Consumer<List<PeerLink>> linkWatcher = peers -> {};
@@ -56,10 +57,12 @@ public final class Replication implements AutoCloseable {
         Replica replica = new Replica(replication, router, onControl, new YieldingPace());
         router.deliverTo(replica);
         this.thread = new ReplicaThread(replica, router, mailbox, counters, wallMillis);
-        this.companion = new Companion(
-                cluster,
-                new Seeds(peers, InetAddress::getAllByName),
-                settings.detection().connectMillis());
+        int connectMillis = settings.detection().connectMillis();
+        this.attendance =
+                new Attendance(settings.bind(), router::addresses, address -> Presence.refuses(address, connectMillis));
+        Seeds seeds = new Seeds(peers, InetAddress::getAllByName);
+        seeds.watch(attendance::onSeeds);
+        this.companion = new Companion(cluster, seeds, connectMillis);
     }
 
     /**
@@ -179,7 +182,13 @@ public final class Replication implements AutoCloseable {
 
     private synchronized void onLinks(List<PeerLink> next) {
         links = next;
+        attendance.noteMembers();
         linkWatcher.accept(next);
+    }
+
+    /** Which nodes are gone, and which were never seen. */
+    public Attendance attendance() {
+        return attendance;
     }
 
     /** The addresses of the other nodes that it has heard of lately. */

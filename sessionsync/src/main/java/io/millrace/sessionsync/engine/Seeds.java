@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,10 +38,17 @@ final class Seeds {
     private final Map<String, List<InetAddress>> lastKnown = new HashMap<>();
     private final Set<String> failing = new LinkedHashSet<>();
     private volatile List<InetSocketAddress> configured;
+    private Consumer<Set<InetSocketAddress>> watcher = _ -> {};
 
     Seeds(Collection<InetSocketAddress> configured, Resolver resolver) {
         this.configured = List.copyOf(configured);
         this.resolver = resolver;
+    }
+
+    /** Reports the addresses, and the names that have none, now and after each lookup. Call it before the first. */
+    void watch(Consumer<Set<InetSocketAddress>> next) {
+        watcher = next;
+        watcher.accept(Set.copyOf(configured));
     }
 
     /** Has others from now on. */
@@ -63,11 +71,15 @@ final class Seeds {
         lastKnown.keySet().retainAll(names);
         failing.retainAll(names);
         names.forEach(this::lookUp);
-        return present.stream()
+        Set<InetSocketAddress> addresses = present.stream()
                 .flatMap(each -> each.isUnresolved() ? known(each) : Stream.of(each))
                 .distinct()
                 .limit(MOST)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
+        Stream<InetSocketAddress> unknown =
+                present.stream().filter(each -> each.isUnresolved() && !lastKnown.containsKey(each.getHostString()));
+        watcher.accept(Stream.concat(addresses.stream(), unknown).collect(Collectors.toSet()));
+        return addresses;
     }
 
     private Stream<InetSocketAddress> known(InetSocketAddress name) {

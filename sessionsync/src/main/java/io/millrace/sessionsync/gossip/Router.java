@@ -72,6 +72,7 @@ public final class Router implements Cluster, ClusterListener {
     private long relayed;
     private long refused;
     private List<PeerLink> links = List.of();
+    private volatile Map<String, InetSocketAddress> addresses = Map.of();
     private volatile Routes routes = new Routes(false, List.of(), 0, 0);
 
     /**
@@ -104,6 +105,11 @@ public final class Router implements Cluster, ClusterListener {
     /** Returns the state as of the last turn. Any thread may call it. */
     public Routes routes() {
         return routes;
+    }
+
+    /** Returns where the other members accept connections, by name. Any thread may call it. */
+    public Map<String, InetSocketAddress> addresses() {
+        return addresses;
     }
 
     /** Checks the links and sends what is due. Call it every few milliseconds, or see {@link #planSleep}. */
@@ -293,6 +299,11 @@ public final class Router implements Cluster, ClusterListener {
         Map<Member, List<Long>> before = members;
         members = reachableMembers();
         if (first || !members.keySet().equals(before.keySet())) {
+            Map<String, InetSocketAddress> byName = new LinkedHashMap<>();
+            for (Member member : members.keySet()) {
+                byName.putIfAbsent(member.name(), topology.get(NodeId.of(member)).address());
+            }
+            addresses = Map.copyOf(byName);
             replica.onMembers(List.copyOf(members.keySet()), nowNanos);
         }
         List<PeerLink> reachable = new ArrayList<>();

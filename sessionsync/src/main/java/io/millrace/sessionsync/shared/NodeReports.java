@@ -10,10 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,7 @@ public final class NodeReports {
         boolean speaks;
         long heardNanos;
         boolean successorComing;
+        boolean stopped;
 
         /** Until when reports with sequence 0, which are carried over an upgrade, count; null if there are none. */
         @Nullable
@@ -125,6 +128,11 @@ public final class NodeReports {
         Map<String, Presence> presence = new HashMap<>();
         others.forEach((name, reporter) -> presence.put(name, reporter.presence));
         return presence;
+    }
+
+    /** The other nodes whose last process has announced that it serves no more clients. */
+    public synchronized Set<String> stopped() {
+        return others.keySet().stream().filter(name -> others.get(name).stopped).collect(Collectors.toSet());
     }
 
     /** Notices which nodes have come, gone or fallen silent. */
@@ -211,6 +219,7 @@ public final class NodeReports {
             reporter.reports[report.topic()] = report;
             if (report.topic() == SharedState.APPLIED_TOPIC) {
                 reporter.successorComing = SharedState.announcesSuccessor(report.content());
+                reporter.stopped = SharedState.announcesStop(report.content());
             }
             onChange.accept(report.topic());
         }

@@ -28,6 +28,8 @@ public final class SharedState {
     private static final int MAX_UNSENT = 1_024;
 
     private static final int SUMS_BYTES = Long.BYTES * SharedMap.BUCKETS;
+    private static final byte SUCCESSOR = 1;
+    private static final byte STOP = 2;
     private static final byte PROBLEM_VERSION = 1;
     private static final int MAX_PROBLEM_BYTES = 1_024;
 
@@ -58,7 +60,7 @@ public final class SharedState {
     private final NodeMessages messages = new NodeMessages(() -> onUnsent.run());
     private final BlockingQueue<SharedRecord> unsent = new ArrayBlockingQueue<>(MAX_UNSENT);
     private long[] appliedSums = new long[SharedMap.BUCKETS];
-    private boolean successorComing;
+    private byte announcement;
     private byte[] storeProblem = new byte[0];
     private volatile boolean synced;
     private volatile boolean caughtUp;
@@ -141,18 +143,26 @@ public final class SharedState {
 
     /** Announces that another process will take this node's place, or withdraws that. Peers then bridge a short absence. */
     public synchronized void announceSuccessor(boolean coming) {
-        successorComing = coming;
+        announcement = coming ? SUCCESSOR : 0;
         publishApplied();
+    }
+
+    /** Announces that this node has served its last client, unless a successor is announced. */
+    public synchronized void announceStop() {
+        if (announcement != SUCCESSOR) {
+            announcement = STOP;
+            publishApplied();
+        }
     }
 
     /* After the sums: one byte for the announcement, then a version and the store problem. Older releases ignore them. */
     private void publishApplied() {
         int problemBytes = Math.min(storeProblem.length, MAX_PROBLEM_BYTES);
         ByteBuffer content =
-                ByteBuffer.allocate(SUMS_BYTES + (problemBytes > 0 ? 2 + problemBytes : successorComing ? 1 : 0));
+                ByteBuffer.allocate(SUMS_BYTES + (problemBytes > 0 ? 2 + problemBytes : announcement != 0 ? 1 : 0));
         content.asLongBuffer().put(appliedSums);
-        if (successorComing) {
-            content.put(SUMS_BYTES, (byte) 1);
+        if (announcement != 0) {
+            content.put(SUMS_BYTES, announcement);
         }
         if (problemBytes > 0) {
             content.put(SUMS_BYTES + 1, PROBLEM_VERSION).put(SUMS_BYTES + 2, storeProblem, 0, problemBytes);
@@ -161,7 +171,15 @@ public final class SharedState {
     }
 
     static boolean announcesSuccessor(ByteBuffer applied) {
-        return applied.remaining() > SUMS_BYTES && applied.get(applied.position() + SUMS_BYTES) == 1;
+        return announcement(applied) == SUCCESSOR;
+    }
+
+    static boolean announcesStop(ByteBuffer applied) {
+        return announcement(applied) == STOP;
+    }
+
+    private static byte announcement(ByteBuffer applied) {
+        return applied.remaining() > SUMS_BYTES ? applied.get(applied.position() + SUMS_BYTES) : 0;
     }
 
     /** For each other node seen lately, whether it has applied the records that this node has for these keys. */

@@ -3,6 +3,8 @@ package io.millrace.proxy.node.admin;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.Localhost;
 import io.millrace.proxy.control.report.InForce;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -51,6 +53,21 @@ record EndpointFilter(
         return pools(active).stream()
                 .flatMap(each -> each.endpoints().stream())
                 .filter(this::matches)
+                .toList();
+    }
+
+    /** The endpoints that a host name in place of its address stands for. */
+    List<String> addressesOfHostName(InForce active) {
+        return active.pools().stream()
+                .filter(each -> hasPool(each.name()))
+                .flatMap(each -> each.config().zones().stream())
+                .flatMap(each -> each.endpoints().stream())
+                .filter(each -> {
+                    String host = each.hostName() == null && Localhost.isAt(each.address()) ? "localhost" : each.hostName();
+                    return host != null && (host + ":" + each.address().getPort()).equalsIgnoreCase(address);
+                })
+                .map(each -> IpLiteral.textWithPort(each.address()))
+                .distinct()
                 .toList();
     }
 

@@ -52,7 +52,12 @@ final class OverrideResponses {
     }
 
     /** Makes a change of {@code target}, whose response has its {@code report}. {@code opens}: endpoints may return. */
-    Made make(EndpointFilter target, boolean opens, Step<CompletableFuture<Delivery>> change, Step<Object> report)
+    Made make(
+            EndpointFilter target,
+            boolean opens,
+            List<String> warnings,
+            Step<CompletableFuture<Delivery>> change,
+            Step<Object> report)
             throws Problem {
         long deadlineNanos = NanoClock.now() + MAX_WAIT_NANOS;
         Function<Object, Object> review = OverrideReview.before(node, new OverrideReview.Pools(target.pool()));
@@ -61,6 +66,7 @@ final class OverrideResponses {
         return new Made(delivery, done -> {
             List<TargetReport> nodes = ask(new Query(target, opens), done, deadlineNanos);
             ObjectNode body = Json.tree(review.apply(latest(report, first)));
+            warnings.forEach(warning -> body.withArrayProperty("warnings").add(warning));
             warn(body, nodes, TargetReport::down, "still DOWN");
             warn(body, nodes, TargetReport::checking, "still being checked");
             return Answer.json(body.putPOJO("delivery", DeliveryReport.of(done, nodes)));

@@ -21,6 +21,7 @@ import io.millrace.proxy.control.report.EndpointReport;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.control.report.PoolReport;
 import io.millrace.proxy.control.report.PoolReport.ZoneReport;
+import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.net.loop.Pacer;
 import io.millrace.proxy.node.admin.OverrideResponses.Made;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -60,12 +61,12 @@ public final class OverrideRoutes {
     private final OverrideResponses responses;
     private final OverrideWaits waits;
 
-    OverrideRoutes(NodeContext node, Reporter reporter, Steering steering) {
+    OverrideRoutes(NodeContext node, Reporter reporter, Steering steering, ExpectedNodes expected) {
         this.node = node;
         this.reporter = reporter;
         this.steering = steering;
         this.responses = new OverrideResponses(node);
-        this.waits = new OverrideWaits(node, steering);
+        this.waits = new OverrideWaits(node, steering, expected);
     }
 
     /** {@code routes} is asked only when a request comes, so the API's document needs no node. */
@@ -118,9 +119,17 @@ public final class OverrideRoutes {
         Change body = steering.validChange(scopes, call);
         Deadline deadline = Deadline.of(body.waitFor());
         boolean opens = body.state() == AdminState.READY || (body.weight() != null && body.weight() > 0);
+        List<String> warnings = deadline != null && body.state() == AdminState.DRAINING ? sticky(target) : List.of();
         Step<Made> change = () -> responses.make(
-                target, opens, () -> steering.change(scopes, call), () -> report(target, scopes, () -> {}));
+                target, opens, warnings, () -> steering.change(scopes, call), () -> report(target, scopes, () -> {}));
         return deadline == null ? change.run().answer() : waits.close(target, body, deadline, change);
+    }
+
+    private List<String> sticky(EndpointFilter target) {
+        return target.pools(node.active()).stream()
+                .filter(pool -> pool.config().affinity() != null)
+                .map(pool -> "sticky clients of pool " + pool.name() + " can still come; use maintain before you stop a server")
+                .toList();
     }
 
     private Answer restore(Call call) throws Problem {
@@ -130,8 +139,8 @@ public final class OverrideRoutes {
         Reason body = call.body(Reason.class);
         Steering.origin(call, body.reason());
         Deadline deadline = Deadline.of(body.waitFor());
-        Step<Made> clear = () ->
-                responses.make(target, true, () -> steering.restore(known, call), () -> report(target, shown, () -> {}));
+        Step<Made> clear = () -> responses.make(
+                target, true, List.of(), () -> steering.restore(known, call), () -> report(target, shown, () -> {}));
         return deadline == null ? clear.run().answer() : waits.restore(target, known, body, deadline, clear);
     }
 
@@ -182,6 +191,12 @@ public final class OverrideRoutes {
     }
 
     private Problem missing(EndpointFilter target) {
+        List<String> addresses = target.addressesOfHostName(node.active());
+        if (!addresses.isEmpty()) {
+            return new Problem(
+                    HttpResponseStatus.BAD_REQUEST,
+                    target.address() + " is a host name (expected: an address; it has " + Words.list(addresses) + ")");
+        }
         boolean noPool =
                 target.pool() != null && node.active().pools().stream().noneMatch(pool -> target.hasPool(pool.name()));
         String what = noPool ? "pool" : target.zone() == null ? "endpoint" : "zone";

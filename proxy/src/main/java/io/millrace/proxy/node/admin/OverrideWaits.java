@@ -3,7 +3,6 @@ package io.millrace.proxy.node.admin;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.healthcheck.pool.AdminOverride;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
-import io.millrace.proxy.config.ClusterConfig;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.control.NodeContext;
 import io.millrace.proxy.control.admin.Answer;
@@ -44,12 +43,14 @@ final class OverrideWaits {
     private final NodeContext node;
     private final Decisions decisions;
     private final Steering steering;
+    private final ExpectedNodes expected;
     private final ClusterCall<Query, Findings> call;
 
-    OverrideWaits(NodeContext node, Steering steering) {
+    OverrideWaits(NodeContext node, Steering steering, ExpectedNodes expected) {
         this.node = node;
         this.decisions = node.decisions().store();
         this.steering = steering;
+        this.expected = expected;
         this.call = node.decisions()
                 .calls()
                 .register("endpoint-wait/1", Query.class, Findings.class, new TargetProgress(node, steering)::reply);
@@ -133,13 +134,16 @@ final class OverrideWaits {
         }
 
         private Replies<Findings> ask(Goal goal) {
-            Set<String> nodes = allNodes ? call.nodes() : Set.of(decisions.node());
+            Set<String> nodes = allNodes ? expected.names() : Set.of(decisions.node());
             return call.ask(nodes, new Query(goal, target, state, decisions.node(), id));
         }
 
         List<String> harms() {
             List<String> harms = new ArrayList<>();
             ask(Goal.HARMLESS).byNode().forEach((name, reply) -> harms.addAll(on(name, reply.obstacles())));
+            if (!harms.isEmpty()) {
+                ask(Goal.WITHDRAWN);
+            }
             return harms;
         }
 
@@ -157,8 +161,8 @@ final class OverrideWaits {
                 pending.addAll(on(name, reply.obstacles()));
                 pending.addAll(on(name, reply.pending()));
             });
-            if (allNodes && replies.byNode().size() + replies.missing().size() == 1 && expectsPeers()) {
-                pending.add("no other node of the cluster has been seen");
+            if (allNodes && pending.isEmpty()) {
+                pending.addAll(expected.besides(replies.byNode().keySet()));
             }
             if (replies.byNode().values().stream().anyMatch(Findings::forwarded) && !isQuiet(pending.isEmpty())) {
                 return pending.isEmpty() ? List.of("the kernel's connections are being counted") : pending;
@@ -178,11 +182,5 @@ final class OverrideWaits {
                     ? findings.stream().map(finding -> name + ": " + finding).toList()
                     : findings;
         }
-    }
-
-    /** A node that starts during a partition knows no peer, but its file names them. */
-    private boolean expectsPeers() {
-        ClusterConfig cluster = node.active().config().cluster();
-        return cluster != null && cluster.peers().stream().anyMatch(peer -> !peer.equals(cluster.bind()));
     }
 }

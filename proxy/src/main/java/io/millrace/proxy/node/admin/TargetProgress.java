@@ -23,7 +23,6 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +40,8 @@ final class TargetProgress {
     enum Goal {
         /** Before a drain or maintenance: it would do no harm. */
         HARMLESS,
+        /** Instead of it: some node has refused. */
+        WITHDRAWN,
         /** After it: nothing is in flight, and nothing more comes. */
         IDLE,
         /** Before a restore: the endpoints pass their checks. */
@@ -88,11 +89,13 @@ final class TargetProgress {
 
     private final NodeContext node;
     private final Steering steering;
+    private final ApprovedChanges approved;
     private final SequencedMap<Long, TrialChecks> trials = new LinkedHashMap<>();
 
     TargetProgress(NodeContext node, Steering steering) {
         this.node = node;
         this.steering = steering;
+        this.approved = new ApprovedChanges(steering);
     }
 
     Findings reply(Query query) {
@@ -108,8 +111,13 @@ final class TargetProgress {
             return Findings.pending(expected ? List.of("no pool has " + query.target().text()) : List.of());
         }
         return switch (query.goal()) {
-            case HARMLESS -> new Findings(List.of(), harms(target, pools, query.state(), active), false);
-            case IDLE -> idle(target, pools, query.state());
+            case HARMLESS ->
+                new Findings(List.of(), approved.judge(query.id(), target.scopes(active), query.state()), false);
+            case WITHDRAWN -> {
+                approved.forget(query.id());
+                yield Findings.pending(List.of());
+            }
+            case IDLE -> idle(target, pools, query);
             case HEALTHY -> Findings.pending(unhealthy(target, pools, trialsOf(query.id()), active));
             case SERVING -> serving(target, members(target, pools));
         };
@@ -122,14 +130,6 @@ final class TargetProgress {
         return target.inPool(active.pools().stream().anyMatch(pool -> pool.name().equals(name)) ? name : null);
     }
 
-    private List<String> harms(EndpointFilter target, List<Pool> pools, AdminState state, InForce active) {
-        Stream<String> sticky = pools.stream()
-                .filter(pool -> state == AdminState.DRAINING && pool.config().affinity() != null)
-                .map(pool -> "the sticky clients of pool " + pool.name() + " would keep coming (use maintain)");
-        return Stream.concat(steering.harmsOfSetting(target.scopes(active), state).stream(), sticky)
-                .toList();
-    }
-
     private List<Member> members(EndpointFilter target, List<Pool> pools) {
         return node.health().pools(pools.stream().map(Pool::name).toList()).stream()
                 .flatMap(pool -> pool.members().stream().map(status -> new Member(pool, status)))
@@ -137,11 +137,14 @@ final class TargetProgress {
                 .toList();
     }
 
-    private Findings idle(EndpointFilter target, List<Pool> pools, AdminState state) {
+    private Findings idle(EndpointFilter target, List<Pool> pools, Query query) {
         List<String> obstacles = members(target, pools).stream()
-                .filter(member -> member.plan().admin().compareTo(state) < 0)
+                .filter(member -> member.plan().admin().compareTo(query.state()) < 0)
                 .map(member -> member.name() + " is " + words(member.plan().admin()))
                 .toList();
+        if (obstacles.isEmpty()) {
+            approved.forget(query.id());
+        }
         // A worker counts a request in the same turn in which it picks. After this, all earlier picks are counted.
         node.workers().onEach(_ -> {});
         InForce active = node.active();

@@ -15,6 +15,7 @@ import io.millrace.proxy.net.socket.QuickRetransmission;
 import io.millrace.proxy.net.tls.ClusterTls;
 import io.millrace.sessionsync.cluster.Member;
 import io.millrace.sessionsync.control.ControlRecord;
+import io.millrace.sessionsync.engine.Attendance;
 import io.millrace.sessionsync.engine.Detection;
 import io.millrace.sessionsync.engine.EngineException;
 import io.millrace.sessionsync.engine.EngineSettings;
@@ -200,6 +201,10 @@ public final class NodeCluster implements AutoCloseable {
 
     public List<InetAddress> peerAddresses() {
         return replication.peerAddresses();
+    }
+
+    public Attendance attendance() {
+        return replication.attendance();
     }
 
     public void leave() {
