@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.control.admin.AdminNode;
+import io.millrace.proxy.control.decision.NodeCondition;
 import io.millrace.proxy.control.decision.NodeDrains;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
@@ -13,6 +14,8 @@ import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.ReservedPort;
 import io.millrace.proxy.testing.TestTransport;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -135,6 +138,40 @@ class DrainNodeIT {
 
         ctl(lb(1), 0, "drain node:lb-1 --for 1s");
         Await.until("the drain expires", () -> isReady(1));
+    }
+
+    @Test
+    void aPathInTheAddressIsNotTakenForAnOldRelease() throws Exception {
+        start(1, "");
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        String address = "127.0.0.1:" + lb(1).admin().address().getPort() + "/status";
+        assertThat(Commands.execute(writer, writer, "ctl", "drain", "node:lb-1", "--address", address))
+                .isOne();
+        assertThat(output.toString()).contains("--address has a wrong path");
+    }
+
+    @Test
+    void aScriptDrainsOneNodeAfterTheOther() throws Exception {
+        startBoth("");
+        for (int number : List.of(1, 2, 1, 2, 1, 2)) {
+            ctl(lb(1), 0, "drain node:lb-" + number + " --wait 30s");
+            Await.until("the drain is reported", () -> !lb(number).node().decisions().peers().own().ready());
+            ctl(lb(1), 0, "restore node:lb-" + number + " --wait 30s");
+            assertThat(lb(3 - number).node().decisions().peers().current().values())
+                    .singleElement()
+                    .matches(NodeCondition::ready);
+        }
+    }
+
+    /** As behind a router or a cloud load balancer that follows {@code /ready} and keeps the destination address. */
+    @Test
+    void anAddressOnTheLoopbackInterfaceIsHeldOnlyByReadyNodes() throws Exception {
+        startBoth("ha: { addresses: [ 127.0.0.1 ] }");
+        ctl(lb(2), 0, "drain node:lb-1 --wait 10s");
+        Await.until(
+                "one holder",
+                () -> json(2, "/status").at("/ha/addresses/0/holders").toString().equals("[\"lb-2\"]"));
     }
 
     @Test

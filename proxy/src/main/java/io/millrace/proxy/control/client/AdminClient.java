@@ -212,7 +212,8 @@ public final class AdminClient {
                     "the node's release is too old for --" + unknown.group(1) + "; nothing has changed");
         }
         if (answer.status() == 404 && detail.startsWith("no such path")) {
-            return CommandFailure.failed("the release of the node at " + node + " is too old for this command");
+            String cause = node.getRawPath().isEmpty() ? "" : "--address has a wrong path, or ";
+            return CommandFailure.failed(cause + "the node at " + node + " is too old for this command");
         }
         String message =
                 detail.isEmpty() ? node + " answers with " + answer.status() + EnvironmentProxy.describe(node) : detail;

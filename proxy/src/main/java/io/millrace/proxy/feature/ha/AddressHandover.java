@@ -102,7 +102,7 @@ final class AddressHandover implements FeaturePart, Handover.Steps {
     private boolean holdsAddress() {
         HaConfig ha = ha();
         try {
-            return HeldAddresses.onMachine(ha).stream().anyMatch(ip -> ha.instanceOf(ip) != null);
+            return HeldAddresses.onMachine(ha, false).stream().anyMatch(ip -> ha.instanceOf(ip) != null);
         } catch (SocketException e) {
             LOG.warn("cannot list this machine's addresses: {}", e.getMessage());
             return false;

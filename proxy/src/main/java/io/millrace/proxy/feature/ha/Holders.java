@@ -39,7 +39,7 @@ final class Holders {
             @JsonPropertyDescription("The reachable nodes that hold it; with BGP, those that are also ready")
             List<String> holders,
 
-            @JsonPropertyDescription("Set once it has had no holder, or several, for longer than a handover takes")
+            @JsonPropertyDescription("It has had no holder, or several, for longer than a handover takes; else missing")
             @Nullable
             Fault fault) {}
 

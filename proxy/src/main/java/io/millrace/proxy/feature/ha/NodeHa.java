@@ -54,8 +54,11 @@ final class NodeHa implements FeaturePart, RecoveryPart {
     /** A drained node that starts waits this long for the first report of a peer before it serves. */
     private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The query for a node's {@link NodeState}. */
+    /** A query without parameters. */
     record Query() {}
+
+    /** The peers that a node has heard to be ready. */
+    record ReadyPeers(List<String> names) {}
 
     private final NodeContext node;
     private final String name;
@@ -64,6 +67,7 @@ final class NodeHa implements FeaturePart, RecoveryPart {
     private final Holders holders;
     private final DrainProgress progress;
     private final ClusterCall<Query, NodeState> states;
+    private final ClusterCall<Query, ReadyPeers> readyPeers;
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-ha");
     private final AtomicBoolean ticking = new AtomicBoolean();
 
@@ -87,6 +91,7 @@ final class NodeHa implements FeaturePart, RecoveryPart {
         holders = new Holders(name, node.decisions().inCluster());
         progress = new DrainProgress(node.workers()::hasConnectionsOlderThan);
         states = node.decisions().calls().register("node-state/1", Query.class, NodeState.class, _ -> state());
+        readyPeers = node.decisions().calls().register("ready-peers/1", Query.class, ReadyPeers.class, _ -> ready());
         node.decisions().store().follow(_ -> startTicking());
     }
 
@@ -96,6 +101,21 @@ final class NodeHa implements FeaturePart, RecoveryPart {
 
     ClusterCall<Query, NodeState> states() {
         return states;
+    }
+
+    /** The other nodes that reply, and have not heard that {@code peer} is ready. */
+    List<String> unawareOfReady(String peer) {
+        return readyPeers.askAll(new Query()).byNode().entrySet().stream()
+                .filter(each -> !each.getKey().equals(peer) && !each.getValue().names().contains(peer))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private ReadyPeers ready() {
+        return new ReadyPeers(peers.current().entrySet().stream()
+                .filter(peer -> peer.getValue().ready())
+                .map(Map.Entry::getKey)
+                .toList());
     }
 
     Holders.View view() {
@@ -206,12 +226,8 @@ final class NodeHa implements FeaturePart, RecoveryPart {
 
     private void updateHeld() {
         List<InetAddress> before = held;
-        HaConfig config = ha;
-        boolean announces = config.bgp() == null || isReady();
         try {
-            held = HeldAddresses.onMachine(config).stream()
-                    .filter(ip -> announces || config.instanceOf(ip) != null)
-                    .toList();
+            held = HeldAddresses.onMachine(ha, isReady());
         } catch (SocketException e) {
             LOG.debug("cannot list this machine's addresses: {}", e.getMessage());
         }

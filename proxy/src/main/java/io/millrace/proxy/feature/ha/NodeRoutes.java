@@ -181,8 +181,12 @@ final class NodeRoutes {
             pending = "it does not have the change yet";
         } else if (drain) {
             pending = state.pending();
+        } else if (!state.ready()) {
+            pending = "it is not ready; see ctl status there";
         } else {
-            pending = state.ready() ? null : "it is not ready; see ctl status there";
+            // They would refuse their own drain, which is a script's next step.
+            List<String> unaware = ha().unawareOfReady(name);
+            pending = unaware.isEmpty() ? null : "it is not yet ready in the view of " + Words.list(unaware);
         }
         return pending == null ? List.of() : List.of("node " + name + ": " + pending);
     }
