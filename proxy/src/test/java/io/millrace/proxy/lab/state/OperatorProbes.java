@@ -3,6 +3,7 @@ package io.millrace.proxy.lab.state;
 import static io.millrace.proxy.lab.state.Probe.ONE_ENDPOINT;
 import static io.millrace.proxy.lab.state.Probe.RESPOND;
 import static io.millrace.proxy.lab.state.Probe.TWO_ZONES;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.lab.ChildProcess;
@@ -12,7 +13,10 @@ import io.millrace.proxy.testing.RawClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
 
 /** What an operator has set or started, and what the node has recorded for one. */
 final class OperatorProbes {
@@ -27,6 +31,9 @@ final class OperatorProbes {
                         .removed()
                         .edited(":8000", ":8001")
                         .withdrawnBy(sample -> sample.post("/pools/$ID/endpoints/$A:8000/restore", "{}")),
+                new Probe("Drained nodes", "drained-node", OperatorProbes::drainedNode)
+                        .beforeStart(OperatorProbes::storeNodeDrains)
+                        .withdrawnBy(sample -> sample.post("/nodes/$ID", "{'state':'ready'}")),
                 new Probe("Bans", "ban", OperatorProbes::ban)
                         .listener(RESPOND)
                         .withdrawnBy(sample -> sample.post("/bans/remove", "{'address':'127.2.$N.1'}")),
@@ -53,6 +60,31 @@ final class OperatorProbes {
     private static Observer override(Sample sample) {
         sample.post("/pools/$ID/endpoints/$A:8000", "{'state':'maintenance'}");
         return node -> sample.isServedBy("B", node);
+    }
+
+    /** A drain of the node itself would end the state of other rows, so it starts with drains of absent peers. */
+    private static synchronized void storeNodeDrains(Sample sample) throws IOException {
+        long nowMillis = System.currentTimeMillis();
+        String records = sample.lab.samples.stream()
+                .filter(each -> each.probe == sample.probe)
+                .map(each -> each.expand("{'kind':'node-state','subject':'$ID','value':'draining','version':1,"
+                        + "'node':'$ID','by':'a','from':'b','reason':'','at':" + nowMillis + "}"))
+                .collect(Collectors.joining(","));
+        String state = (sample.lab.nodes.size() > 1
+                        ? "{'cluster':'millrace','horizon':0,'syncedVersion':1,'nodeRecords':[],'clusterRecords':[$]}"
+                        : "{'cluster':'','horizon':0,'syncedVersion':0,'nodeRecords':[$],'clusterRecords':[]}")
+                .replace("$", records)
+                .replace('\'', '"');
+        CRC32 crc = new CRC32();
+        crc.update(state.getBytes(UTF_8));
+        Files.writeString(
+                Files.createDirectories(sample.node().stateDirectory()).resolve("state.json"),
+                "{\"version\":1,\"crc32\":" + crc.getValue() + ",\"state\":" + state + "}");
+    }
+
+    private static Observer drainedNode(Sample sample) {
+        return node ->
+                node.get("/overrides").path("nodes").findValuesAsString("name").contains(sample.id);
     }
 
     private static Observer ban(Sample sample) {

@@ -148,8 +148,12 @@ final class StateNode implements Closeable {
         return old;
     }
 
+    Path stateDirectory() {
+        return file.resolveSibling(name + "-state");
+    }
+
     void loseStateDirectory() throws IOException, InterruptedException {
-        shell.run("rm -r \"$1\"", file.resolveSibling(name + "-state"));
+        shell.run("rm -r \"$1\"", stateDirectory());
     }
 
     JsonNode get(String path) {
