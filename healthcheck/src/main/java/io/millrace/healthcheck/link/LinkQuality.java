@@ -54,11 +54,13 @@ final class LinkQuality {
             roundTripsNanos.removeFirst();
         }
         roundTripsNanos.addLast(roundTripNanos);
-        if (limits.maxLossPercent() instanceof Integer maxLoss) {
+        Integer maxLoss = limits.maxLossPercent();
+        if (maxLoss != null) {
             loss = loss.after(roundTripNanos == LOST, maxLoss);
         }
         // Lost checks are not part of the median.
-        if (limits.maxDelay() instanceof Duration maxDelay && roundTripNanos != LOST) {
+        Duration maxDelay = limits.maxDelay();
+        if (maxDelay != null && roundTripNanos != LOST) {
             delay = delay.after(roundTripNanos > maxDelay.toNanos(), SLOW_PERCENT);
         }
         if (loss.exceeded() || delay.exceeded()) {
@@ -83,11 +85,13 @@ final class LinkQuality {
     String cause() {
         List<String> causes = new ArrayList<>();
         int needed = 0;
-        if (loss.exceeded() && limits.maxLossPercent() instanceof Integer maxLoss) {
+        Integer maxLoss = limits.maxLossPercent();
+        if (loss.exceeded() && maxLoss != null) {
             causes.add(count(nanos -> nanos == LOST) + " were lost, and max-loss is " + maxLoss + "%");
             needed = loss.goodChecksUntilEmpty(maxLoss);
         }
-        if (delay.exceeded() && limits.maxDelay() instanceof Duration maxDelay) {
+        Duration maxDelay = limits.maxDelay();
+        if (delay.exceeded() && maxDelay != null) {
             causes.add(count(nanos -> nanos > maxDelay.toNanos()) + " took longer than the max-delay of "
                     + maxDelay.toMillis() + "ms");
             needed = Math.max(needed, delay.goodChecksUntilEmpty(SLOW_PERCENT));

@@ -16,6 +16,7 @@ import io.millrace.proxy.testing.Ending;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.ReservedPort;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ class SharedBansIT {
     }
 
     private InetSocketAddress web(int node) {
-        return new InetSocketAddress("127.0.0.1", webPorts.get(node));
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), webPorts.get(node));
     }
 
     @Test

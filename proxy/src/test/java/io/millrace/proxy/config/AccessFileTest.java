@@ -166,7 +166,7 @@ final class AccessFileTest {
         List<Cidr> blocks = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {
             // Few /8s, the first and the last among them, so that blocks nest and share /16s.
-            int address = (random.nextInt(4) * 85 << 24) | random.nextInt(1 << 24);
+            int address = ((random.nextInt(4) * 85) << 24) | random.nextInt(1 << 24);
             blocks.add(block(address, i % 100 == 0 ? 12 + random.nextInt(8) : 20 + random.nextInt(13)));
         }
         blocks.addAll(List.of(block(0, 32), block(-1, 32)));

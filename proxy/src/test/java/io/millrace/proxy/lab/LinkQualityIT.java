@@ -110,7 +110,7 @@ class LinkQualityIT {
 
     /** The node and its clients. A failed check ends the process with exit code 1. */
     static final class Site {
-        private static final Duration PATIENCE = Duration.ofSeconds(120);
+        private static final Duration PATIENCE = Duration.ofMinutes(2);
         private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
         private final TestNode node;

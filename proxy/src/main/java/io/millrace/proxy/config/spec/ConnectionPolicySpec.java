@@ -76,12 +76,14 @@ final class ConnectionPolicySpec {
             if (event.value() != CloseOn.FAILBACK || failover == null) {
                 continue;
             }
-            if (failover.of(FailoverSpec.OVERPROVISIONING) instanceof Double factor && factor > 0) {
+            Double factor = failover.of(FailoverSpec.OVERPROVISIONING);
+            Integer percent = failover.of(FailoverSpec.PANIC_THRESHOLD);
+            if (factor != null && factor > 0) {
                 reading.refuse(
                         event.spot(),
                         "failback needs a pool in which one tier has all traffic"
                                 + " (expected: failover: { overprovisioning: off })");
-            } else if (failover.of(FailoverSpec.PANIC_THRESHOLD) instanceof Integer percent && percent > 0) {
+            } else if (percent != null && percent > 0) {
                 reading.refuse(
                         event.spot(),
                         "failback with a panic-threshold, which uses all tiers at once (expected: panic-threshold: off)");

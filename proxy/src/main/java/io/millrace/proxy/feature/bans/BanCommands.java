@@ -136,7 +136,7 @@ final class BanCommands {
             if (next < list.matching()) {
                 lines.add(Line.plain("and " + (list.matching() - next) + " more; --offset " + next + " lists the next"));
             }
-            return lines;
+            return List.copyOf(lines);
         }
     }
 }

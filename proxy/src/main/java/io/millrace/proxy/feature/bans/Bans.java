@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,7 +62,6 @@ public final class Bans implements FeaturePart, UpgradePart {
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-bans");
     private final AtomicBoolean refreshQueued = new AtomicBoolean();
     private final BanTable table = new BanTable();
-    private final Predicate<InetAddress> banned = address -> table.covers(address.getAddress());
     private final BanRecords records;
     private final BanStore store;
     private final BanDelivery delivery;
@@ -197,7 +195,7 @@ public final class Bans implements FeaturePart, UpgradePart {
         changed.forEach(key -> apply(key, nowMillis));
         table.expiredAt(nowMillis).forEach(ban -> apply(ban.record().key(), nowMillis));
         if (hadBans != (table.size() > 0)) {
-            node.workers().all().forEach(worker -> worker.ban(hadBans ? null : banned));
+            node.workers().all().forEach(worker -> worker.ban(hadBans ? null : this::isBanned));
         }
     }
 
@@ -223,7 +221,7 @@ public final class Bans implements FeaturePart, UpgradePart {
     private void endConnections() {
         searchDue = false;
         searching = true;
-        var _ = ConnectionFilter.ofClients(banned).disconnect(node.workers()).whenComplete((ended, failure) -> {
+        var _ = ConnectionFilter.ofClients(this::isBanned).disconnect(node.workers()).whenComplete((ended, failure) -> {
             if (failure != null) {
                 LOG.error("cannot end the connections of banned clients", failure);
             } else if (ended > 0) {
@@ -279,5 +277,9 @@ public final class Bans implements FeaturePart, UpgradePart {
         synchronized (this) {
             refresh();
         }
+    }
+
+    private boolean isBanned(InetAddress address) {
+        return table.covers(address.getAddress());
     }
 }

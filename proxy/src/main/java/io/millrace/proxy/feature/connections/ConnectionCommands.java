@@ -29,7 +29,7 @@ final class ConnectionCommands {
     private ConnectionCommands() {}
 
     /** The filters of both commands. */
-    private abstract static class Filtered extends Ctl.Subcommand implements Callable<Integer> {
+    abstract static class Filtered extends Ctl.Subcommand implements Callable<Integer> {
 
         @Option(names = "--endpoint", paramLabel = "ENDPOINT", description = Selection.ENDPOINT + ".")
         @Nullable

@@ -59,6 +59,6 @@ final class NodeTarget implements Drainable {
         if (node.pending() != null) {
             lines.add(new Line(Tone.WARN, "not finished: " + node.pending()));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 }

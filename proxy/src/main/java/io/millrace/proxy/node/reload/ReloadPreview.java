@@ -143,7 +143,7 @@ public final class ReloadPreview {
             if (differences.isEmpty() && !running.sha256().equals(next.sha256())) {
                 notes.add("the file differs only in comments or formatting");
             }
-            return differences;
+            return List.copyOf(differences);
         } catch (HeapRoom.FullException full) {
             notes.add("the differences are not listed, because a comparison " + full.getMessage());
             return List.of();

@@ -176,7 +176,10 @@ public final class Fetch {
             }
             List<BackendCall> selected = fetches.stream()
                     .map(fetch -> fetch.exchange.backend())
-                    .filter(call -> call.endpointOrNull() instanceof Endpoint at && leave.test(at))
+                    .filter(call -> {
+                        Endpoint at = call.endpointOrNull();
+                        return at != null && leave.test(at);
+                    })
                     .toList();
             selected.forEach(call -> call.disconnectFrom(leave, false, null));
             return selected.size();

@@ -328,7 +328,7 @@ class Http3ListenerIT {
         site.node = TestNode.start(site.setup());
         try (UdpDetour detour = new UdpDetour(site.node.web());
                 Http3Client client = Http3Client.connect(detour.address());
-                DatagramSocket banned = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+                DatagramSocket banned = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"))) {
             assertThat(client.get("/").status()).isEqualTo("200");
 
             PeerBans.ban(site.node.node(), List.of("127.0.0.1"), Duration.ofHours(1));
