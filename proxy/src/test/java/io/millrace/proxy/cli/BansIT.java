@@ -233,6 +233,13 @@ class BansIT {
         assertThat(ctl(node, ExitCode.FAILED, "ban " + OTHER)).contains("100000 bans, which is the limit");
         ctl(node, 0, "drain app/" + backend.address());
         assertThat(ctl(node, 0, "bans").lines()).hasSize(102);
+        // A stop waits only briefly for the disk, and all 256 files are being written.
+        Await.until(
+                Duration.ofMinutes(1),
+                () -> "all bans are stored",
+                () -> node.change("/bans", "{\"address\": \"127.0.0.2\"}")
+                        .at("/delivery/stored")
+                        .asBoolean());
         node.close();
         start("state");
         assertThat(node.json("/status").at("/bans/active").asInt()).isEqualTo(100_000);
