@@ -67,6 +67,11 @@ public final class AdminClient {
         return answer(request(path));
     }
 
+    /** For a report that takes up to {@code wait} longer than usual. */
+    public Answer get(String path, Duration wait) throws CommandFailure {
+        return answer(request(path, TIMEOUT.plus(wait), MAX_RESPONSE_BYTES));
+    }
+
     /** Null if the node has no such thing. */
     public Answer getOrNull(String path) throws CommandFailure {
         return getOrNull(path, 404);

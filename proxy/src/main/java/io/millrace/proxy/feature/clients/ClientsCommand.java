@@ -9,6 +9,7 @@ import io.millrace.proxy.control.client.TextTable;
 import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.traffic.tap.ClientTraffic;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -40,7 +41,7 @@ final class ClientsCommand extends Ctl.Subcommand implements Callable<Integer> {
     public Integer call() throws CommandFailure {
         String query = "?for=" + AdminClient.encoded(duration) + "&by=" + AdminClient.encoded(by) + "&limit=" + limit
                 + "&scope=" + AdminClient.encoded(scope);
-        AdminClient.Answer answer = ctl().client().get(ClientsFeature.PATH + query);
+        AdminClient.Answer answer = ctl().client().get(ClientsFeature.PATH + query, Duration.ofMinutes(1));
         ctl().show(answer, TopClients.class, ClientsCommand::lines);
         return ExitCode.FINE;
     }
