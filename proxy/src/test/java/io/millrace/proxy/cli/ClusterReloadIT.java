@@ -95,6 +95,10 @@ class ClusterReloadIT {
         assertThat(ctl(first, 1, "reload --scope cluster")).contains("undone: node n2: ", "nonsense");
         assertThat(first.json("/status").has("lastReload")).isFalse();
 
+        last.edit(text(2, next) + "reload: s3cret");
+        assertThat(ctl(first, 1, "reload --scope cluster")).contains("reload: wrong type");
+        assertThat(first.json("/status").toString()).doesNotContain("s3cret");
+
         last.edit(text(2, next).replace("/a", "/b"));
         CompletableFuture<String> reverted = ctlInBackground(first, 1, "reload --scope cluster --guard 2s");
         Runnable clients = () -> IntStream.range(0, 20).forEach(user -> get(last, "/a", user));

@@ -109,6 +109,15 @@ final class AccessFileTest {
     }
 
     @Test
+    void aFileOfAnotherKindIsNotQuoted() throws IOException {
+        Files.writeString(list, "# tokens\nann s3cret\n");
+
+        assertThat(problem(ConfigReader.readFile(main)))
+                .contains(list + ": line 2 (expected: ")
+                .doesNotContain("s3cret");
+    }
+
+    @Test
     void aMissingOrHugeFileIsRefused() throws IOException {
         assertThat(problem(ConfigReader.readFile(main))).endsWith(list + ": no such file");
         try (RandomAccessFile huge = new RandomAccessFile(list.toFile(), "rw")) {

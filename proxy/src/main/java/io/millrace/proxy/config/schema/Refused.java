@@ -3,11 +3,13 @@ package io.millrace.proxy.config.schema;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** The reason why a text is not a value of its type: what is wrong with it and what was expected. */
 public final class Refused extends Exception {
     private static final int SHOWN_CHARACTERS = 60;
     private static final int SHOWN_WORDS = 12;
+    private static final Pattern QUOTED = Pattern.compile("(?s)(unknown key |did you mean )?\".*?(?:(?<!\\\\)\"|$)");
 
     private final boolean shown;
     private final String problem;
@@ -58,6 +60,13 @@ public final class Refused extends Exception {
         boolean shortened = value.codePointCount(0, value.length()) > SHOWN_CHARACTERS;
         String shown = shortened ? value.substring(0, value.offsetByCodePoints(0, SHOWN_CHARACTERS)) + "…" : value;
         return "\"" + printable(shown.replace("\"", "\\\"")) + "\"";
+    }
+
+    /** Messages without their {@link #quoted} values, since one may be a secret in the wrong place. Keys stay. */
+    public static List<String> masked(List<String> messages) {
+        return messages.stream()
+                .map(message -> QUOTED.matcher(message).replaceAll(found -> found.group(1) == null ? "\"***\"" : "$0"))
+                .toList();
     }
 
     /** A text with everything that a terminal could act on, or that looks like nothing, escaped. */

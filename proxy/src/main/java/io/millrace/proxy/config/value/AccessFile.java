@@ -44,7 +44,7 @@ public final class AccessFile {
                 .filter(Objects::nonNull);
     }
 
-    private static @Nullable Cidr block(String line, int number) {
+    private @Nullable Cidr block(String line, int number) {
         // Files that were concatenated have byte order marks within.
         String text = before('#', line).replace('\uFEFF', ' ').replace('\u00a0', ' ');
         String entry = before(';', text).strip();
@@ -59,9 +59,10 @@ public final class AccessFile {
             }
             return Cidr.parse(entry);
         } catch (IllegalArgumentException wrong) {
+            // A file that does not begin with an address may be the wrong one, with secrets. Readers see this message.
+            String shown = size == 0 ? "" : ": " + Refused.quoted(text.strip());
             throw new IllegalArgumentException(
-                    "line " + number + ": " + Refused.quoted(text.strip()) + " (expected: " + wrong.getMessage() + ")",
-                    wrong);
+                    "line " + number + shown + " (expected: " + wrong.getMessage() + ")", wrong);
         }
     }
 

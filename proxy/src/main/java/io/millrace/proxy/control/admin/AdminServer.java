@@ -329,10 +329,15 @@ public final class AdminServer implements AutoCloseable {
      * @param fieldsOrNull where a client's fields say whether and from where on events are to be streamed
      */
     private record Question(
-            Route route, Map<String, String> names, Map<String, List<String>> query, HttpHeaders fieldsOrNull) {
+            Route route,
+            boolean readOnly,
+            Map<String, String> names,
+            Map<String, List<String>> query,
+            HttpHeaders fieldsOrNull) {
 
         static Question of(Route route, Call call) {
-            return new Question(route, call.names(), call.query(), route.streams() ? call.fields() : null);
+            return new Question(
+                    route, call.caller().readOnly(), call.names(), call.query(), route.streams() ? call.fields() : null);
         }
     }
 

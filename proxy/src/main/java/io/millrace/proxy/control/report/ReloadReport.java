@@ -1,6 +1,7 @@
 package io.millrace.proxy.control.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.millrace.proxy.config.schema.Refused;
 import java.time.Instant;
 import java.util.List;
 
@@ -20,6 +21,11 @@ public record ReloadReport(
 
         @JsonPropertyDescription("Certificate files of this node that cannot be used; missing if there are none")
         List<String> warnings) {
+
+    /** For those who may not read the configuration. */
+    public ReloadReport masked() {
+        return new ReloadReport(at, outcome, Refused.masked(problems), guard, cluster, warnings);
+    }
 
     public static ReloadReport ofOrNull(ReloadResult resultOrNull) {
         return resultOrNull == null

@@ -102,7 +102,7 @@ public final class Reporter {
             @JsonUnwrapped StatusReport core, @JsonAnyGetter Map<String, Object> features) {}
 
     /** {@code pace} runs after each pool. */
-    Status status(Runnable pace) {
+    Status status(boolean forReader, Runnable pace) {
         Map<String, Object> members = new LinkedHashMap<>();
         List<ProblemReport> problems = new ArrayList<>();
         StatusMember.all().forEach(member -> add(member, members, problems));
@@ -112,7 +112,7 @@ public final class Reporter {
                     .forEach(missing -> problems.add(ProblemReport.of(ProblemReport.Severity.WARNING, missing.problem())
                             .survivable()));
         }
-        return new Status(core(pace).withProblems(problems, node.problems().problems()), members);
+        return new Status(core(forReader, pace).withProblems(problems, node.problems().problems()), members);
     }
 
     private <T> void add(StatusMember<T> member, Map<String, Object> members, List<ProblemReport> problems) {
@@ -123,7 +123,8 @@ public final class Reporter {
         }
     }
 
-    private StatusReport core(Runnable pace) {
+    private StatusReport core(boolean forReader, Runnable pace) {
+        ReloadReport lastReload = ReloadReport.ofOrNull(reloading.reloads().lastOrNull());
         InForce inForce = node.inForce();
         NodeFigures figures = node.figures();
         return new StatusReport(
@@ -142,7 +143,7 @@ public final class Reporter {
                 events(0, EVENTS_SHOWN),
                 sessions(),
                 clusterOrNull(),
-                ReloadReport.ofOrNull(reloading.reloads().lastOrNull()),
+                forReader && lastReload != null ? lastReload.masked() : lastReload,
                 reloading.status(),
                 node.warmUp(),
                 null,

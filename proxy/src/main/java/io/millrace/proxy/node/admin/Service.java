@@ -80,7 +80,7 @@ public final class Service {
 
     private Reporter.Status status(Call call, Runnable pace) throws Problem {
         boolean omitRoutes = call.word("omit", Omission.class, null) != null;
-        Reporter.Status status = reporter.status(pace);
+        Reporter.Status status = reporter.status(call.caller().readOnly(), pace);
         return omitRoutes ? new Reporter.Status(status.core().withoutRoutes(), status.features()) : status;
     }
 

@@ -4,6 +4,7 @@ import io.millrace.healthcheck.pool.AdminOverride.Origin;
 import io.millrace.proxy.config.ConfigReader;
 import io.millrace.proxy.config.GuardConfig;
 import io.millrace.proxy.config.OverrideScope;
+import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.control.decision.DecisionRefusedException;
 import io.millrace.proxy.control.decision.Decisions;
 import io.millrace.proxy.control.decision.Edit;
@@ -166,7 +167,7 @@ public final class ClusterReload {
         List<String> problems = guard != null && guard.state() == GuardState.WATCHING
                 ? List.of("an earlier reload is still being watched")
                 : preview.problems();
-        step(rollout, problems.isEmpty() ? RolloutStep.READY : RolloutStep.FAILED, String.join("; ", problems));
+        step(rollout, problems.isEmpty() ? RolloutStep.READY : RolloutStep.FAILED, detail(problems));
     }
 
     private void reload(Rollout rollout) {
@@ -174,7 +175,7 @@ public final class ClusterReload {
         reloads.beforeRollout(before);
         ReloadResult result = reloads.reloadInTurn(rollout.window());
         if (result.outcome() != Outcome.OK) {
-            step(rollout, RolloutStep.FAILED, String.join("; ", result.problems()));
+            step(rollout, RolloutStep.FAILED, detail(result.problems()));
         } else if (isActive(before)) {
             step(rollout, RolloutStep.KEPT, "its file has not changed");
         } else {
@@ -207,8 +208,13 @@ public final class ClusterReload {
         } else {
             ReloadResult result = reloads.rollBack(rollout.rollback() == null, rollout.reasonToUndo());
             RolloutStep step = result.outcome() == Outcome.OK ? RolloutStep.UNDONE : RolloutStep.UNDO_FAILED;
-            step(rollout, step, String.join("; ", result.problems()));
+            step(rollout, step, detail(result.problems()));
         }
+    }
+
+    /** All nodes store it, and show it to read-only tokens. */
+    private static String detail(List<String> problems) {
+        return String.join("; ", Refused.masked(problems));
     }
 
     private void step(Rollout rollout, RolloutStep step, String detail) {

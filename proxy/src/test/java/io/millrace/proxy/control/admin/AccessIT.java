@@ -159,6 +159,20 @@ class AccessIT {
     }
 
     @Test
+    @ExpectedLog({"reload refused", "s3cret"})
+    void aReaderSeesWhereAReloadFailedButNotTheText() throws Exception {
+        try (AdminNode node = withAliceAndReaderBob()) {
+            node.edit(REST.replace("pool: app", "pool: app, request-headers: { set: 'Key: \"s3cret\"' }"));
+            assertThat(node.reloads().reload().problems()).isNotEmpty();
+
+            assertThat(node.exchange(request("GET", "/status", ALICE)).text()).contains("s3cret");
+            assertThat(node.exchange(request("GET", "/status", BOB)).text())
+                    .contains("request-headers.set: wrong type", "(expected: header names")
+                    .doesNotContain("s3cret");
+        }
+    }
+
+    @Test
     void aDemotedTokenLosesItsTapAndKeepsItsEvents() throws Exception {
         try (AdminNode node = withAliceAndReaderBob();
                 EventReader events = EventReader.open(node, "/events", "Authorization: Bearer " + ALICE + "\r\n");
