@@ -108,6 +108,8 @@ public record Transition(
         CONNECTIONS_ENDED(false),
         /** A read-only token has asked the admin API for a change, a tap or the configuration. */
         READER_DENIED(false),
+        /** An operator has counted the traffic of each client. */
+        CLIENTS_COUNTED(false),
         /** A certificate cannot be obtained, or its renewal is overdue. */
         CERTIFICATE_FAILING(true),
         CERTIFICATE_RENEWED(false),
@@ -182,6 +184,7 @@ public record Transition(
                         WAIT_FAILED,
                         CONNECTIONS_ENDED,
                         READER_DENIED,
+                        CLIENTS_COUNTED,
                         CERTIFICATE_FAILING,
                         CERTIFICATE_RENEWED,
                         DISCOVERY_STALE,

@@ -156,7 +156,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<FullHttpRequest>
                     ? new Caller(Caller.ANYBODY, "", false)
                     : access.caller(request.headers(), certifiedOrNull(channel), address(channel));
             if (!caller.mayUse(route)) {
-                server.denials().ofReader(caller, route, requestedNanos);
+                server.denials().ofReader(caller, route);
                 throw caller.refusal();
             }
             byte[] body = ByteBufUtil.getBytes(request.content());

@@ -5,7 +5,6 @@ import io.millrace.healthcheck.event.Change;
 import io.millrace.healthcheck.event.Times;
 import io.millrace.healthcheck.event.Transition.Kind;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -14,16 +13,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Denials {
 
-    /** A reader must not push other events out of the journal. */
-    private static final long EVENT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private final LongAdder count = new LongAdder();
     private final Consumer<Change> events;
-    private boolean reported;
-    private long reportedNanos;
 
     public Denials(Consumer<Change> events) {
-        this.events = events;
+        this.events = new SparseEvents(events);
     }
 
     /** The responses with 401 or 403. Threading: any. */
@@ -32,19 +26,15 @@ public final class Denials {
     }
 
     /** A read-only token has asked for a privileged route. */
-    void ofReader(Caller caller, Route route, long nowNanos) {
-        if (!reported || nowNanos - reportedNanos >= EVENT_PAUSE_NANOS) {
-            reported = true;
-            reportedNanos = nowNanos;
-            String cause = route.method() + " /" + String.join("/", route.path()) + ", by " + caller;
-            events.accept(new Change(
-                    Kind.READER_DENIED,
-                    "node:admin",
-                    caller.name(),
-                    "read-only",
-                    "denied",
-                    List.of(Cause.seen(cause)),
-                    Times.UNKNOWN));
-        }
+    void ofReader(Caller caller, Route route) {
+        String cause = route.method() + " /" + String.join("/", route.path()) + ", by " + caller;
+        events.accept(new Change(
+                Kind.READER_DENIED,
+                "node:admin",
+                caller.name(),
+                "read-only",
+                "denied",
+                List.of(Cause.seen(cause)),
+                Times.UNKNOWN));
     }
 }

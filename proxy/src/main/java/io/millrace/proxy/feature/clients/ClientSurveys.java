@@ -1,6 +1,10 @@
 package io.millrace.proxy.feature.clients;
 
 import io.micrometer.core.instrument.Tags;
+import io.millrace.healthcheck.event.Cause;
+import io.millrace.healthcheck.event.Change;
+import io.millrace.healthcheck.event.Times;
+import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.thread.OnDemandThread;
 import io.millrace.proxy.config.OverrideScope;
 import io.millrace.proxy.config.schema.Durations;
@@ -10,6 +14,7 @@ import io.millrace.proxy.control.Registration;
 import io.millrace.proxy.control.admin.Answer;
 import io.millrace.proxy.control.admin.Call;
 import io.millrace.proxy.control.admin.Problem;
+import io.millrace.proxy.control.admin.SparseEvents;
 import io.millrace.proxy.control.decision.ClusterCall;
 import io.millrace.proxy.feature.clients.NodeCounts.Finish;
 import io.millrace.proxy.feature.clients.NodeCounts.Reply;
@@ -58,11 +63,13 @@ final class ClientSurveys implements FeaturePart {
     private final ScheduledExecutorService thread = OnDemandThread.named("millrace-clients");
     private final Semaphore free = new Semaphore(NodeCounts.MAX_COUNTS);
     private final NodeCounts counts;
+    private final SparseEvents events;
     private final ClusterCall<Start, Reply> starts;
     private final ClusterCall<Finish, Reply> finishes;
 
     ClientSurveys(NodeContext node) {
         this.node = node;
+        events = new SparseEvents(change -> node.health().record(change));
         counts = new NodeCounts(node::workers, thread);
         starts = node.decisions().calls().register("clients-start/1", Start.class, Reply.class, counts::start);
         finishes = node.decisions().calls().register("clients-finish/1", Finish.class, Reply.class, counts::finish);
@@ -158,6 +165,14 @@ final class ClientSurveys implements FeaturePart {
             } else if (replies.isEmpty()) {
                 refuse("node " + missing.firstKey() + ": " + missing.firstEntry().getValue());
             } else {
+                events.accept(new Change(
+                        Kind.CLIENTS_COUNTED,
+                        "node:admin",
+                        String.join(", ", replies.keySet()),
+                        "counting",
+                        "counted",
+                        List.of(Cause.seen("for " + seconds + " s, by " + caller)),
+                        Times.UNKNOWN));
                 response.complete(Answer.json(report(replies, seconds)));
             }
         }

@@ -1,6 +1,5 @@
 package io.millrace.proxy.feature.clients;
 
-import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.traffic.tap.ClientCounter;
@@ -8,6 +7,7 @@ import io.millrace.proxy.traffic.tap.ClientTable;
 import io.millrace.proxy.traffic.tap.ClientTraffic.Order;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -87,14 +87,17 @@ final class NodeCounts {
             return new Reply(null, "its count has ended early, as in a restart or an upgrade");
         }
         count.expiry().cancel(false);
-        long untilNanos = NanoClock.now() + WORKER_WAIT_NANOS;
-        var finishing = count.tables().entrySet().stream()
-                .map(each -> each.getKey().submit(() -> ClientCounter.finish(each.getKey(), each.getValue())))
-                .toList();
-        for (var worker : finishing) {
-            if (!worker.awaitUninterruptibly(untilNanos - NanoClock.now(), TimeUnit.NANOSECONDS)) {
-                return new Reply(null, "a worker is too busy to report");
-            }
+        CompletableFuture<?>[] finishing = count.tables().entrySet().stream()
+                .map(each -> CompletableFuture.supplyAsync(
+                                () -> ClientCounter.finish(each.getKey(), each.getValue()), each.getKey()::execute)
+                        .thenCompose(Function.identity()))
+                .toArray(CompletableFuture<?>[]::new);
+        boolean inTime = CompletableFuture.allOf(finishing)
+                .thenApply(_ -> true)
+                .completeOnTimeout(false, WORKER_WAIT_NANOS, TimeUnit.NANOSECONDS)
+                .join();
+        if (!inTime) {
+            return new Reply(null, "a worker is too busy to report");
         }
         ClientTable sum = new ClientTable(count.by());
         count.tables().values().forEach(table -> sum.merge(table.top(MAX_MERGED)));

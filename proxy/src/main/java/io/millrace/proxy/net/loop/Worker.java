@@ -13,9 +13,11 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -312,6 +314,19 @@ public final class Worker {
         connections.forEach(all::add);
         all.addAll(shared);
         return all.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    /** Shows {@link #traffic} to {@code action} without holding up the loop. Connections may come and go meanwhile. */
+    public <T> CompletableFuture<Void> visitTraffic(Class<T> type, Consumer<T> action) {
+        Consumer<Object> ofType = each -> {
+            if (type.isInstance(each)) {
+                action.accept(type.cast(each));
+            }
+        };
+        List.copyOf(shared).forEach(ofType);
+        PacedWalk walk = new PacedWalk(this, connections.walk(), ofType, new CompletableFuture<>());
+        walk.run();
+        return walk.done();
     }
 
     /** Moves {@code deadline} to {@code delayNanos} from now; it fires up to two ticks (100 ms) later, more after a stall. */

@@ -1,12 +1,14 @@
 package io.millrace.proxy.traffic.tap;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.stats.outcome.Cause;
 import io.millrace.proxy.stats.outcome.Outcome;
 import io.millrace.proxy.stats.tally.Course;
 import java.net.InetAddress;
 import java.util.IdentityHashMap;
-import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -31,40 +33,55 @@ public final class ClientCounter {
         void request(InetAddress client, Course course);
     }
 
-    /** For each count, the bytes that running requests had moved before it. */
-    private final Map<ClientTable, Map<Course, Long>> counts = new IdentityHashMap<>();
+    private static final class Count {
+        /** The bytes that running requests had moved before the count. */
+        final IdentityHashMap<Course, Long> earlier = new IdentityHashMap<>();
+
+        /** What ends during a visit is left out, because it may or may not have been visited. */
+        int visits;
+
+        CompletableFuture<Void> visit(Worker worker, Visitor visitor) {
+            visits++;
+            return worker.visitTraffic(Source.class, source -> source.visitOpen(visitor))
+                    .whenComplete((_, _) -> visits--);
+        }
+
+        long takeBytes(Course course) {
+            // The next request of its connection has the same course.
+            Long before = earlier.isEmpty() ? null : earlier.remove(course);
+            return bytes(course) - (before == null ? 0 : before);
+        }
+    }
+
+    private final IdentityHashMap<ClientTable, Count> counts = new IdentityHashMap<>();
 
     private ClientCounter() {}
 
     /** Counts into {@code table} until {@link #finish}. */
     public static void start(Worker worker, ClientTable table) {
-        Map<Course, Long> earlier = new IdentityHashMap<>();
-        visit(worker, new Visitor() {
+        TapPoint taps = TapPoint.of(worker);
+        if (taps.counter == null) {
+            taps.counter = new ClientCounter();
+        }
+        Count count = new Count();
+        taps.counter.counts.put(table, count);
+        var _ = count.visit(worker, new Visitor() {
             @Override
             public void connection(InetAddress peer) {}
 
             @Override
             public void request(InetAddress client, Course course) {
-                earlier.put(course, bytes(course));
+                count.earlier.put(course, bytes(course));
             }
         });
-        TapPoint taps = TapPoint.of(worker);
-        if (taps.counter == null) {
-            taps.counter = new ClientCounter();
-        }
-        taps.counter.counts.put(table, earlier);
     }
 
-    /** Adds what is still open, and leaves the table to the caller. */
-    public static void finish(Worker worker, ClientTable table) {
+    /** Adds what is still open. The table is the caller's once the result completes. */
+    public static CompletableFuture<Void> finish(Worker worker, ClientTable table) {
         TapPoint taps = TapPoint.of(worker);
-        ClientCounter counter = taps.counter;
-        Map<Course, Long> earlier = counter == null ? null : counter.counts.remove(table);
-        if (counter == null || earlier == null) {
-            return;
-        }
-        taps.counter = counter.counts.isEmpty() ? null : counter;
-        visit(worker, new Visitor() {
+        IdentityHashMap<ClientTable, Count> counts = requireNonNull(taps.counter).counts;
+        Count count = requireNonNull(counts.get(table));
+        CompletableFuture<Void> visit = count.visit(worker, new Visitor() {
             @Override
             public void connection(InetAddress peer) {
                 table.add(peer, 0, 0, 0, 1);
@@ -72,23 +89,19 @@ public final class ClientCounter {
 
             @Override
             public void request(InetAddress client, Course course) {
-                table.add(client, 1, 0, bytesSince(earlier, course), 0);
+                table.add(client, 1, 0, count.takeBytes(course), 0);
+            }
+        });
+        return visit.whenComplete((_, _) -> {
+            counts.remove(table);
+            if (counts.isEmpty()) {
+                taps.counter = null;
             }
         });
     }
 
-    private static void visit(Worker worker, Visitor visitor) {
-        worker.traffic(Source.class).forEach(source -> source.visitOpen(visitor));
-    }
-
     private static long bytes(Course course) {
         return course.bytesIn() + course.bytesOut();
-    }
-
-    private static long bytesSince(Map<Course, Long> earlier, Course course) {
-        // The next request of its connection has the same course.
-        Long before = earlier.isEmpty() ? null : earlier.remove(course);
-        return bytes(course) - (before == null ? 0 : before);
     }
 
     private static boolean isError(Cause cause) {
@@ -98,7 +111,12 @@ public final class ClientCounter {
     /** An HTTP request or its tunnel has ended. */
     public void requestEnded(InetAddress client, Course course, Cause cause) {
         int errors = course.status() >= 400 || isError(cause) ? 1 : 0;
-        counts.forEach((table, earlier) -> table.add(client, 1, errors, bytesSince(earlier, course), 0));
+        counts.forEach((table, count) -> {
+            long bytes = count.takeBytes(course);
+            if (count.visits == 0) {
+                table.add(client, 1, errors, bytes, 0);
+            }
+        });
     }
 
     /** A relay has ended, and with it its connection. */
@@ -128,6 +146,10 @@ public final class ClientCounter {
     }
 
     private void add(InetAddress client, int requests, int errors, int bytes, int connections) {
-        counts.keySet().forEach(table -> table.add(client, requests, errors, bytes, connections));
+        counts.forEach((table, count) -> {
+            if (count.visits == 0) {
+                table.add(client, requests, errors, bytes, connections);
+            }
+        });
     }
 }

@@ -181,7 +181,8 @@ public final class MovedRelay extends DownstreamConnection
                 : ConnectionFailure.of(by, true).cause();
         ClientCounter counter = TapPoint.of(worker).counter();
         if (counter != null) {
-            counter.relayEnded(client.address().getAddress(), course, cause);
+            counter.requestEnded(realClient(), course, cause);
+            counter.connectionEnded(client.address().getAddress(), Cause.SERVED);
         }
         // A tunnel has had its outcome since its 101.
         if (tunnel == null) {
@@ -206,7 +207,12 @@ public final class MovedRelay extends DownstreamConnection
     @Override
     public void visitOpen(ClientCounter.Visitor visitor) {
         visitor.connection(client.address().getAddress());
-        visitor.request(client.address().getAddress(), course);
+        visitor.request(realClient(), course);
+    }
+
+    private InetAddress realClient() {
+        return Objects.requireNonNullElse(
+                tunnel == null ? null : tunnel.realClient(), client.address().getAddress());
     }
 
     private void tapEnd(Cause cause, @Nullable String failure) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.proxy.cli.Commands;
 import io.millrace.proxy.control.admin.AdminNode;
 import io.millrace.proxy.testing.Await;
+import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.RawClient;
+import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.ReservedPort;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -52,6 +54,32 @@ final class ClientsCommandIT {
     }
 
     @Test
+    void aTunnelCountsForItsRealClientAlsoAfterAnUpgrade() throws Exception {
+        try (RecordingBackend chat = RecordingBackend.start(BackendScript.onceAndHold(
+                        "HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n"));
+                AdminNode old = AdminNode.start(directory, """
+                        node: { workers: 1, state-dir: off }
+                        admin: { bind: 127.0.0.1:0 }
+                        listeners:
+                          - { name: web, bind: "127.0.0.1:%d", protocol: http, access-log: off, pool: chat,
+                              forwarded: { trusted-proxies: 127.0.0.1 } }
+                        pools: [ { name: chat, health-check: off, endpoints: [ "%s" ] } ]
+                        """.formatted(ReservedPort.next(), chat.address()));
+                RawClient proxy = RawClient.connect(old.node().addresses("web").getFirst())) {
+            proxy.send("GET / HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
+                            + "X-Forwarded-For: 203.0.113.7\r\n\r\n")
+                    .reader()
+                    .responseHead();
+            String row = "203.0.113.7 +100 % +1 +0 +0 B +0\n";
+
+            assertThat(ctl(old, "--for 1s", 0)).containsPattern(row);
+            try (AdminNode successor = old.upgrade()) {
+                assertThat(ctl(successor, "--for 1s", 0)).containsPattern(row);
+            }
+        }
+    }
+
+    @Test
     void addsUpAllNodesAndStopsThemWhenItsCallerLeaves() throws Exception {
         try (AdminNode n0 = start(0);
                 AdminNode n1 = start(1);
@@ -71,6 +99,7 @@ final class ClientsCommandIT {
                             .at("/clients/0/connections")
                             .asInt())
                     .isOne();
+            assertThat(n0.json("/events?after=0").findValuesAsString("event")).containsOnlyOnce("CLIENTS_COUNTED");
             assertThat(ctl(n0, "--for 2m", 2)).contains("1s..1m");
             assertThat(ctl(n0, "--by size", 2)).contains("requests, errors, bytes, connections");
 

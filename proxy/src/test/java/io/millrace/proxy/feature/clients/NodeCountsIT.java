@@ -8,9 +8,11 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.CleanState;
 import io.millrace.proxy.testing.Http2Client;
+import io.millrace.proxy.testing.Http3Client;
 import io.millrace.proxy.testing.RawClient;
 import io.millrace.proxy.testing.RecordingBackend;
 import io.millrace.proxy.testing.TestNode;
+import io.millrace.proxy.testing.tls.Certificates;
 import io.millrace.proxy.testing.udp.UdpBackend;
 import io.millrace.proxy.testing.udp.UdpClient;
 import io.millrace.proxy.traffic.tap.ClientTraffic;
@@ -18,15 +20,19 @@ import io.millrace.proxy.traffic.tap.TapPoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a count sees of real traffic. */
 @NullMarked
@@ -43,7 +49,8 @@ final class NodeCountsIT {
     private NodeCounts counts;
 
     @BeforeEach
-    void startNode() throws Exception {
+    void startNode(@TempDir Path directory) throws Exception {
+        Certificates.write(directory, "a", Certificates.ecdsa("a", "a.test"));
         app = RecordingBackend.start(BackendScript.ok("12345"));
         download = RecordingBackend.start(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n1234"));
         echo = RecordingBackend.start(BackendScript.echo());
@@ -62,12 +69,14 @@ final class NodeCountsIT {
                       - { pool: app }
                   - { name: db, bind: "127.0.0.1:0", protocol: tcp, pool: echo }
                   - { name: dns, bind: "127.0.0.1:0", protocol: udp, pool: datagrams, access: { deny: 127.0.0.9 } }
+                  - { name: secure, bind: "127.0.0.1:0", protocol: https, http3: on, pool: app,
+                      tls: { certificates: [ { certificate: "%5$s/a.pem", key: "%5$s/a.key" } ] } }
                 pools:
                   - { name: app, health-check: off, endpoints: [ "%s" ] }
                   - { name: download, health-check: off, endpoints: [ "%s" ] }
                   - { name: echo, health-check: off, endpoints: [ "%s" ] }
                   - { name: datagrams, health-check: off, endpoints: [ "%s" ] }
-                """.formatted(app.address(), download.address(), echo.address(), datagrams.endpoint()));
+                """.formatted(app.address(), download.address(), echo.address(), datagrams.endpoint(), directory));
         workers = node.node().context().workers();
         counts = new NodeCounts(() -> workers, timer);
     }
@@ -158,6 +167,39 @@ final class NodeCountsIT {
             assertThat(finish(1))
                     .containsExactlyInAnyOrder(
                             new ClientTraffic("127.0.0.2", 1, 0, 6, 1), new ClientTraffic("127.0.0.3", 1, 0, 4, 1));
+        }
+    }
+
+    @Test
+    void http3CountsLikeTheOtherVersions() throws IOException {
+        start(1);
+        try (Http3Client client = Http3Client.connect(node.address("secure"))) {
+            client.get("/");
+
+            assertThat(finish(1)).containsExactly(new ClientTraffic("127.0.0.1", 1, 0, 5, 1));
+        }
+    }
+
+    @Test
+    void aWorkerWithManyConnectionsVisitsThemInSteps() throws Exception {
+        int open = 2_100;
+        List<RawClient> clients = new ArrayList<>();
+        try {
+            while (clients.size() < open) {
+                clients.add(node.connect());
+                clients.getLast().exchange(get("/missing", "203.0.113.7"));
+            }
+            start(1);
+            AtomicBoolean paused = new AtomicBoolean();
+            workers.onEach(worker -> paused.compareAndSet(
+                    false, !worker.visitTraffic(Object.class, _ -> {}).isDone()));
+
+            assertThat(paused).isTrue();
+            assertThat(finish(1)).containsExactly(new ClientTraffic("127.0.0.1", 0, 0, 0, open));
+        } finally {
+            for (RawClient client : clients) {
+                client.close();
+            }
         }
     }
 

@@ -63,6 +63,7 @@ const SAYINGS = {
   CLIENT_BANNED: (subject) => `${subject} is banned`,
   CLIENT_UNBANNED: (subject) => `the ban of ${subject} has ended`,
   CONNECTIONS_ENDED: (subject) => `connections were ended: ${subject}`,
+  CLIENTS_COUNTED: (subject) => `clients were counted on ${subject}`,
   READER_DENIED: (subject) => `a request of the read-only token ${subject} was refused`,
   WAIT_FAILED: (subject) => `a wait for ${subject} failed`,
 };
