@@ -2,6 +2,7 @@ package io.millrace.proxy.cli;
 
 import static io.millrace.proxy.cli.ReloadRig.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.admin.AdminNode;
@@ -237,7 +238,7 @@ class BansIT {
         Await.until(
                 Duration.ofMinutes(1),
                 () -> "all bans are stored",
-                () -> node.change("/bans", "{\"address\": \"127.0.0.2\"}")
+                () -> assertDoesNotThrow(() -> node.change("/bans", "{\"address\": \"127.0.0.2\"}"))
                         .at("/delivery/stored")
                         .asBoolean());
         node.close();
