@@ -716,8 +716,8 @@ public final class PoolHealth {
     }
 
     PoolStatus status(Function<Check, CheckStatus> checks, long nowNanos) {
-        boolean heldBack =
-                tierSelection.mayFailBack() || tierSelection.nextChangeInNanos(nowNanos) != TierSelection.NEVER;
+        boolean heldBack = tierSelection.holdsBack(selection, nowNanos);
+        boolean mayFailBack = heldBack && tierSelection.mayFailBack();
         List<MemberStatus> statuses = new ArrayList<>(members.all().size());
         double[] shares = routing.shares(members.all().size());
         for (Member member : members.all()) {
@@ -736,7 +736,6 @@ public final class PoolHealth {
                     check == null ? null : checks.apply(check),
                     member.drilled()));
         }
-        return new PoolStatus(
-                name, selection, heldBack, tierSelection.mayFailBack(), statuses, tierSelection.states(), nowNanos);
+        return new PoolStatus(name, selection, heldBack, mayFailBack, statuses, tierSelection.states(), nowNanos);
     }
 }

@@ -167,6 +167,17 @@ public final class TierSelection {
         return states.stream().anyMatch(Failback::mayFailBack);
     }
 
+    /** Whether a healthy tier waits for its traffic. A backup tier has none to wait for unless a later one serves. */
+    public boolean holdsBack(Selection selection, long nowNanos) {
+        Failback failback = new Failback(policy, nowNanos);
+        return IntStream.range(0, states.size())
+                .filter(tier ->
+                        tier == 0 || selection.parts().stream().skip(tier + 1L).anyMatch(part -> part > 0))
+                .anyMatch(tier -> Failback.mayFailBack(states.get(tier))
+                        || failback.dueInNanos(states.get(tier)) != NEVER
+                        || (tier < drillStates.size() && failback.dueInNanos(drillStates.get(tier)) != NEVER));
+    }
+
     /** The tiers that have lost traffic for real and do not have all of it back. */
     public List<FailbackProgress> progress(long nowNanos) {
         return IntStream.range(0, states.size())

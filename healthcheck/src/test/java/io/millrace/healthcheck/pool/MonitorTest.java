@@ -24,6 +24,7 @@ import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.TierPolicy;
+import io.millrace.healthcheck.tier.TierState;
 import io.millrace.healthcheck.tier.TierPolicy.MinAvailable;
 import java.time.Duration;
 import java.time.Instant;
@@ -464,6 +465,22 @@ class MonitorTest {
                 causes.get(causes.size() - 1).words());
         assertFalse(rig.monitor.failBack("web", ALICE));
         assertFalse(rig.monitor.failBack("no such pool", ALICE));
+    }
+
+    @Test
+    void aRecoveredBackupHoldsNoTrafficBack() {
+        rig.apply(rig.twoZones(2, true));
+        rig.run(Duration.ofSeconds(5));
+        rig.kill(1);
+        rig.run(Duration.ofSeconds(10));
+        rig.revive(1);
+        rig.run(Duration.ofSeconds(5));
+
+        PoolStatus status = rig.monitor.status().get(0);
+        assertTrue(status.tiers().get(1) instanceof TierState.HoldDown);
+        assertEquals(1, rig.share(0));
+        assertFalse(status.heldBack());
+        assertFalse(status.mayFailBack());
     }
 
     @Test
