@@ -73,8 +73,10 @@ final class CoreProblems {
     private void ofNode(StatusReport status) {
         ReadyReport readiness = status.node().readiness();
         if (!readiness.ready()) {
+            boolean onlyDrained = readiness.reasons().stream().allMatch(reason -> reason.startsWith("drained"));
             found.add(ProblemReport.of(
                             "ready", Severity.CRITICAL, "this node is not ready: " + Words.list(readiness.reasons()))
+                    .following(onlyDrained ? List.of(Kind.NODE_DRAINED.of(status.node().name())) : List.of())
                     .survivable());
         }
         if (status.state() != null) {

@@ -22,7 +22,8 @@ public record Topic(Kind kind, String name) {
         POOL_LOST,
         /** Clients of a pool may go unserved, although it has endpoints left. Their outcomes decide. */
         CLIENTS_LOST,
-        POOL_RECOVERED;
+        POOL_RECOVERED,
+        NODE_DRAINED;
 
         public Topic of(String name) {
             return new Topic(this, name);

@@ -6,8 +6,9 @@ import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.client.Line;
 import io.millrace.proxy.control.client.Tone;
 import io.millrace.proxy.control.report.NodeDrainReport;
-import io.millrace.proxy.control.report.ProblemReport;
 import io.millrace.proxy.control.report.ProblemReport.Severity;
+import io.millrace.proxy.control.report.ProblemReport;
+import io.millrace.proxy.control.report.Topic;
 import io.millrace.proxy.control.report.Words;
 import io.millrace.proxy.feature.ha.Holders.Fault;
 import io.millrace.proxy.feature.ha.Holders.VirtualAddressReport;
@@ -93,7 +94,8 @@ final class HaStatus extends StatusMember<HaStatus.HaReport> {
         String text = "node " + drain.name() + ": " + state + (drain.forced() ? " by force" : "")
                 + Words.whoAndWhy(drain.until(), drain.by(), drain.reason());
         return ProblemReport.of("drain of node " + drain.name(), Severity.MANUAL, text)
-                .offering("restore-node", null, null, drain.name());
+                .offering("restore-node", null, null, drain.name())
+                .explaining(List.of(Topic.Kind.NODE_DRAINED.of(drain.name())));
     }
 
     @Override
