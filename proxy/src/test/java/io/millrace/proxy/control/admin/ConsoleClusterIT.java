@@ -48,12 +48,19 @@ class ConsoleClusterIT extends ConsoleSession {
         page.type("#reason", "scraper\n");
         page.awaitText(DIALOG, "Node lb-2 is unreachable");
         page.click(DIALOG + " button", "Close");
-        page.awaitText("#bans", "on all nodes");
+        page.awaitText("#bans", "for the cluster");
 
         page.click("button", "Disconnect a client");
         page.type("#steer-client", "203.0.113.7");
         page.type("#reason", "scraper\n");
         page.awaitMatch(DIALOG, "Ended 0 connections.*Not confirmed on node lb-2");
+    }
+
+    @Test
+    void aChangeThatStaysOnThisNodeSaysSo() throws Exception {
+        own.change("/bans", "{\"address\": \"203.0.113.7\", \"scope\": \"node\"}");
+        page.change("Unban 203.0.113.7", "done");
+        page.awaitText(DIALOG, "It applies to this node only");
     }
 
     @Test
@@ -65,7 +72,7 @@ class ConsoleClusterIT extends ConsoleSession {
             }
             page.awaitText("#clients", "on lb-1 and lb-2.");
             page.change("Disconnect 127.0.0.1", "stuck");
-            page.awaitText(DIALOG, "Ended one connection.");
+            page.awaitText(DIALOG, "Ended one connection. By node: 0 on lb-1, 1 on lb-2.");
         }
     }
 
@@ -75,6 +82,7 @@ class ConsoleClusterIT extends ConsoleSession {
         page.change("Drain node lb-1", "<b>kernel</b>");
         page.awaitMatch("#account", "held by lb-2.*lb-1drained until [^;]*; this node");
         page.awaitMatch("#findings", "Node lb-1: drain.*<b>kernel</b>");
+        page.awaitText("#findings details", "This node is not ready");
         page.awaitText(".events", "this node no longer holds 127.0.0.1");
         assertThat(page.text("#node")).contains("drained").doesNotContain("holds");
         assertThat(own.get("/ready").status()).isEqualTo(503);

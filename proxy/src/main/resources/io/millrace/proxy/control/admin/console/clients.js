@@ -34,7 +34,8 @@ function unbanning({address, scope}) {
 export function disconnecting(target) {
   return {...target, word: 'Disconnect', path: 'connections/disconnect', noForce: true, harm: true,
     about: 'Its open connections end at once, and requests in progress fail. Clients can connect again.',
-    outcome: ({ended}) => `Ended ${many(ended, 'connection')}.`};
+    outcome: ({ended, nodes}) => `Ended ${many(ended, 'connection')}.${
+      nodes.length > 1 ? ` By node: ${nodes.map((each) => `${count(each.ended)} on ${each.node}`).join(', ')}.` : ''}`};
 }
 
 function clientRow(client, {by, total}) {
@@ -44,8 +45,9 @@ function clientRow(client, {by, total}) {
     steerings: [disconnecting(clientAs('client', address)), banning(address)]};
 }
 
-function summaryOf({seconds, clients, nodes, missing, note}) {
+function summaryOf({by, seconds, clients, undercount, nodes, missing, note}) {
   return [`${clients.length === 0 ? 'No clients' : 'Counted'} for ${lasting(seconds)} until ${clock(Date.now())}, on ${list(nodes)}.`,
+    undercount > 0 && `Among so many clients, one can have up to ${MEASURES[by](undercount)} more than shown.`,
     ...missing.map(({node, reason}) => `Not counted on ${node}: ${reason}.`), note && `Note: ${note}.`].filter(Boolean).join(' ');
 }
 
@@ -97,7 +99,7 @@ export class ClientsView {
 function banRow(ban) {
   const {address, scope, until, by, reason} = ban;
   return {key: `${scope} ${address}`, state: 'hand', name: address, steerings: [unbanning(ban)],
-    cells: [`until ${clock(until)}`, `by ${by}${scope === 'cluster' ? ', on all nodes' : ''}`, reason]};
+    cells: [`until ${clock(until)}`, `by ${by}${scope === 'cluster' ? ', for the cluster' : ''}`, reason]};
 }
 
 export class BansView {

@@ -7,12 +7,14 @@ import {inLocalTime, sentence} from './words.js';
 const UNCONFIRMED = {
   timeout: 'has not confirmed the change yet',
   unreachable: 'is unreachable, and gets the change when it returns',
-  'too-old': 'runs an older release, which cannot apply the change',
+  'too-old': 'runs an older release, and gets the change when it is upgraded',
 };
 
-function warningsOf({warnings = [], missing = [], delivery: {unconfirmed = [], notStored = [], storeProblem} = {}}) {
+function warningsOf({warnings = [], missing = [], thisNodeOnly, delivery = {}}) {
+  const {unconfirmed = [], notStored = [], storeProblem} = delivery;
   return [
     ...warnings,
+    ...thisNodeOnly || delivery.thisNodeOnly ? ['it applies to this node only, not to the rest of the cluster'] : [],
     ...missing.map(({node, reason}) => `not confirmed on node ${node}: ${reason}`),
     ...unconfirmed.map(({node, reason}) => `node ${node} ${UNCONFIRMED[reason] ?? `has not confirmed the change: ${reason}`}`),
     ...storeProblem ? [`this node could not store the change: ${storeProblem}`] : [],
