@@ -12,10 +12,10 @@ import io.millrace.proxy.control.admin.Scoped;
 import io.millrace.proxy.control.admin.Steering;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -103,18 +103,17 @@ final class BanRoutes {
         Block filter = call.query().containsKey("address") ? block(call.text("address")) : null;
         int limit = call.number("limit", DEFAULT_LIMIT, MAX_LIMIT);
         int offset = call.number("offset", 0, 1_000_000);
-        Predicate<Ban> matches = ban -> filter == null || filter.overlaps(ban.block());
-        return Answer.json(bans().read(table -> new BanList(
-                table.size(),
-                filter == null
-                        ? table.size()
-                        : table.blocks().filter(filter::overlaps).count(),
-                table.newestFirst()
-                        .filter(matches)
-                        .skip(offset)
-                        .limit(limit)
-                        .map(BanReport::of)
-                        .toList())));
+        return Answer.json(bans().read(table -> {
+            Collection<Ban> matching = filter == null ? table.newestFirst() : table.overlapping(filter);
+            return new BanList(
+                    table.size(),
+                    matching.size(),
+                    matching.stream()
+                            .skip(offset)
+                            .limit(limit)
+                            .map(BanReport::of)
+                            .toList());
+        }));
     }
 
     private Answer ban(Call call) throws Problem {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.bans;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class BanTable {
 
+    private static final Comparator<Ban> BY_VERSION =
+            Comparator.comparingLong(Ban::version).thenComparing(Ban::block);
+
     /** The prefix lengths of one address family. */
     private static final class Lengths {
         private final int[] counts = new int[129];
@@ -41,8 +45,7 @@ public final class BanTable {
     private final Map<Block, Ban> byBlock = new ConcurrentHashMap<>();
     private final NavigableSet<Ban> byEnd =
             new TreeSet<>(Comparator.comparingLong(Ban::untilMillis).thenComparing(Ban::block));
-    private final NavigableSet<Ban> byVersion =
-            new TreeSet<>(Comparator.comparingLong(Ban::version).thenComparing(Ban::block));
+    private final NavigableSet<Ban> byVersion = new TreeSet<>(BY_VERSION);
     private final Lengths ipv4Lengths = new Lengths();
     private final Lengths ipv6Lengths = new Lengths();
     private final List<Consumer<Block>> followers = new CopyOnWriteArrayList<>();
@@ -112,8 +115,15 @@ public final class BanTable {
                 .toList();
     }
 
-    Stream<Ban> newestFirst() {
-        return byVersion.reversed().stream();
+    Collection<Ban> newestFirst() {
+        return byVersion.reversed();
+    }
+
+    /** The bans that hold this block or lie within it, the newest first. A single address needs no scan. */
+    List<Ban> overlapping(Block block) {
+        Stream<Ban> candidates =
+                block.isAddress() ? covering(block).stream().sorted(BY_VERSION.reversed()) : newestFirst().stream();
+        return candidates.filter(ban -> block.overlaps(ban.block())).toList();
     }
 
     List<Ban> expiredAt(long wallMillis) {

@@ -52,6 +52,10 @@ public record Block(boolean ipv4, long high, long low, int prefixBits) implement
         return bits <= 0 ? 0 : -1L << Math.max(0, Long.SIZE - bits);
     }
 
+    boolean isAddress() {
+        return prefixBits == (ipv4 ? Integer.SIZE : 2 * Long.SIZE);
+    }
+
     /** Whether one of the two holds the other. */
     boolean overlaps(Block other) {
         int bits = Math.min(prefixBits, other.prefixBits);
@@ -76,8 +80,6 @@ public record Block(boolean ipv4, long high, long low, int prefixBits) implement
     /** A single address has no prefix length. This is the subject of its record, so it must not change. */
     @Override
     public String toString() {
-        byte[] network = network();
-        return ClientAddress.text(IpLiteral.ofBytes(network))
-                + (prefixBits == Byte.SIZE * network.length ? "" : "/" + prefixBits);
+        return ClientAddress.text(IpLiteral.ofBytes(network())) + (isAddress() ? "" : "/" + prefixBits);
     }
 }

@@ -45,6 +45,11 @@ class BanTableTest {
                         .as("seed %d: %s in %s", seed, IpLiteral.ofBytes(address), banned)
                         .isEqualTo(model.contains(address))
                         .isEqualTo(!table.covering(Block.of(address)).isEmpty());
+                assertThat(table.overlapping(Block.of(address)))
+                        .as("seed %d", seed)
+                        .isEqualTo(table.newestFirst().stream()
+                                .filter(ban -> ban.block().overlaps(Block.of(address)))
+                                .toList());
                 covered += table.covers(address) ? 1 : 0;
             }
         }
