@@ -87,7 +87,9 @@ final class VrrpDrainIT {
         }
         awaitHolders(1, 1);
         site.post(2, "/nodes/node-1", "{\"state\": \"draining\"}");
-        site.await("the drain is suspended", () -> site.get(1, "/status").path("ha").has("suspended"));
+        site.await(
+                "the drain is suspended",
+                () -> site.get(1, "/status").path("ha").has("suspended"));
         awaitHolders(2, 1);
         assertThat(site.isReady(1)).isTrue();
 
@@ -101,7 +103,9 @@ final class VrrpDrainIT {
         site.node(3).kill();
         site.startNode(3, release);
         site.awaitReady(3);
-        site.await("node 3 is unknown", () -> site.get(2, "/status").at("/ha/unknown").size() == 1);
+        site.await(
+                "node 3 is unknown",
+                () -> site.get(2, "/status").at("/ha/unknown").size() == 1);
         assertThat(ctl(2, 1, "drain", "node:node-3", "--force")).contains("node node-3: its release is too old");
         assertThat(ctl(2, 0, "cluster")).containsPattern("node-3 +\\w+ +unknown");
         assertThat(ctl(3, 1, "drain", "node:node-3")).contains("too old");
@@ -112,10 +116,12 @@ final class VrrpDrainIT {
     }
 
     private void awaitHolders(int observer, int holder) {
-        site.await("node " + observer + " names holder " + holder, () -> site.get(observer, "/status")
-                .at("/ha/addresses/0/holders")
-                .toString()
-                .equals("[\"node-" + holder + "\"]"));
+        site.await(
+                "node " + observer + " names holder " + holder,
+                () -> site.get(observer, "/status")
+                        .at("/ha/addresses/0/holders")
+                        .toString()
+                        .equals("[\"node-" + holder + "\"]"));
     }
 
     private String ctl(int host, int exitCode, String... words) {

@@ -44,7 +44,9 @@ final class LinkQualities {
                 .collect(Collectors.groupingBy(LinkResults::link));
         Map<Check, ProbeSampler> next = new HashMap<>();
         for (LinkPlan plan : plans) {
-            Check own = plan.check() == null ? null : plan.check().over(plan.check().links().getFirst());
+            Check own = plan.check() == null
+                    ? null
+                    : plan.check().over(plan.check().links().getFirst());
             LinkQuality quality = of(plan.name());
             String source = "";
             for (LinkResults results : measuring.getOrDefault(plan.name(), List.of())) {

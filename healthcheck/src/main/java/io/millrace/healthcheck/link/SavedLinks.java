@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param qualities null from release 0.5.0
  */
 @NullMarked
-public record SavedLinks(List<OfPath> paths, List<OfZone> zones, @Nullable List<OfLink> qualities) {
+public record SavedLinks(
+        List<OfPath> paths, List<OfZone> zones, @Nullable List<OfLink> qualities) {
 
     /**
      * The loss and delay of one link, and the verdict on them.

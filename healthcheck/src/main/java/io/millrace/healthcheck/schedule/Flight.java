@@ -35,7 +35,12 @@ final class Flight extends Due implements Attempt.Listener {
     private Attempt attempt;
     private boolean ended;
 
-    Flight(CheckRun run, long startedNanos, OwnTime time, LongSupplier ownClock, BiConsumer<Flight, ProbeResult> landing) {
+    Flight(
+            CheckRun run,
+            long startedNanos,
+            OwnTime time,
+            LongSupplier ownClock,
+            BiConsumer<Flight, ProbeResult> landing) {
         this.run = run;
         this.startedNanos = startedNanos;
         this.tookOffNanos = time.nanos();

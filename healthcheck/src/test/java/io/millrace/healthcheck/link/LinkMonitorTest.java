@@ -32,8 +32,10 @@ class LinkMonitorTest {
 
             LinkRig next = old.successor(100, 100);
             for (int step = 0; step < 50; step++) {
-                assertThat(next.choice(1)).isEqualTo(new LinkChoice(Set.of("two"), Set.of("vpn"), Set.of(), Set.of("one")));
-                assertThat(next.choice(3)).isEqualTo(new LinkChoice(Set.of("vpn"), Set.of(), Set.of(), Set.of("one", "two")));
+                assertThat(next.choice(1))
+                        .isEqualTo(new LinkChoice(Set.of("two"), Set.of("vpn"), Set.of(), Set.of("one")));
+                assertThat(next.choice(3))
+                        .isEqualTo(new LinkChoice(Set.of("vpn"), Set.of(), Set.of(), Set.of("one", "two")));
                 next.run(10);
             }
             next.deadLinks.clear();

@@ -24,8 +24,8 @@ import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.tier.Mode;
 import io.millrace.healthcheck.tier.TierPolicy;
-import io.millrace.healthcheck.tier.TierState;
 import io.millrace.healthcheck.tier.TierPolicy.MinAvailable;
+import io.millrace.healthcheck.tier.TierState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,7 +77,15 @@ class MonitorTest {
                 new MemberPlan(name, "zone-0", 0, 1, AdminState.READY, check, new PassOver(), new Traffic(1));
         return new WatchedPool(
                 new PoolPlan(
-                        name, null, MonitorRig.TIERS, Duration.ZERO, null, List.of(member), FirstCheck.AWAIT, true, false),
+                        name,
+                        null,
+                        MonitorRig.TIERS,
+                        Duration.ZERO,
+                        null,
+                        List.of(member),
+                        FirstCheck.AWAIT,
+                        true,
+                        false),
                 onRouting,
                 null);
     }

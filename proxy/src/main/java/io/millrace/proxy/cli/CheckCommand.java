@@ -64,7 +64,9 @@ final class CheckCommand implements Callable<Integer> {
                         + (listed.isEmpty()
                                 ? ""
                                 : ", entries in access files "
-                                        + listed.stream().mapToInt(AccessFile::size).sum()));
+                                        + listed.stream()
+                                                .mapToInt(AccessFile::size)
+                                                .sum()));
         return explain.isRequested() ? explain(config, read.text().routeSpots()) : ExitCode.FINE;
     }
 

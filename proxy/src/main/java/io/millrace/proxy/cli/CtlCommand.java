@@ -47,7 +47,8 @@ import picocli.CommandLine.ScopeType;
         scope = ScopeType.INHERIT,
         addMethodSubcommands = false,
         synopsisSubcommandLabel = "COMMAND",
-        footer = "TARGET is HOST:PORT or ZONE in all pools, POOL/HOST:PORT, POOL/ZONE, LINK (also link:LINK) or node:NAME.")
+        footer =
+                "TARGET is HOST:PORT or ZONE in all pools, POOL/HOST:PORT, POOL/ZONE, LINK (also link:LINK) or node:NAME.")
 final class CtlCommand extends Ctl {
 
     private static final int PROBLEMS = 20;

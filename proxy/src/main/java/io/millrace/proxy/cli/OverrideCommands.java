@@ -40,7 +40,10 @@ final class OverrideCommands {
     /** A command that changes one target. */
     abstract static class TargetCommand extends Ctl.Subcommand implements Callable<Integer> {
 
-        @Parameters(index = "0", paramLabel = "TARGET", description = "HOST:PORT or ZONE in all pools, POOL/HOST:PORT, POOL/ZONE, LINK or node:NAME.")
+        @Parameters(
+                index = "0",
+                paramLabel = "TARGET",
+                description = "HOST:PORT or ZONE in all pools, POOL/HOST:PORT, POOL/ZONE, LINK or node:NAME.")
         private String words = "";
 
         @Mixin

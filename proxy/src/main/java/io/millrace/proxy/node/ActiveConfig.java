@@ -261,7 +261,10 @@ final class ActiveConfig {
                 node.sessions(),
                 features.all());
         inForce = new InForce(
-                snapshot.config(), bound, List.copyOf(snapshot.pools().all()), snapshot.pools().departed());
+                snapshot.config(),
+                bound,
+                List.copyOf(snapshot.pools().all()),
+                snapshot.pools().departed());
         node.problems().configure(inForce, tallies, logs.active());
     }
 

@@ -67,11 +67,13 @@ final class FenceUpgrade implements UpgradePart {
 
     @Override
     public boolean receive(TransferMessage message) {
-        return SERVING.receive(message, serving -> pools().forEach(pool -> {
-            String name = pool.name();
-            Set<String> addresses = serving.pools().getOrDefault(name, Set.of());
-            pool.live().fence().succeed(new EndpointFence.Predecessor(addresses, () -> askToLeave(name)));
-        }));
+        return SERVING.receive(
+                message,
+                serving -> pools().forEach(pool -> {
+                    String name = pool.name();
+                    Set<String> addresses = serving.pools().getOrDefault(name, Set.of());
+                    pool.live().fence().succeed(new EndpointFence.Predecessor(addresses, () -> askToLeave(name)));
+                }));
     }
 
     private CompletableFuture<?> askToLeave(String pool) {

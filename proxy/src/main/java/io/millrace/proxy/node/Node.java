@@ -633,7 +633,8 @@ public final class Node {
         stopped = true;
         problems.stop();
         announceStop();
-        boolean kernelForwards = inForce().listeners().stream().anyMatch(bound -> bound.listener().forwards());
+        boolean kernelForwards = inForce().listeners().stream()
+                .anyMatch(bound -> bound.listener().forwards());
         listeners.shutDown();
         LOG.info("stopping: {} connections are under way, up to {} s for them", admission.open(), grace.toSeconds());
         awaitConnections(grace);

@@ -56,7 +56,8 @@ class BansIT {
     BansIT() throws IOException {}
 
     private void start(String stateDir) throws Exception {
-        node = AdminNode.start(directory, """
+        node = AdminNode.start(
+                directory, """
                 node: { name: n0, workers: 1, transport: %s, state-dir: %s }
                 admin: { bind: 127.0.0.1:0 }
                 listeners:
@@ -123,11 +124,13 @@ class BansIT {
             assertThat(ctl(node, 0, "ban ::ffff:" + BANNED + " --reason scraper"))
                     .matches("(?s)127.0.0.2 is banned, until .*Z, by .*: scraper\\s*");
 
-            assertThat(List.of(http.ending(), tcp.ending(), behind.ending())).containsExactly(Ending.FIN, Ending.RESET, Ending.RESET);
+            assertThat(List.of(http.ending(), tcp.ending(), behind.ending()))
+                    .containsExactly(Ending.FIN, Ending.RESET, Ending.RESET);
             assertThat(other.exchange(GET).status()).isEqualTo(200);
             assertThat(isServed(BANNED)).isFalse();
             assertThat(isServed(BANNED, address("tcp"), GET)).isFalse();
-            assertThat(isServed("127.0.0.4", address("behind"), proxied(BANNED))).isFalse();
+            assertThat(isServed("127.0.0.4", address("behind"), proxied(BANNED)))
+                    .isFalse();
             assertThat(isServed("127.0.0.4", address("behind"), proxied(OTHER))).isTrue();
             assertThat(count("millrace.listener.entrance.failures", "tcp")).isEqualTo(1);
             udp.send("dropped");
@@ -161,8 +164,10 @@ class BansIT {
             ctl(node, 0, "ban 2001:db8::/64");
 
             assertThat(two.next(Http2Client.RST_STREAM).stream()).isEqualTo(1);
-            assertThat(one.exchange(forwarded.formatted("2001:db8::8")).status()).isEqualTo(403);
-            assertThat(one.exchange(forwarded.formatted("2001:db8:1::8")).status()).isEqualTo(200);
+            assertThat(one.exchange(forwarded.formatted("2001:db8::8")).status())
+                    .isEqualTo(403);
+            assertThat(one.exchange(forwarded.formatted("2001:db8:1::8")).status())
+                    .isEqualTo(200);
             assertThat(isServed(OTHER, address("web"), forwarded.formatted("2001:db8::8")))
                     .as("a claim of a client that is no trusted proxy")
                     .isTrue();
@@ -250,7 +255,10 @@ class BansIT {
                         .at("/delivery/stored")
                         .asBoolean())
                 .isTrue();
-        assertThat(storedFiles()).hasSize(256).filteredOn(file -> !before.contains(file)).hasSize(1);
+        assertThat(storedFiles())
+                .hasSize(256)
+                .filteredOn(file -> !before.contains(file))
+                .hasSize(1);
     }
 
     private List<Object> storedFiles() throws IOException {

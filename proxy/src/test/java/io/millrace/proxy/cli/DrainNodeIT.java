@@ -156,7 +156,9 @@ class DrainNodeIT {
         startBoth("");
         for (int number : List.of(1, 2, 1, 2, 1, 2)) {
             ctl(lb(1), 0, "drain node:lb-" + number + " --wait 30s");
-            Await.until("the drain is reported", () -> !lb(number).node().decisions().peers().own().ready());
+            Await.until(
+                    "the drain is reported",
+                    () -> !lb(number).node().decisions().peers().own().ready());
             ctl(lb(1), 0, "restore node:lb-" + number + " --wait 30s");
             assertThat(lb(3 - number).node().decisions().peers().current().values())
                     .singleElement()
@@ -171,7 +173,10 @@ class DrainNodeIT {
         ctl(lb(2), 0, "drain node:lb-1 --wait 10s");
         Await.until(
                 "one holder",
-                () -> json(2, "/status").at("/ha/addresses/0/holders").toString().equals("[\"lb-2\"]"));
+                () -> json(2, "/status")
+                        .at("/ha/addresses/0/holders")
+                        .toString()
+                        .equals("[\"lb-2\"]"));
     }
 
     @Test
@@ -196,7 +201,9 @@ class DrainNodeIT {
 
         // As a second operator whose call passed its check at the same moment.
         Origin origin = new Origin("other", "here", "", Instant.now());
-        new NodeDrains(lb(2).node().decisions().store()).drain("lb-2", false, origin, null).join();
+        new NodeDrains(lb(2).node().decisions().store())
+                .drain("lb-2", false, origin, null)
+                .join();
         Await.until(
                 "both drains are suspended",
                 () -> json(1, "/status").path("ha").has("suspended")

@@ -134,7 +134,8 @@ class OverrideWaitIT {
     private static Result ctl(AdminNode node, String command) {
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out, true);
-        String line = "ctl " + command + " --address 127.0.0.1:" + node.admin().address().getPort();
+        String line = "ctl " + command + " --address 127.0.0.1:"
+                + node.admin().address().getPort();
         return new Result(Commands.execute(writer, writer, line.split(" ", -1)), out.toString());
     }
 
@@ -224,8 +225,8 @@ class OverrideWaitIT {
         AdminNode n1 = start(member(1, ""));
         String body = "{\"state\": \"draining\", \"wait\": \"20s\"}";
         for (int round = 0; round < 10; round++) {
-            Future<Integer> other =
-                    background.start(() -> n1.post("/endpoints/" + second.address(), body).status());
+            Future<Integer> other = background.start(
+                    () -> n1.post("/endpoints/" + second.address(), body).status());
             assertThat(List.of(n0.post("/endpoints/" + server, body).status(), Background.result(other)))
                     .contains(422)
                     .isSubsetOf(200, 422);
@@ -240,7 +241,8 @@ class OverrideWaitIT {
     void waitsForAUdpFlowUntilItMoves() throws Exception {
         try (UdpBackend one = UdpBackend.start("one");
                 UdpBackend two = UdpBackend.start("two")) {
-            String listener = "listeners: [ { name: udp, bind: 127.0.0.1:0, protocol: udp, pool: udp, access-log: off },";
+            String listener =
+                    "listeners: [ { name: udp, bind: 127.0.0.1:0, protocol: udp, pool: udp, access-log: off },";
             AdminNode node = start(text("n0", "").replace("listeners: [", listener)
                     + unchecked("udp", "balance: first-available, ", one.endpoint(), two.endpoint()));
             try (UdpClient client = UdpClient.of(node.node().addresses("udp").getFirst())) {
@@ -303,7 +305,8 @@ class OverrideWaitIT {
 
     @Test
     void aDrainWarnsThatStickyClientsCanStillCome() throws Exception {
-        AdminNode node = startAlone(unchecked("cart", "affinity: { table: { on: source } }, ", server, second.address()));
+        AdminNode node =
+                startAlone(unchecked("cart", "affinity: { table: { on: source } }, ", server, second.address()));
 
         assertExit(ctl(node, "drain " + server + " --wait 1m"), 0, "sticky clients of pool cart");
         assertThat(state(node, "cart")).isEqualTo("draining");

@@ -199,9 +199,8 @@ final class AccessFileTest {
     }
 
     private static Cidr block(int address, int bits) {
-        byte[] network = ByteBuffer.allocate(4)
-                .putInt(address & (-1 << (32 - bits)))
-                .array();
+        byte[] network =
+                ByteBuffer.allocate(4).putInt(address & (-1 << (32 - bits))).array();
         return new Cidr(IpLiteral.ofBytes(network), bits);
     }
 }

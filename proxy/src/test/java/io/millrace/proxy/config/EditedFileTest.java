@@ -223,8 +223,14 @@ class EditedFileTest {
                 whole,
                 null,
                 reading,
-                document ->
-                        new ConfigText(file.toString(), whole.text(), null, document, AccessFiles.finish(reading), Map.of(), new SectionCache()));
+                document -> new ConfigText(
+                        file.toString(),
+                        whole.text(),
+                        null,
+                        document,
+                        AccessFiles.finish(reading),
+                        Map.of(),
+                        new SectionCache()));
     }
 
     /** Origins are all equal, so their positions are compared apart. */

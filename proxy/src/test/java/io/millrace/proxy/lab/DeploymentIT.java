@@ -90,7 +90,9 @@ class DeploymentIT {
                 script.awaitLine(("replacing 127.0.0.1:" + port)::equals);
                 servers.get(port).close();
                 Files.createFile(directory.resolve("stopped-" + port));
-                Await.until("restore waits", () -> nodes.getFirst().node().context().waits().waiting() == 1);
+                Await.until(
+                        "restore waits",
+                        () -> nodes.getFirst().node().context().waits().waiting() == 1);
                 // The new version starts slowly: long enough for a check to fail.
                 Pace.pause(Duration.ofMillis(500));
                 startServer(port, "new");
@@ -189,7 +191,10 @@ class DeploymentIT {
                         nodes.getFirst().admin().address().getPort()));
         return Shell.HOST.start(
                 "cd \"$1\"; PATH=$1:$PATH exec sh deploy.sh 127.0.0.1:$2 127.0.0.1:$3 127.0.0.1:$4",
-                directory, ports.get(0), ports.get(1), ports.get(2));
+                directory,
+                ports.get(0),
+                ports.get(1),
+                ports.get(2));
     }
 
     private void program(String name, String text) throws IOException {

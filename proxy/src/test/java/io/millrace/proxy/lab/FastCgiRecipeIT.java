@@ -28,8 +28,7 @@ class FastCgiRecipeIT {
     private static final int TIMEOUT_MILLIS = 30_000;
 
     /** The lines of nginx's own {@code fastcgi_params} that the recipe overrides. */
-    private static final String STOCK =
-            "fastcgi_param SERVER_PORT $server_port; fastcgi_param REQUEST_SCHEME $scheme;";
+    private static final String STOCK = "fastcgi_param SERVER_PORT $server_port; fastcgi_param REQUEST_SCHEME $scheme;";
 
     @Test
     void phpGetsThePublicPortAndScheme(@TempDir Path directory) throws IOException {

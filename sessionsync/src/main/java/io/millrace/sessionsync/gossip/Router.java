@@ -301,7 +301,8 @@ public final class Router implements Cluster, ClusterListener {
         if (first || !members.keySet().equals(before.keySet())) {
             Map<String, InetSocketAddress> byName = new LinkedHashMap<>();
             for (Member member : members.keySet()) {
-                byName.putIfAbsent(member.name(), topology.get(NodeId.of(member)).address());
+                byName.putIfAbsent(
+                        member.name(), topology.get(NodeId.of(member)).address());
             }
             addresses = Map.copyOf(byName);
             replica.onMembers(List.copyOf(members.keySet()), nowNanos);

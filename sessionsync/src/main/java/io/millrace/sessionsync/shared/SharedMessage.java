@@ -15,7 +15,8 @@ sealed interface SharedMessage {
      * @param received for each topic that the sender knows, the sequence of the receiver's report that the sender has
      * @param bulk null from a release without bulk records
      */
-    record Summary(Sums records, List<Long> received, @Nullable Sums bulk) implements SharedMessage {}
+    record Summary(
+            Sums records, List<Long> received, @Nullable Sums bulk) implements SharedMessage {}
 
     /** The horizon of a map, and the sum of each of its buckets. */
     record Sums(long horizon, List<Long> buckets) {}

@@ -117,7 +117,8 @@ class SharedGossipTest {
             run(TURN_MILLIS);
             assertThat(nowMillis).isLessThan(10_000);
         }
-        assertThat(state(2).bulkRecords().sums()).isEqualTo(state(0).bulkRecords().sums());
+        assertThat(state(2).bulkRecords().sums())
+                .isEqualTo(state(0).bulkRecords().sums());
         assertThat(state(2).records().snapshot().records()).containsExactly(drain);
 
         linked = (from, to) -> from != 2 && to != 2;
@@ -127,7 +128,8 @@ class SharedGossipTest {
         linked = (from, to) -> true;
         run(1_000);
 
-        assertThat(nodes).allMatch(node -> cleared.equals(node.state().bulkRecords().get(cleared.key())));
+        assertThat(nodes)
+                .allMatch(node -> cleared.equals(node.state().bulkRecords().get(cleared.key())));
     }
 
     @Test
@@ -135,7 +137,9 @@ class SharedGossipTest {
         SharedMap full = SharedMap.bulk();
         SharedMap empty = SharedMap.bulk();
         start(1);
-        full.merge(IntStream.range(0, 10_000).mapToObj(i -> record(0, "k" + i, "on")).toList());
+        full.merge(IntStream.range(0, 10_000)
+                .mapToObj(i -> record(0, "k" + i, "on"))
+                .toList());
         RecordRepair repair = new RecordRepair(full, SharedMessage.Records::new);
 
         for (int summaries = 0; !repair.matched(); summaries++) {

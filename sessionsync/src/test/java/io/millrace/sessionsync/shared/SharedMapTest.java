@@ -61,7 +61,8 @@ class SharedMapTest {
 
     @Test
     void bulkMapsThatTurnedOverInAPartitionKeepTheirActiveRecords() {
-        List<SharedMap> maps = Stream.generate(() -> new SharedMap(8, true, () -> {})).limit(3).toList();
+        List<SharedMap> maps =
+                Stream.generate(() -> new SharedMap(8, true, () -> {})).limit(3).toList();
         SharedRecord before = record("before", 1, "on", 9_000);
         SharedRecord during = record("during", 2, "on", 9_000);
         maps.forEach(map -> map.merge(List.of(before)));
@@ -75,7 +76,9 @@ class SharedMapTest {
 
         repair(maps);
 
-        assertThat(maps).allSatisfy(map -> assertThat(map.snapshot().records()).hasSize(8).contains(before, during));
+        assertThat(maps)
+                .allSatisfy(
+                        map -> assertThat(map.snapshot().records()).hasSize(8).contains(before, during));
     }
 
     /** Two rounds, in each of which all maps compare their summaries before any records arrive. */

@@ -1,7 +1,7 @@
 package io.millrace.proxy.config.spec;
 
-import io.millrace.proxy.config.ConnectionPolicy.CloseOn;
 import io.millrace.proxy.config.ConnectionPolicy;
+import io.millrace.proxy.config.ConnectionPolicy.CloseOn;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.ListType;
 import io.millrace.proxy.config.schema.Located;
@@ -38,11 +38,8 @@ final class ConnectionPolicySpec {
             Values.NONE,
             null,
             "Wait for a restarting endpoint when no other can be reached; off fails at once");
-    static final Key<Boolean> CLOSE_ON_DOWN = Key.withDefault(
-            "close-on-down",
-            Scalars.bool(),
-            "false",
-            "Adds down to close-on");
+    static final Key<Boolean> CLOSE_ON_DOWN =
+            Key.withDefault("close-on-down", Scalars.bool(), "false", "Adds down to close-on");
     static final Key<List<Located<CloseOn>>> CLOSE_ON = Key.optional(
             "close-on",
             new ListType<>("events", Scalars.oneOf(CloseOn.class), 0, CloseOn.values().length, true),

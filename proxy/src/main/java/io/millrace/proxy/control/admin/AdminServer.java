@@ -337,7 +337,11 @@ public final class AdminServer implements AutoCloseable {
 
         static Question of(Route route, Call call) {
             return new Question(
-                    route, call.caller().readOnly(), call.names(), call.query(), route.streams() ? call.fields() : null);
+                    route,
+                    call.caller().readOnly(),
+                    call.names(),
+                    call.query(),
+                    route.streams() ? call.fields() : null);
         }
     }
 

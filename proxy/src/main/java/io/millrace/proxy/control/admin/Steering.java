@@ -169,8 +169,7 @@ public final class Steering {
 
     private void refuseHarm(Boolean force, boolean waits, List<Scope> scopes, Supplier<List<AdminOverride>> all)
             throws Problem {
-        refuseToEmpty(
-                force == null ? !waits : force, () -> harms(all.get(), waits ? scopes : List.of()));
+        refuseToEmpty(force == null ? !waits : force, () -> harms(all.get(), waits ? scopes : List.of()));
     }
 
     /** Failovers count only in the pools of {@code scopes}. */

@@ -107,8 +107,8 @@ public final class AdminClient {
                 .postJson(ReportReader.MAPPER.valueToTree(body).toString()));
         if (answer.status() != 200) {
             // Only a change that force would allow gets 422.
-            throw CommandFailure.failed(String.valueOf(refused(answer).getMessage()).replace("\n", "; ")
-                    + "; nothing has changed (--force does it anyway)");
+            throw CommandFailure.failed(String.valueOf(refused(answer).getMessage())
+                            .replace("\n", "; ") + "; nothing has changed (--force does it anyway)");
         }
         return answer;
     }

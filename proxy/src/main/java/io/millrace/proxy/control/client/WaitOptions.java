@@ -19,8 +19,10 @@ public final class WaitOptions {
                     + " A timeout exits with 1 and keeps the override.")
     private @Nullable String wait;
 
-    @Option(names = "--force", description = "Make the change even if it empties a pool, causes a failover, or drains a node"
-            + " that has no ready peer.")
+    @Option(
+            names = "--force",
+            description = "Make the change even if it empties a pool, causes a failover, or drains a node"
+                    + " that has no ready peer.")
     private boolean force;
 
     public boolean waits() {

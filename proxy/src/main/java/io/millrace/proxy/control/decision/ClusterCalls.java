@@ -169,8 +169,8 @@ public final class ClusterCalls {
     }
 
     private static byte[] message(byte kind, long id, byte[]... parts) {
-        ByteBuffer message = ByteBuffer.allocate(
-                HEADER_BYTES + Arrays.stream(parts).mapToInt(part -> part.length).sum());
+        ByteBuffer message = ByteBuffer.allocate(HEADER_BYTES
+                + Arrays.stream(parts).mapToInt(part -> part.length).sum());
         message.put(VERSION).put(kind).putLong(id);
         for (byte[] part : parts) {
             message.put(part);

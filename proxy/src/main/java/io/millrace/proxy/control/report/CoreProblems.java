@@ -76,7 +76,10 @@ final class CoreProblems {
             boolean onlyDrained = readiness.reasons().stream().allMatch(reason -> reason.startsWith("drained"));
             found.add(ProblemReport.of(
                             "ready", Severity.CRITICAL, "this node is not ready: " + Words.list(readiness.reasons()))
-                    .following(onlyDrained ? List.of(Kind.NODE_DRAINED.of(status.node().name())) : List.of())
+                    .following(
+                            onlyDrained
+                                    ? List.of(Kind.NODE_DRAINED.of(status.node().name()))
+                                    : List.of())
                     .survivable());
         }
         if (status.state() != null) {

@@ -83,8 +83,33 @@ public record EndpointReport(
     /** An endpoint that a reload or discovery has removed. */
     public static EndpointReport ofRemoved(String name, String zone, AdminState state, int inFlight) {
         return new EndpointReport(
-                name, zone, state, 0, null, null, Health.UNKNOWN, 0, Ejection.NONE, null, null, Availability.CLOSED,
-                0, 0, inFlight, 0, 0, 0, 0, 0, 0, null, 0, 0, null, null, true);
+                name,
+                zone,
+                state,
+                0,
+                null,
+                null,
+                Health.UNKNOWN,
+                0,
+                Ejection.NONE,
+                null,
+                null,
+                Availability.CLOSED,
+                0,
+                0,
+                inFlight,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                null,
+                0,
+                0,
+                null,
+                null,
+                true);
     }
 
     public long failures() {

@@ -47,8 +47,7 @@ final class AcmeStatusMember extends StatusMember<AcmeStatusMember.AcmeReport> {
         Instant now = WallClock.source().instant();
         AcmeRuntime.View view = runtime.view();
         List<CertificateReport> managed = CertificateReport.ofAcme(view.renewals(), node.certificates(), now);
-        List<CertificateReport> listed = Stream.concat(
-                        managed.stream(), CertificateReport.ofFiles(node, now).stream())
+        List<CertificateReport> listed = Stream.concat(managed.stream(), CertificateReport.ofFiles(node, now).stream())
                 .sorted(Comparator.comparing(
                                 (CertificateReport each) -> each.state().equals(CertificateReport.OK))
                         .thenComparing(CertificateReport::expires, Comparator.nullsFirst(Comparator.naturalOrder())))

@@ -47,7 +47,8 @@ record CertificateReport(
         @JsonPropertyDescription("Failed orders since the last success; 1 while a changed file cannot be used")
         int failures,
 
-        @JsonPropertyDescription("Why the last order failed, or a changed file cannot be used; may be missing") @Nullable
+        @JsonPropertyDescription("Why the last order failed, or a changed file cannot be used; may be missing")
+        @Nullable
         String error,
 
         @JsonPropertyDescription("The node that ordered it; may be missing") @Nullable

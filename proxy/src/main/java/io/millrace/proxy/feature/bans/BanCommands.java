@@ -54,7 +54,10 @@ final class BanCommands {
     @Command(name = "ban", description = "Refuse a client address on all listeners, and end its connections.")
     static final class BanCommand extends ChangeCommand {
 
-        @Option(names = "--for", paramLabel = "TIME", description = "End the ban after this time, 1s..365d (default: 1h).")
+        @Option(
+                names = "--for",
+                paramLabel = "TIME",
+                description = "End the ban after this time, 1s..365d (default: 1h).")
         private @Nullable String lasting;
 
         @Option(
@@ -134,7 +137,8 @@ final class BanCommands {
             List<Line> lines = new ArrayList<>(table.lines());
             long next = (long) offset + list.bans().size();
             if (next < list.matching()) {
-                lines.add(Line.plain("and " + (list.matching() - next) + " more; --offset " + next + " lists the next"));
+                lines.add(
+                        Line.plain("and " + (list.matching() - next) + " more; --offset " + next + " lists the next"));
             }
             return List.copyOf(lines);
         }

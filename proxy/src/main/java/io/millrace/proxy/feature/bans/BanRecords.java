@@ -100,7 +100,8 @@ final class BanRecords {
     /** The tombstone that has ended a ban; null if it has expired or was evicted. */
     @Nullable
     SharedRecord unbanOf(Ban ended) {
-        SharedRecord latest = (ended.scope() == OverrideScope.CLUSTER ? shared : own).get(ended.record().key());
+        SharedRecord latest = (ended.scope() == OverrideScope.CLUSTER ? shared : own)
+                .get(ended.record().key());
         return latest != null && latest.value() == null ? latest : null;
     }
 

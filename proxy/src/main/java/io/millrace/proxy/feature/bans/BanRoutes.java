@@ -95,7 +95,11 @@ final class BanRoutes {
                                 "limit", "At most so many, up to " + MAX_LIMIT + "; " + DEFAULT_LIMIT + " if missing",
                                 "offset", "Skip so many")),
                 Route.post(
-                        PATH, "Ban a client address, and end its connections", BanRequest.class, Banned.class, this::ban),
+                        PATH,
+                        "Ban a client address, and end its connections",
+                        BanRequest.class,
+                        Banned.class,
+                        this::ban),
                 Route.post(REMOVE_PATH, "End a ban", UnbanRequest.class, Unbanned.class, this::unban));
     }
 

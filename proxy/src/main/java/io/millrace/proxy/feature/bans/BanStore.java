@@ -68,7 +68,8 @@ final class BanStore {
             unsent.add(bucket);
             if (files != null) {
                 String name = DIRECTORY + "/" + HexFormat.of().toHexDigits((byte) bucket) + ".bin";
-                saved = files.save(name, () -> records.bucketFile(bucket).encode()).toCompletableFuture();
+                saved = files.save(name, () -> records.bucketFile(bucket).encode())
+                        .toCompletableFuture();
             }
         });
     }

@@ -221,14 +221,16 @@ public final class Bans implements FeaturePart, UpgradePart {
     private void endConnections() {
         searchDue = false;
         searching = true;
-        var _ = ConnectionFilter.ofClients(this::isBanned).disconnect(node.workers()).whenComplete((ended, failure) -> {
-            if (failure != null) {
-                LOG.error("cannot end the connections of banned clients", failure);
-            } else if (ended > 0) {
-                LOG.info("ended connections and flows of banned clients: {}", ended);
-            }
-            after(SEARCH_PAUSE_MILLIS, () -> searching = false);
-        });
+        var _ = ConnectionFilter.ofClients(this::isBanned)
+                .disconnect(node.workers())
+                .whenComplete((ended, failure) -> {
+                    if (failure != null) {
+                        LOG.error("cannot end the connections of banned clients", failure);
+                    } else if (ended > 0) {
+                        LOG.info("ended connections and flows of banned clients: {}", ended);
+                    }
+                    after(SEARCH_PAUSE_MILLIS, () -> searching = false);
+                });
     }
 
     @Override

@@ -99,7 +99,8 @@ final class ClientSurveys implements FeaturePart {
         private boolean ended;
 
         Survey(Call call) throws Problem {
-            Duration asked = Durations.parseOrNull(call.query().containsKey("for") ? call.text("for") : "10s", "1s", "1m");
+            Duration asked =
+                    Durations.parseOrNull(call.query().containsKey("for") ? call.text("for") : "10s", "1s", "1m");
             if (asked == null) {
                 throw new Problem(HttpResponseStatus.BAD_REQUEST, "for (expected: a duration 1s..1m such as 10s)");
             }
@@ -163,7 +164,8 @@ final class ClientSurveys implements FeaturePart {
             if (!node.serving()) {
                 refuse("the node is starting, stopping or was upgraded; count again");
             } else if (replies.isEmpty()) {
-                refuse("node " + missing.firstKey() + ": " + missing.firstEntry().getValue());
+                refuse("node " + missing.firstKey() + ": "
+                        + missing.firstEntry().getValue());
             } else {
                 events.accept(new Change(
                         Kind.CLIENTS_COUNTED,

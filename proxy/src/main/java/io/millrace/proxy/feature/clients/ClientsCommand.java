@@ -58,7 +58,8 @@ final class ClientsCommand extends Ctl.Subcommand implements Callable<Integer> {
                     + " higher than shown"));
         }
         top.missing()
-                .forEach(node -> lines.add(new Line(Tone.WARN, "not counted on " + node.node() + ": " + node.reason())));
+                .forEach(
+                        node -> lines.add(new Line(Tone.WARN, "not counted on " + node.node() + ": " + node.reason())));
         if (top.note() != null) {
             lines.add(Line.plain(top.note()));
         }

@@ -14,7 +14,8 @@ record TopClients(
         ClientTraffic total,
         @JsonPropertyDescription("The heaviest first") List<ClientTraffic> clients,
 
-        @JsonPropertyDescription("By how much a client's figure of 'by' can be too low; 0 unless there are many clients")
+        @JsonPropertyDescription(
+                "By how much a client's figure of 'by' can be too low; 0 unless there are many clients")
         long undercount,
 
         @JsonPropertyDescription("The nodes that have counted")

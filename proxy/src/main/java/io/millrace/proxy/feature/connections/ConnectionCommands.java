@@ -107,7 +107,8 @@ final class ConnectionCommands {
 
     @Command(
             name = "disconnect",
-            description = "End open connections now; their clients may reconnect. Exits with 1 if a node does not confirm.")
+            description =
+                    "End open connections now; their clients may reconnect. Exits with 1 if a node does not confirm.")
     static final class End extends Filtered {
 
         @Option(names = "--id", paramLabel = "N", description = "One connection that this node has listed.")

@@ -66,7 +66,9 @@ final class Disconnects implements FeaturePart, UpgradePart {
 
     /** The connections and flows that were ended. */
     record Disconnected(
-            @JsonPropertyDescription("The sum over the nodes") int ended,
+            @JsonPropertyDescription("The sum over the nodes")
+            int ended,
+
             OverrideScope scope,
             List<EndedOnNode> nodes,
 
@@ -113,8 +115,8 @@ final class Disconnects implements FeaturePart, UpgradePart {
         Disconnect body = call.body(Disconnect.class);
         boolean byId = body.id() != null;
         if (byId == (body.client() != null || body.endpoint() != null)) {
-            throw Selection.refused(
-                    (byId ? "an ID with another filter" : "no filter") + " (expected: a client, an endpoint, or an ID)");
+            throw Selection.refused((byId ? "an ID with another filter" : "no filter")
+                    + " (expected: a client, an endpoint, or an ID)");
         }
         long id = Objects.requireNonNullElse(body.id(), ConnectionIds.NONE);
         if (byId && (id <= ConnectionIds.NONE || body.scope() == OverrideScope.CLUSTER)) {
@@ -139,14 +141,17 @@ final class Disconnects implements FeaturePart, UpgradePart {
             if (reply.ended() == null) {
                 missing.add(new UnconfirmedDisconnect(name, NoReply.TIMEOUT.text()));
             } else {
-                nodes.add(new EndedOnNode(name, reply.ended() + Objects.requireNonNullElse(reply.endedInOldProcess(), 0)));
+                nodes.add(new EndedOnNode(
+                        name, reply.ended() + Objects.requireNonNullElse(reply.endedInOldProcess(), 0)));
             }
             if (reply.endedInOldProcess() == null) {
                 missing.add(new UnconfirmedDisconnect(name, "the old process of its upgrade did not reply"));
             }
         });
         int total = nodes.stream().mapToInt(EndedOnNode::ended).sum();
-        if (total == 0 && missing.isEmpty() && replies.byNode().values().stream().noneMatch(Reply::configured)) {
+        if (total == 0
+                && missing.isEmpty()
+                && replies.byNode().values().stream().noneMatch(Reply::configured)) {
             throw selection.notFound();
         }
         return new Disconnected(total, scope, nodes, missing, local && !byId && decisions.inCluster());

@@ -116,7 +116,8 @@ record Selection(
             parts.add("client " + client);
         }
         if (endpoint != null) {
-            parts.add("endpoint " + (pool == null ? "" : Refused.printable(pool) + "/") + IpLiteral.textWithPort(endpoint));
+            parts.add("endpoint " + (pool == null ? "" : Refused.printable(pool) + "/")
+                    + IpLiteral.textWithPort(endpoint));
         }
         return String.join(" and ", parts);
     }

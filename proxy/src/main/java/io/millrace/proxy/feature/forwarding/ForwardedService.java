@@ -304,7 +304,8 @@ final class ForwardedService {
             flows.end(record -> {
                 boolean selected = !record.flow().isClosed()
                         && (endpoint == null || endpoint.equals(record.flow().endpoint()))
-                        && (client == null || client.test(IpLiteral.ofBytes(record.key().address(service.ipv4()))));
+                        && (client == null
+                                || client.test(IpLiteral.ofBytes(record.key().address(service.ipv4()))));
                 carried[0] += selected && record.carrier() == host.carrier() ? 1 : 0;
                 return selected;
             });

@@ -150,7 +150,10 @@ final class ForwardingChecks {
         if (value(pool, "close-on") instanceof List<?> events) {
             for (Object each : events) {
                 if (each instanceof Located<?> event && event.value() == CloseOn.FAILBACK) {
-                    refuse(event, "the kernel cannot delay new flows until the old ones have ended", "down, maintenance");
+                    refuse(
+                            event,
+                            "the kernel cannot delay new flows until the old ones have ended",
+                            "down, maintenance");
                 }
             }
         }

@@ -74,7 +74,11 @@ final class KernelBans {
         for (int bits : lengths) {
             if (!created.contains(bits)) {
                 Nft.apply("add set %s %s %s { type %s; flags timeout; }\n"
-                        .formatted(service.family(), service.table(), set(bits), service.ipv4() ? "ipv4_addr" : "ipv6_addr"));
+                        .formatted(
+                                service.family(),
+                                service.table(),
+                                set(bits),
+                                service.ipv4() ? "ipv4_addr" : "ipv6_addr"));
                 created.add(bits);
             }
             write(bits, wereCurrent.contains(bits) ? changed : differences(bits));
@@ -83,7 +87,8 @@ final class KernelBans {
     }
 
     private Set<Block> differences(int bits) throws IOException {
-        Set<Block> blocks = bans.blocks().filter(block -> belongs(block, bits)).collect(Collectors.toCollection(HashSet::new));
+        Set<Block> blocks =
+                bans.blocks().filter(block -> belongs(block, bits)).collect(Collectors.toCollection(HashSet::new));
         // An earlier process may have ended before it could end the flows.
         added = true;
         for (Element element : table.list(set(bits))) {

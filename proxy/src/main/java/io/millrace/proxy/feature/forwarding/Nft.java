@@ -94,8 +94,8 @@ final class Nft {
             String output = new String(out.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
             if (exit.get().exitValue() != 0) {
                 String reason = output.lines().limit(2).map(String::strip).collect(Collectors.joining(": "));
-                throw new IOException("nft failed: %.400s%s"
-                        .formatted(reason, reason.contains("Message too long") ? TOO_LONG : ""));
+                throw new IOException(
+                        "nft failed: %.400s%s".formatted(reason, reason.contains("Message too long") ? TOO_LONG : ""));
             }
             return output;
         } catch (ExecutionException e) {

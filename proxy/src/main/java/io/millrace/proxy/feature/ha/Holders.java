@@ -55,9 +55,8 @@ final class Holders {
         /** The VRRP addresses that no other node is known to hold, although it would be known. */
         List<String> notTakenOverFrom(String node) {
             return addresses.stream()
-                    .filter(each -> complete
-                            && each.vrrp()
-                            && each.holders().stream().allMatch(node::equals))
+                    .filter(each ->
+                            complete && each.vrrp() && each.holders().stream().allMatch(node::equals))
                     .map(VirtualAddressReport::address)
                     .toList();
         }

@@ -106,7 +106,8 @@ final class NodeHa implements FeaturePart, RecoveryPart {
     /** The other nodes that reply, and have not heard that {@code peer} is ready. */
     List<String> unawareOfReady(String peer) {
         return readyPeers.askAll(new Query()).byNode().entrySet().stream()
-                .filter(each -> !each.getKey().equals(peer) && !each.getValue().names().contains(peer))
+                .filter(each ->
+                        !each.getKey().equals(peer) && !each.getValue().names().contains(peer))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -257,7 +258,10 @@ final class NodeHa implements FeaturePart, RecoveryPart {
         boolean changed = progress.advance(facts(drain, nowNanos), nowNanos);
         Phase phase = progress.phase();
         unreadyReason = drain != null && phase.unready()
-                ? "drained" + (drain.origin().reason().isEmpty() ? "" : ": " + drain.origin().reason())
+                ? "drained"
+                        + (drain.origin().reason().isEmpty()
+                                ? ""
+                                : ": " + drain.origin().reason())
                 : null;
         suspension = phase != Phase.SUSPENDED
                 ? null
@@ -320,7 +324,8 @@ final class NodeHa implements FeaturePart, RecoveryPart {
             case SUSPENDED -> "it stays ready: " + suspension;
             case DRAINING ->
                 "it stays ready until its connections have ended, for up to "
-                        + Words.lasting(node.active().config().node().shutdownGrace().toMillis());
+                        + Words.lasting(
+                                node.active().config().node().shutdownGrace().toMillis());
             case MOVING -> {
                 if (!holds.isEmpty()) {
                     yield "it still holds " + Words.list(holds);

@@ -46,10 +46,7 @@ final class LinkCheckSpec {
     private static final Key<Integer> FALL =
             Key.withDefault("fall", Scalars.whole(1, 100), "3", "Consecutive failures that mark the link DOWN");
     private static final Key<Integer> MAX_LOSS = Key.optional(
-            "max-loss",
-            Portions.percent(1, 50),
-            "none",
-            "Share of lost checks above which the link is degraded");
+            "max-loss", Portions.percent(1, 50), "none", "Share of lost checks above which the link is degraded");
     // A check that takes as long as Egress.RETRANSMISSION counts as lost.
     private static final Key<Duration> MAX_DELAY = Key.optional(
             "max-delay",

@@ -18,7 +18,16 @@ final class LinkTables {
 
     static List<Line> links(List<LinkReport> links) {
         TextTable table = new TextTable(
-                "LINK", "STATE", "ZONES", "LOSS", "DELAY", "CONNECTIONS", "SENT/S", "RECEIVED/S", "BANDWIDTH", "IF LOST");
+                "LINK",
+                "STATE",
+                "ZONES",
+                "LOSS",
+                "DELAY",
+                "CONNECTIONS",
+                "SENT/S",
+                "RECEIVED/S",
+                "BANDWIDTH",
+                "IF LOST");
         for (LinkReport link : links) {
             long active =
                     link.zones().stream().filter(LinkReport.LinkToZone::active).count();

@@ -99,8 +99,7 @@ public final class Workers implements AutoCloseable {
      * <p>Threading: any thread but a worker. Limits: a worker that stands still for a second is left out; see {@link ConnectionSearch} for
      * what it takes.
      */
-    public List<ConnectionStatus> connections(
-            ConnectionOrder order, int most, Predicate<DownstreamConnection> wanted) {
+    public List<ConnectionStatus> connections(ConnectionOrder order, int most, Predicate<DownstreamConnection> wanted) {
         List<ConnectionSearch> searches = workers.stream()
                 .map(worker -> ConnectionSearch.begin(worker, order, most, wanted))
                 .toList();

@@ -188,7 +188,8 @@ public final class CertificateWatch implements AutoCloseable {
 
     private void setUnusable(FromFiles tls, Map<Path, String> errors) {
         unusable.compute(tls, (_, before) -> {
-            long sinceNanos = before == null ? NanoClock.now() : before.getFirst().sinceNanos();
+            long sinceNanos =
+                    before == null ? NanoClock.now() : before.getFirst().sinceNanos();
             List<UnusableFile> files = errors.entrySet().stream()
                     .map(error -> new UnusableFile(tls.owner(), error.getKey(), error.getValue(), sinceNanos))
                     .toList();

@@ -38,7 +38,8 @@ final class ApprovedChanges {
     synchronized List<String> judge(long wait, List<Scope> scopes, AdminState state) {
         long nowNanos = NanoClock.now();
         byWait.values().removeIf(each -> nowNanos - each.atNanos() > KEEP_NANOS);
-        List<Scope> all = Stream.concat(scopes.stream(), byWait.values().stream().flatMap(each -> each.scopes().stream()))
+        List<Scope> all = Stream.concat(
+                        scopes.stream(), byWait.values().stream().flatMap(each -> each.scopes().stream()))
                 .distinct()
                 .toList();
         String others = byWait.isEmpty() ? "" : ", counting a change that another caller is making";

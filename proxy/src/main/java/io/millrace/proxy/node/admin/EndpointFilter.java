@@ -63,7 +63,8 @@ record EndpointFilter(
                 .flatMap(each -> each.config().zones().stream())
                 .flatMap(each -> each.endpoints().stream())
                 .filter(each -> {
-                    String host = each.hostName() == null && Localhost.isAt(each.address()) ? "localhost" : each.hostName();
+                    String host =
+                            each.hostName() == null && Localhost.isAt(each.address()) ? "localhost" : each.hostName();
                     return host != null && (host + ":" + each.address().getPort()).equalsIgnoreCase(address);
                 })
                 .map(each -> IpLiteral.textWithPort(each.address()))

@@ -51,7 +51,8 @@ final class ExpectedNodes {
         Replies<Absent> replies = call.ask(present, new Present(present));
         return Stream.concat(
                         replies.missing().entrySet().stream()
-                                .map(each -> each.getKey() + ": " + each.getValue().text()),
+                                .map(each ->
+                                        each.getKey() + ": " + each.getValue().text()),
                         replies.byNode().values().stream().flatMap(reply -> reply.findings().stream()))
                 .toList();
     }

@@ -72,7 +72,11 @@ public final class OverrideRoutes {
     /** {@code routes} is asked only when a request comes, so the API's document needs no node. */
     static List<Route> of(Supplier<OverrideRoutes> routes) {
         return Stream.of(
-                        of(routes, "/pools/{pool}/endpoints/{endpoint}", "an endpoint of one pool", EndpointReport.class),
+                        of(
+                                routes,
+                                "/pools/{pool}/endpoints/{endpoint}",
+                                "an endpoint of one pool",
+                                EndpointReport.class),
                         of(routes, "/endpoints/{endpoint}", "an endpoint in all pools", EndpointInPools.class),
                         of(routes, "/pools/{pool}/zones/{zone}", "a zone of one pool", ZoneReport.class),
                         of(routes, "/zones/{zone}", "a zone in all pools", ZoneInPools.class))
@@ -128,7 +132,8 @@ public final class OverrideRoutes {
     private List<String> sticky(EndpointFilter target) {
         return target.pools(node.active()).stream()
                 .filter(pool -> pool.config().affinity() != null)
-                .map(pool -> "sticky clients of pool " + pool.name() + " can still come; use maintain before you stop a server")
+                .map(pool -> "sticky clients of pool " + pool.name()
+                        + " can still come; use maintain before you stop a server")
                 .toList();
     }
 

@@ -65,10 +65,12 @@ final class OverrideWaits {
         Step<Answer> order = () -> wait.after(change, Goal.IDLE, "the override stays");
         return Boolean.TRUE.equals(body.force())
                 ? order.run()
-                : wait.await("nothing has changed", () -> new Waits.Goal(List::of, () -> {
-                    Steering.refuseToEmpty(false, wait::harms);
-                    return new Answer.Continued(_ -> order.run());
-                }));
+                : wait.await(
+                        "nothing has changed",
+                        () -> new Waits.Goal(List::of, () -> {
+                            Steering.refuseToEmpty(false, wait::harms);
+                            return new Answer.Continued(_ -> order.run());
+                        }));
     }
 
     /** Waits until the target passes its checks, clears its overrides, and waits until it serves. */
@@ -101,8 +103,7 @@ final class OverrideWaits {
         private final Deadline deadline;
         private @Nullable Long idleSinceNanos;
 
-        Wait(EndpointFilter target, AdminState state, @Nullable OverrideScope scope, Deadline deadline)
-                throws Problem {
+        Wait(EndpointFilter target, AdminState state, @Nullable OverrideScope scope, Deadline deadline) throws Problem {
             this.target = target;
             this.state = state;
             this.deadline = deadline;
@@ -152,8 +153,10 @@ final class OverrideWaits {
             Replies<Findings> replies = ask(goal);
             Findings own = replies.byNode().get(decisions.node());
             if (own != null && !own.obstacles().isEmpty()) {
-                throw new Problem(HttpResponseStatus.CONFLICT, Waits.join(own.obstacles())
-                        + (goal == Goal.IDLE ? ": the override has expired, or someone has changed it" : ""));
+                throw new Problem(
+                        HttpResponseStatus.CONFLICT,
+                        Waits.join(own.obstacles())
+                                + (goal == Goal.IDLE ? ": the override has expired, or someone has changed it" : ""));
             }
             List<String> pending = new ArrayList<>();
             replies.missing().forEach((name, why) -> pending.add(name + ": " + why.text()));

@@ -112,7 +112,8 @@ public final class Reporter {
                     .forEach(missing -> problems.add(ProblemReport.of(ProblemReport.Severity.WARNING, missing.problem())
                             .survivable()));
         }
-        return new Status(core(forReader, pace).withProblems(problems, node.problems().problems()), members);
+        return new Status(
+                core(forReader, pace).withProblems(problems, node.problems().problems()), members);
     }
 
     private <T> void add(StatusMember<T> member, Map<String, Object> members, List<ProblemReport> problems) {

@@ -58,7 +58,8 @@ public final class Service {
         this.reloading = reloading;
         this.reporter = new Reporter(node, reloading);
         this.steering = node == null ? null : new Steering(node.decisions(), node.health());
-        this.overrides = node == null ? null : new OverrideRoutes(node.context(), reporter, steering, new ExpectedNodes(node));
+        this.overrides =
+                node == null ? null : new OverrideRoutes(node.context(), reporter, steering, new ExpectedNodes(node));
         this.alarmTests = new AlarmTests(node);
     }
 

@@ -108,7 +108,8 @@ final class TargetProgress {
         boolean expected = query.asker().equals(node.decisions().store().node())
                 || target.departed(active).findAny().isPresent();
         if (query.state() == AdminState.READY && pools.isEmpty()) {
-            return Findings.pending(expected ? List.of("no pool has " + query.target().text()) : List.of());
+            return Findings.pending(
+                    expected ? List.of("no pool has " + query.target().text()) : List.of());
         }
         return switch (query.goal()) {
             case HARMLESS ->
@@ -127,13 +128,15 @@ final class TargetProgress {
     private EndpointFilter local(EndpointFilter target, InForce active) {
         String name =
                 target.pool() == null ? null : node.decisions().overrides().localName(target.pool());
-        return target.inPool(active.pools().stream().anyMatch(pool -> pool.name().equals(name)) ? name : null);
+        return target.inPool(
+                active.pools().stream().anyMatch(pool -> pool.name().equals(name)) ? name : null);
     }
 
     private List<Member> members(EndpointFilter target, List<Pool> pools) {
         return node.health().pools(pools.stream().map(Pool::name).toList()).stream()
                 .flatMap(pool -> pool.members().stream().map(status -> new Member(pool, status)))
-                .filter(member -> target.matches(member.pool().name(), member.plan().name()))
+                .filter(member ->
+                        target.matches(member.pool().name(), member.plan().name()))
                 .toList();
     }
 
@@ -205,7 +208,9 @@ final class TargetProgress {
         List<String> obstacles = members.stream()
                 .filter(member -> !member.plan().open() && (target.zone() == null || open.isEmpty()))
                 .map(member -> member.name()
-                        + (member.plan().weight() == 0 ? " has weight 0" : " is " + words(member.plan().admin()))
+                        + (member.plan().weight() == 0
+                                ? " has weight 0"
+                                : " is " + words(member.plan().admin()))
                         + " by another override or by the file")
                 .toList();
         Map<Traffic, Health> settled = node.health()
@@ -245,8 +250,8 @@ final class TargetProgress {
         }
         List<Integer> shares = member.pool().selection().parts();
         int tier = member.plan().tier();
-        boolean failedOver = shares.get(tier) == 0
-                && IntStream.range(tier, shares.size()).anyMatch(later -> shares.get(later) > 0);
+        boolean failedOver =
+                shares.get(tier) == 0 && IntStream.range(tier, shares.size()).anyMatch(later -> shares.get(later) > 0);
         return failedOver ? "gets no traffic until its zone fails back" : null;
     }
 }

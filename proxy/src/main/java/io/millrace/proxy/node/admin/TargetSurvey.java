@@ -51,7 +51,8 @@ final class TargetSurvey {
         while (true) {
             Map<String, TargetReport> replies = call.ask(awaited, query).byNode();
             reports.putAll(replies);
-            awaited.removeIf(name -> !replies.containsKey(name) || replies.get(name).checking().isEmpty());
+            awaited.removeIf(name ->
+                    !replies.containsKey(name) || replies.get(name).checking().isEmpty());
             if (awaited.isEmpty() || NanoClock.now() - deadlineNanos >= 0) {
                 return List.copyOf(reports.values());
             }

@@ -133,7 +133,8 @@ public final class ReloadPreview {
 
     private static List<String> differences(ConfigText running, ConfigText next, Set<String> notes) {
         try {
-            List<String> differences = new ArrayList<>(ConfigDiff.between(running.forComparison(), next.forComparison()));
+            List<String> differences =
+                    new ArrayList<>(ConfigDiff.between(running.forComparison(), next.forComparison()));
             for (AccessFile before : running.accessFiles()) {
                 next.accessFiles().stream()
                         .filter(after -> after.path().equals(before.path()) && !after.equals(before))

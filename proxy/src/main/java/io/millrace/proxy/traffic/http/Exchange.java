@@ -101,8 +101,9 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
-    private static final LocalResponse BANNED =
-            LocalResponse.error(403, "access denied").failure(Cause.BANNED.word()).build();
+    private static final LocalResponse BANNED = LocalResponse.error(403, "access denied")
+            .failure(Cause.BANNED.word())
+            .build();
 
     /** The longest pause after which an upload still counts as moving for the memory budget. */
     private static final long UPLOAD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -242,7 +243,8 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     /** A banned client's own connection may still be open for a moment. */
     private boolean isBanned() {
         return worker.bans(request.client().address().getAddress())
-                || (request.trusted() && worker.bans(request.realClient().address().getAddress()));
+                || (request.trusted()
+                        && worker.bans(request.realClient().address().getAddress()));
     }
 
     /** Continues after {@link DownstreamStream#tryBodyWait}. The wait does not count against the request timeout. */

@@ -100,8 +100,9 @@ public final class ResponseReceiver {
         }
         call.sentBody.drop();
         if (!responder.redirects()) {
-            boolean streamed =
-                    framing == BodyFraming.LENGTH ? response.contentLength() > BRIEF_BYTES : framing != BodyFraming.NONE;
+            boolean streamed = framing == BodyFraming.LENGTH
+                    ? response.contentLength() > BRIEF_BYTES
+                    : framing != BodyFraming.NONE;
             exchange.giveBackHead(streamed);
         }
         call.repeats.giveBack();

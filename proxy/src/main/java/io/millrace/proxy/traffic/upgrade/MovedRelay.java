@@ -282,7 +282,8 @@ public final class MovedRelay extends DownstreamConnection
         InetAddress realClient = tunnel == null ? null : tunnel.realClient();
         return down.open()
                 && (filter.matches(this, client, binding.endpoint())
-                        || (realClient != null && filter.matches(id(), owner().name(), realClient, null, binding.endpoint())));
+                        || (realClient != null
+                                && filter.matches(id(), owner().name(), realClient, null, binding.endpoint())));
     }
 
     @Override

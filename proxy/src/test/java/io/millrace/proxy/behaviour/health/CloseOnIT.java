@@ -126,8 +126,8 @@ class CloseOnIT {
     @ParameterizedTest
     @CsvSource({"draining, source", "maintenance, source", "draining, "})
     void leavingServiceAndReturningEachCloseTheOtherTier(String state, String sticky) throws Exception {
-        String text = text(
-                "tcp", FAILBACK + (sticky == null ? "" : ", affinity: { table: { on: source }, on-down: fail }"));
+        String text =
+                text("tcp", FAILBACK + (sticky == null ? "" : ", affinity: { table: { on: source }, on-down: fail }"));
         TestNode node = start(text);
         RawClient first = servedBy("primary");
 
@@ -162,7 +162,14 @@ class CloseOnIT {
                 workers.getLast().submit(() -> {}).syncUninterruptibly();
             }
 
-            assertThat(node.node().inForce().pools().getFirst().endpoints().getLast().connects().sum())
+            assertThat(node.node()
+                            .inForce()
+                            .pools()
+                            .getFirst()
+                            .endpoints()
+                            .getLast()
+                            .connects()
+                            .sum())
                     .isZero();
         } finally {
             stall.countDown();
@@ -224,13 +231,17 @@ class CloseOnIT {
                   - { name: db, failover: { overprovisioning: off, hold-down: 0s }, close-on: [ down, maintenance, failback ],
                       zones: [ { name: a, endpoints: [ %s ] }, { name: b, role: backup, endpoints: [ %s ] } ] }
                 """.formatted(primary.service.address(), backup.service.address()))) {
-            Endpoint first = node.node().inForce().pools().getFirst().endpoints().getFirst();
+            Endpoint first =
+                    node.node().inForce().pools().getFirst().endpoints().getFirst();
             primary.service.refuse();
             try (RawClient client = node.connect()) {
                 assertThat(client.exchange(Watched.GET).text()).isEqualTo("backup");
                 // These trials outlast the backoff, and the second for which it awaits a trial.
                 long trials = first.connects().sum() + 8;
-                Await.until(Duration.ofSeconds(30), () -> "trials", () -> first.connects().sum() >= trials);
+                Await.until(
+                        Duration.ofSeconds(30),
+                        () -> "trials",
+                        () -> first.connects().sum() >= trials);
                 assertThat(client.exchange(Watched.GET).text()).isEqualTo("backup");
 
                 primary.service.comeBack();

@@ -37,7 +37,8 @@ final class AccessTest {
             true  | Host: localhost                                 | 401
             """)
     void namesTheCallerOrRefuses(boolean withTokens, String headers, String expected) {
-        AdminConfig config = new AdminConfig(null, withTokens ? new FileRef(Path.of("tokens"), null) : null, null, null);
+        AdminConfig config =
+                new AdminConfig(null, withTokens ? new FileRef(Path.of("tokens"), null) : null, null, null);
         Access access = new Access(config, withTokens ? Tokens.of("ann " + TOKEN, false) : null, null);
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
         for (String line : headers.replace("TOKEN", TOKEN).split("~", -1)) {

@@ -29,8 +29,7 @@ class ConsoleAccessIT extends ConsoleSession {
 
     @Test
     void aReadOnlyTokenSeesNoControl() throws Exception {
-        String sections = "links: [ { name: line-1, source: [ 127.0.0.11 ] } ]\n"
-                + GtmSetup.twoRegions();
+        String sections = "links: [ { name: line-1, source: [ 127.0.0.11 ] } ]\n" + GtmSetup.twoRegions();
         Path writers = ConsolePage.tokenFile(directory, "ann", WRITER);
         Path readers = ConsolePage.tokenFile(directory, "bob", READER);
         String admin = "admin: { token-file: %s, read-token-file: %s,";
@@ -85,7 +84,8 @@ class ConsoleAccessIT extends ConsoleSession {
             anns.click(".tap button", "Close");
 
             // With tokens the certificate is optional, and a browser without one is asked for a token.
-            node.edit(text.replace("admin: {", "admin: { token-file: " + ConsolePage.tokenFile(directory, "bob", WRITER) + ","));
+            node.edit(text.replace(
+                    "admin: {", "admin: { token-file: " + ConsolePage.tokenFile(directory, "bob", WRITER) + ","));
             assertThat(node.reloads().reload().problems()).isEmpty();
             page.open(url);
             page.enterToken(WRITER);

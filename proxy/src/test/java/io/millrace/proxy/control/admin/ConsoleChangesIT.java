@@ -136,7 +136,11 @@ class ConsoleChangesIT extends ConsoleSession {
     @Test
     void aTokenCanBeEnteredAfterItsDialogWasCancelled() throws Exception {
         String token = "0123456789abcdef".repeat(2);
-        page.open(zones.start("lb-1", text().replace("admin: {", "admin: { token-file: " + ConsolePage.tokenFile(directory, "ann", token) + ",")));
+        page.open(zones.start(
+                "lb-1",
+                text().replace(
+                                "admin: {",
+                                "admin: { token-file: " + ConsolePage.tokenFile(directory, "ann", token) + ",")));
         page.click(DIALOG + " button", "Cancel");
         page.awaitText("#link", "token required");
         page.inspectLayout("no-token", "#silence");
@@ -155,7 +159,8 @@ class ConsoleChangesIT extends ConsoleSession {
 
         browser.press("new switch" + Browser.ENTER);
         page.awaitText("#findings", "by anonymous: new switch");
-        Instant until = Instant.parse(node.json("/overrides").at("/overrides/0/until").asString());
+        Instant until =
+                Instant.parse(node.json("/overrides").at("/overrides/0/until").asString());
         assertThat(page.text("#findings"))
                 .contains(DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT)
                                 .format(until.atZone(ZoneId.of("Asia/Kolkata")))
@@ -177,10 +182,7 @@ class ConsoleChangesIT extends ConsoleSession {
             browser.look(width, 900, "light");
             assertThat(browser.run("""
                             return [...document.querySelectorAll('tr:is(.listener, .endpoint) :is(.name, .label, .label > *)')]
-                              .filter(each => each.scrollWidth > each.clientWidth).map(each => each.textContent).join()""")
-                            .asString())
-                    .as("cut at %d px", width)
-                    .isEmpty();
+                              .filter(each => each.scrollWidth > each.clientWidth).map(each => each.textContent).join()""").asString()).as("cut at %d px", width).isEmpty();
         }
     }
 }

@@ -104,7 +104,8 @@ final class NodeConditionTest {
     void reportsAllPoolsOfTheLargestConfiguration() {
         Set<Long> pools =
                 Set.copyOf(LongStream.range(0, ConfigSpec.MAX_POOLS).boxed().toList());
-        NodeCondition large = new NodeCondition(NodeCondition.State.READY, 0, pools, pools, Map.of(), Map.of(), List.of());
+        NodeCondition large =
+                new NodeCondition(NodeCondition.State.READY, 0, pools, pools, Map.of(), Map.of(), List.of());
 
         assertThat(decode(large.encode())).isEqualTo(large);
     }

@@ -38,19 +38,27 @@ final class ClientsCommandIT {
                 admin: { bind: 127.0.0.1:0 }
                 cluster: { bind: %s, peers: %s }
                 listeners: [ { name: web, bind: 127.0.0.1:0, protocol: http, access-log: off, respond: { body: a } } ]
-                """.formatted(number, peers.get(number), peers));
+                """.formatted(
+                        number, peers.get(number), peers));
     }
 
     private static String ctl(AdminNode node, String options, int exitCode) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
-        String line = "ctl clients --address 127.0.0.1:" + node.admin().address().getPort() + " " + options;
-        assertThat(Commands.execute(out, out, line.split(" ", -1))).as("%s", text).isEqualTo(exitCode);
+        String line =
+                "ctl clients --address 127.0.0.1:" + node.admin().address().getPort() + " " + options;
+        assertThat(Commands.execute(out, out, line.split(" ", -1)))
+                .as("%s", text)
+                .isEqualTo(exitCode);
         return text.toString();
     }
 
     private static double running(AdminNode node) {
-        return node.node().meters().get("millrace.clients.counts.active").gauge().value();
+        return node.node()
+                .meters()
+                .get("millrace.clients.counts.active")
+                .gauge()
+                .value();
     }
 
     @Test
@@ -87,10 +95,11 @@ final class ClientsCommandIT {
                 RawClient other = RawClient.connect(n1.node().addresses("web").getFirst())) {
             one.exchange(GET);
             other.exchange(GET);
-            var nodes = n0.node().decisions().calls().register("test/1", NodeCounts.Finish.class, NodeCounts.Finish.class, same -> same);
-            Await.until(
-                    "the cluster",
-                    () -> nodes.nodes().contains("n1"));
+            var nodes = n0.node()
+                    .decisions()
+                    .calls()
+                    .register("test/1", NodeCounts.Finish.class, NodeCounts.Finish.class, same -> same);
+            Await.until("the cluster", () -> nodes.nodes().contains("n1"));
 
             assertThat(ctl(n0, "--for 1s --by connections", 0))
                     .containsPattern("127.0.0.1 +100 % +0 +0 +0 B +2\n")

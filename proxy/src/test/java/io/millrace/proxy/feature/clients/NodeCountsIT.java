@@ -52,10 +52,12 @@ final class NodeCountsIT {
     void startNode(@TempDir Path directory) throws Exception {
         Certificates.write(directory, "a", Certificates.ecdsa("a", "a.test"));
         app = RecordingBackend.start(BackendScript.ok("12345"));
-        download = RecordingBackend.start(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n1234"));
+        download =
+                RecordingBackend.start(BackendScript.onceAndHold("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n1234"));
         echo = RecordingBackend.start(BackendScript.echo());
         datagrams = UdpBackend.start("one");
-        node = TestNode.start(2, """
+        node = TestNode.start(
+                2, """
                 listeners:
                   - name: web
                     bind: 127.0.0.1:0

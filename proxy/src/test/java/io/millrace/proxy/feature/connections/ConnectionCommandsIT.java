@@ -89,7 +89,8 @@ class ConnectionCommandsIT {
     private static String ctl(AdminNode node, int exitCode, String words) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
-        String line = "ctl " + words + " --address 127.0.0.1:" + node.admin().address().getPort();
+        String line = "ctl " + words + " --address 127.0.0.1:"
+                + node.admin().address().getPort();
         assertThat(Commands.execute(out, out, line.split(" ", -1)))
                 .as(text::toString)
                 .isEqualTo(exitCode);
@@ -165,7 +166,8 @@ class ConnectionCommandsIT {
             assertThat(ctl(node, 2, "disconnect --endpoint=" + wrong)).contains("db/10.0.0.5:5432");
         }
         assertThat(ctl(node, 1, "disconnect --endpoint two/" + one.address())).contains("no such endpoint");
-        assertThat(ctl(node, 1, "disconnect --client 127.0.0.1 --scope cluster")).contains("cluster");
+        assertThat(ctl(node, 1, "disconnect --client 127.0.0.1 --scope cluster"))
+                .contains("cluster");
         assertThat(ctl(node, 1, "connections --listener three")).contains("no such listener");
         echo(client);
     }

@@ -24,7 +24,8 @@ final class NodeTargetsTest {
     private void add(String name, State state, long addresses, String... pools) {
         Set<Long> served = Stream.of(pools).map(NodeCondition::id).collect(Collectors.toSet());
         cluster.reachable().put(name, true);
-        cluster.reports().put(name, new NodeCondition(state, addresses, served, Set.of(), Map.of(), Map.of(), List.of()));
+        cluster.reports()
+                .put(name, new NodeCondition(state, addresses, served, Set.of(), Map.of(), Map.of(), List.of()));
     }
 
     @Test

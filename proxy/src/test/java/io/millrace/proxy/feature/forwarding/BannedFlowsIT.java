@@ -24,7 +24,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(240)
 @ExtendWith(OwnNetwork.class)
 class BannedFlowsIT {
-    private static final List<Service> ALL = Stream.concat(TCP.stream(), UDP.stream()).toList();
+    private static final List<Service> ALL =
+            Stream.concat(TCP.stream(), UDP.stream()).toList();
     private static final List<String> CLIENTS = List.of("10.9.0.1", "fd00:9::/64");
 
     private static void awaitLookups(ForwardingLab lab, int count) {

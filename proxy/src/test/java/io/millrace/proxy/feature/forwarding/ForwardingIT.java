@@ -81,9 +81,13 @@ class ForwardingIT {
             lab.await(0, state -> state.flows().open() == 1);
 
             assertThat(lab.part(0).end(null, "other", null).join()).isZero();
-            assertThat(lab.part(0).end(null, null, new InetSocketAddress("10.9.0.22", 7000)).join())
+            assertThat(lab.part(0)
+                            .end(null, null, new InetSocketAddress("10.9.0.22", 7000))
+                            .join())
                     .isZero();
-            assertThat(lab.part(0).end(InetAddress::isLoopbackAddress, null, null).join())
+            assertThat(lab.part(0)
+                            .end(InetAddress::isLoopbackAddress, null, null)
+                            .join())
                     .isZero();
             expect(clients, 'a');
             assertThat(lab.part(0)

@@ -26,8 +26,7 @@ class DrainProgressTest {
     private static Decision drain(String value, long version) {
         SharedRecord.Author author = new SharedRecord.Author("lb-2", "me", "here", "", 0);
         SharedRecord.RecordKey key = new SharedRecord.RecordKey("node-state", "lb-1");
-        return new Decision(
-                new SharedRecord(key, version, value, author, SharedRecord.FOREVER), OverrideScope.CLUSTER);
+        return new Decision(new SharedRecord(key, version, value, author, SharedRecord.FOREVER), OverrideScope.CLUSTER);
     }
 
     private Phase at(int seconds) {

@@ -34,7 +34,11 @@ class HoldersTest {
     private VirtualAddressReport at(int seconds, List<InetAddress> own, @Nullable List<InetAddress> ofPeer) {
         NodeCondition peer =
                 new NodeCondition(NodeCondition.State.READY, 1, Set.of(), Set.of(), Map.of(), Map.of(), ofPeer);
-        return holders.update(ha, own, Map.of("lb-2", peer), Duration.ofSeconds(seconds).toNanos())
+        return holders.update(
+                        ha,
+                        own,
+                        Map.of("lb-2", peer),
+                        Duration.ofSeconds(seconds).toNanos())
                 .addresses()
                 .getFirst();
     }

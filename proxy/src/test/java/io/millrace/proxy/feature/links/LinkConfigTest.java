@@ -71,7 +71,10 @@ class LinkConfigTest {
 
     @Test
     void refusesLimitsThatTheCheckCannotMeasure() {
-        assertThat(problemsOfCheck("max-delay: 300ms")).singleElement().asString().contains("timeout of 300ms");
+        assertThat(problemsOfCheck("max-delay: 300ms"))
+                .singleElement()
+                .asString()
+                .contains("timeout of 300ms");
         assertThat(problemsOfCheck("max-delay: 1s, timeout: 3s"))
                 .singleElement()
                 .asString()

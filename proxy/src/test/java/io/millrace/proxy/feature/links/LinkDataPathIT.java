@@ -118,9 +118,11 @@ class LinkDataPathIT {
         String via = "via: { primary: one, backup: [ vpn, two ], backup-order: listed }";
         try (RecordingBackend backend = backend();
                 TestNode node = TestNode.start(config("tcp", via, backend.address()))) {
-            Await.until("the first checks", () -> LinkReport.of(node.node().context()).stream()
-                    .limit(3)
-                    .allMatch(link -> link.state() == LinkStatus.State.UP));
+            Await.until(
+                    "the first checks",
+                    () -> LinkReport.of(node.node().context()).stream()
+                            .limit(3)
+                            .allMatch(link -> link.state() == LinkStatus.State.UP));
             publish(node, Map.of("one", LinkUse.DEGRADED, "vpn", LinkUse.STANDBY, "two", LinkUse.STANDBY));
             assertThat(sources(node, 4)).containsOnly(VPN);
             publish(node, Map.of("one", LinkUse.DEGRADED, "vpn", LinkUse.DOWN, "two", LinkUse.DOWN));

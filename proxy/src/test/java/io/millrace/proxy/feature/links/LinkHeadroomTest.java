@@ -17,7 +17,8 @@ class LinkHeadroomTest {
     private static final Map<String, Long> BANDWIDTHS = Map.of("one", 1000L, "two", 1000L, "vpn", 200L);
 
     private static ZoneLinkStatus link(String name, LinkState state) {
-        return new ZoneLinkStatus(name, "erp", "dc", name.equals("vpn") ? 1 : 0, state, true, false, false, "", 0, false);
+        return new ZoneLinkStatus(
+                name, "erp", "dc", name.equals("vpn") ? 1 : 0, state, true, false, false, "", 0, false);
     }
 
     private static LinkHeadroom headroom(LinkState ofOne, List<Map<String, Traffic>> samples) {

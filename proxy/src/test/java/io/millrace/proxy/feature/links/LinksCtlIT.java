@@ -116,8 +116,10 @@ class LinksCtlIT {
                     + ", interval: 50ms, timeout: 10s, max-loss: 3% }");
             node.change("/drills/start", "{\"plan\": \"" + plan().replace("line-1", "line-2") + "\"}");
             router.lossy(true);
-            Await.until(Duration.ofSeconds(30), () -> "line-2 is back: " + json("/links"), () -> activeLinks()
-                    .equals(List.of("line-2")));
+            Await.until(
+                    Duration.ofSeconds(30),
+                    () -> "line-2 is back: " + json("/links"),
+                    () -> activeLinks().equals(List.of("line-2")));
             Await.until("the reason", () -> run(0, "ctl events").contains("of pool erp is degraded"));
 
             assertThat(run(0, "ctl links")).containsPattern("line-1 +degraded +0 of 1 +[1-9][0-9]* % +[0-9.]+ ms");

@@ -91,9 +91,13 @@ final class OperatorProbes {
         sample.post("/bans", "{'address':'127.2.$N.1'}");
         InetAddress client = InetAddress.ofLiteral(sample.expand("127.2.$N.1"));
         return node -> {
-            try (RawClient connection = Sample.patient(new Socket(sample.front(node).getAddress(), 80, client, 0))) {
+            try (RawClient connection =
+                    Sample.patient(new Socket(sample.front(node).getAddress(), 80, client, 0))) {
                 try {
-                    return connection.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n").status() != 200;
+                    return connection
+                                    .exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n")
+                                    .status()
+                            != 200;
                 } catch (IOException refused) {
                     return true;
                 }

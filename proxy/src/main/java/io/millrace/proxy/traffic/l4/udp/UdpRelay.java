@@ -442,7 +442,8 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     }
 
     void visitOpen(ClientCounter.Visitor visitor) {
-        table.inOrder(flow -> true).forEach(flow -> visitor.connection(flow.client().getAddress()));
+        table.inOrder(flow -> true)
+                .forEach(flow -> visitor.connection(flow.client().getAddress()));
     }
 
     List<UdpFlow> flowsOf(UdpPort port) {

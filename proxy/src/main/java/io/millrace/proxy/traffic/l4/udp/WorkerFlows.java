@@ -39,11 +39,11 @@ public final class WorkerFlows implements Disconnectable, EndpointUser, ClientCo
     public static Stream<ConnectionStatus> first(
             Workers workers, ConnectionFilter filter, ConnectionOrder order, int most) {
         return workers.all().stream()
-                .flatMap(worker -> CompletableFuture.supplyAsync(
-                                () -> of(worker).first(filter, order, most), worker::execute)
-                        .completeOnTimeout(List.of(), 1, TimeUnit.SECONDS)
-                        .join()
-                        .stream());
+                .flatMap(worker ->
+                        CompletableFuture.supplyAsync(() -> of(worker).first(filter, order, most), worker::execute)
+                                .completeOnTimeout(List.of(), 1, TimeUnit.SECONDS)
+                                .join()
+                                .stream());
     }
 
     private List<ConnectionStatus> first(ConnectionFilter filter, ConnectionOrder order, int most) {
