@@ -90,8 +90,10 @@ class DeploymentIT {
                 script.awaitLine(("replacing 127.0.0.1:" + port)::equals);
                 servers.get(port).close();
                 Files.createFile(directory.resolve("stopped-" + port));
+                // Each command of the script starts a JVM beside the load.
                 Await.until(
-                        "restore waits",
+                        Duration.ofMinutes(1),
+                        () -> "restore waits",
                         () -> nodes.getFirst().node().context().waits().waiting() == 1);
                 // The new version starts slowly: long enough for a check to fail.
                 Pace.pause(Duration.ofMillis(500));
