@@ -22,10 +22,10 @@ final class AccessTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            false | Host: localhost                                 | anybody
-            false | Host: 127.0.0.1:9000~Origin: http://127.0.0.1:9000 | anybody
-            false | Host: [::1]                                     | anybody
-            false | Host: [::1]:9000                                | anybody
+            false | Host: localhost                                 | anonymous
+            false | Host: 127.0.0.1:9000~Origin: http://127.0.0.1:9000 | anonymous
+            false | Host: [::1]                                     | anonymous
+            false | Host: [::1]:9000                                | anonymous
             false | Host: other.test:9000                           | 403
             false | Host: localhost:x                               | 403
             false | Host: localhost~Origin: http://other.test       | 403
