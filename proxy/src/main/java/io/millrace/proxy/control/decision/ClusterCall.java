@@ -40,15 +40,15 @@ public final class ClusterCall<Q extends Record, R extends Record> {
 
     private final ClusterCalls calls;
     private final String name;
-    private final VersionedJson<Q> queries;
-    private final VersionedJson<R> replies;
+    private final Class<Q> queryType;
+    private final Class<R> replyType;
     private final Function<Q, R> handler;
 
     ClusterCall(ClusterCalls calls, String name, Class<Q> query, Class<R> reply, Function<Q, R> handler) {
         this.calls = calls;
         this.name = name;
-        this.queries = new VersionedJson<>(1, query);
-        this.replies = new VersionedJson<>(1, reply);
+        this.queryType = query;
+        this.replyType = reply;
         this.handler = handler;
     }
 
@@ -65,13 +65,13 @@ public final class ClusterCall<Q extends Record, R extends Record> {
     /** Runs the handler at most once on each of these nodes. An interrupt ends the wait, and stays set. */
     public Replies<R> ask(Set<String> nodes, Q query) {
         Replies<R> result = new Replies<>(new TreeMap<>(), new TreeMap<>());
-        Replies<byte[]> ofPeers = calls.ask(name, nodes, queries.write(query), () -> {
+        Replies<byte[]> ofPeers = calls.ask(name, nodes, json(queryType).write(query), () -> {
             result.byNode().put(calls.node(), handler.apply(query));
         });
         result.missing().putAll(ofPeers.missing());
         ofPeers.byNode().forEach((node, reply) -> {
             try {
-                result.byNode().put(node, replies.read(reply));
+                result.byNode().put(node, json(replyType).read(reply));
             } catch (IOException damaged) {
                 result.missing().put(node, NoReply.FAILED);
             }
@@ -80,6 +80,11 @@ public final class ClusterCall<Q extends Record, R extends Record> {
     }
 
     byte[] serve(byte[] query) throws IOException {
-        return replies.write(handler.apply(queries.read(query)));
+        return json(replyType).write(handler.apply(json(queryType).read(query)));
+    }
+
+    /** Made for each use, so that a node that registers a call does not load the JSON library at its start. */
+    private static <T extends Record> VersionedJson<T> json(Class<T> type) {
+        return new VersionedJson<>(1, type);
     }
 }
