@@ -132,7 +132,10 @@ public final class NodeReports {
 
     /** The other nodes whose last process has announced that it serves no more clients. */
     public synchronized Set<String> stopped() {
-        return others.keySet().stream().filter(name -> others.get(name).stopped).collect(Collectors.toSet());
+        return others.entrySet().stream()
+                .filter(each -> each.getValue().stopped)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Notices which nodes have come, gone or fallen silent. */

@@ -139,7 +139,8 @@ final class BanRoutes {
         UnbanRequest request = call.body(UnbanRequest.class);
         Block block = block(request.address());
         Origin origin = Steering.origin(call, request.reason());
-        Bans.Changed changed = Scoped.<Bans.@Nullable Changed>make(() -> bans().unban(block, origin, request.scope()));
+        Bans.Changed changed =
+                Scoped.make(() -> bans().unban(block, origin, request.scope())).orElse(null);
         List<BanReport> covering = bans().read(table -> table.covering(block)).stream()
                 .map(BanReport::of)
                 .toList();

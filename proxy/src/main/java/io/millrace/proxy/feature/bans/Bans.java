@@ -119,8 +119,8 @@ public final class Bans implements FeaturePart, UpgradePart {
         return new Changed(new Ban(block, record, scope), write(record, scope));
     }
 
-    /** Ends the ban of exactly this block. Returns null if there is none. */
-    synchronized @Nullable Changed unban(Block block, Origin origin, @Nullable OverrideScope requested)
+    /** Ends the ban of exactly this block. Empty if there is none. */
+    synchronized Optional<Changed> unban(Block block, Origin origin, @Nullable OverrideScope requested)
             throws DecisionRefusedException {
         OverrideScope scope = decisions.scope(requested);
         refresh();
@@ -128,7 +128,9 @@ public final class Bans implements FeaturePart, UpgradePart {
         if (ban != null && ban.scope() == OverrideScope.CLUSTER && scope == OverrideScope.NODE) {
             throw DecisionRefusedException.appliesToCluster("the ban");
         }
-        return ban == null ? null : new Changed(ban, write(records.newRecord(block, null, origin), scope));
+        return ban == null
+                ? Optional.empty()
+                : Optional.of(new Changed(ban, write(records.newRecord(block, null, origin), scope)));
     }
 
     private CompletableFuture<Delivery> write(SharedRecord record, OverrideScope scope)

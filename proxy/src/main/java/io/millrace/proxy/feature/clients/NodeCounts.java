@@ -88,9 +88,8 @@ final class NodeCounts {
         }
         count.expiry().cancel(false);
         CompletableFuture<?>[] finishing = count.tables().entrySet().stream()
-                .map(each -> CompletableFuture.supplyAsync(
-                                () -> ClientCounter.finish(each.getKey(), each.getValue()), each.getKey()::execute)
-                        .thenCompose(Function.identity()))
+                .map(each -> CompletableFuture.completedFuture(each.getValue())
+                        .thenComposeAsync(table -> ClientCounter.finish(each.getKey(), table), each.getKey()::execute))
                 .toArray(CompletableFuture<?>[]::new);
         boolean inTime = CompletableFuture.allOf(finishing)
                 .thenApply(_ -> true)
