@@ -41,7 +41,8 @@ class FastCgiRecipeIT {
                     .formatted(STOCK, String.join(" ", recipe), php.getLocalPort());
             try (Nginx nginx = new Nginx("a", directory, location);
                     RawClient client = RawClient.connect(new InetSocketAddress(
-                            "127.0.0.1", URI.create("//" + nginx.address()).getPort()))) {
+                            InetAddress.getLoopbackAddress(),
+                            URI.create("//" + nginx.address()).getPort()))) {
                 client.send("GET /php HTTP/1.1\r\nHost: a\r\n\r\n");
                 try (Socket request = php.accept()) {
                     request.setSoTimeout(TIMEOUT_MILLIS);
