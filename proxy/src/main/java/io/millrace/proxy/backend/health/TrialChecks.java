@@ -82,7 +82,7 @@ public final class TrialChecks {
         return pending;
     }
 
-    /** Null once the check has passed over any link. */
+    /** Null once the check has succeeded on any link. */
     private @Nullable String advance(Check check, Endpoint endpoint) {
         List<Check> paths = check.probe() instanceof Probe.Command
                 ? List.of(check)

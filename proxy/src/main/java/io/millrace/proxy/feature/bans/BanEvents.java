@@ -47,7 +47,7 @@ final class BanEvents {
         }
     }
 
-    /** {@code unban} is null if nobody has ended it. */
+    /** {@code unban} is null if the ban has expired. */
     void ended(Ban ban, @Nullable SharedRecord unban) {
         if (tryTake()) {
             String cause = unban == null ? "the ban has expired" : describe("unbanned", unban, null);

@@ -29,7 +29,7 @@ final class DrainProgress {
         /** It is unready, and waits for the traffic to leave. */
         MOVING,
         DRAINED,
-        /** It serves despite the drain, because nobody else would. */
+        /** It serves despite the drain, because no other node would. */
         SUSPENDED;
 
         boolean unready() {
