@@ -330,7 +330,7 @@ public final class AdminServer implements AutoCloseable {
      */
     private record Question(
             Route route,
-            boolean readOnly,
+            boolean masked,
             Map<String, String> names,
             Map<String, List<String>> query,
             HttpHeaders fieldsOrNull) {
@@ -338,7 +338,7 @@ public final class AdminServer implements AutoCloseable {
         static Question of(Route route, Call call) {
             return new Question(
                     route,
-                    call.caller().readOnly(),
+                    call.caller().mayBeOutsider(),
                     call.names(),
                     call.query(),
                     route.streams() ? call.fields() : null);

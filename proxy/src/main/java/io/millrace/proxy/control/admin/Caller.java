@@ -33,6 +33,11 @@ public record Caller(String name, String address, boolean readOnly) {
                 .thatIsNeverShared();
     }
 
+    /** Whether the caller may lack the right to read the configuration. Without credentials it can be any user. */
+    public boolean mayBeOutsider() {
+        return readOnly || name.equals(ANYBODY);
+    }
+
     boolean mayUse(Route route) {
         return !readOnly || !route.privileged();
     }

@@ -102,7 +102,7 @@ public final class Reporter {
             @JsonUnwrapped StatusReport core, @JsonAnyGetter Map<String, Object> features) {}
 
     /** {@code pace} runs after each pool. */
-    Status status(boolean forReader, Runnable pace) {
+    Status status(boolean masked, Runnable pace) {
         Map<String, Object> members = new LinkedHashMap<>();
         List<ProblemReport> problems = new ArrayList<>();
         StatusMember.all().forEach(member -> add(member, members, problems));
@@ -113,7 +113,7 @@ public final class Reporter {
                             .survivable()));
         }
         return new Status(
-                core(forReader, pace).withProblems(problems, node.problems().problems()), members);
+                core(masked, pace).withProblems(problems, node.problems().problems()), members);
     }
 
     private <T> void add(StatusMember<T> member, Map<String, Object> members, List<ProblemReport> problems) {
@@ -124,7 +124,7 @@ public final class Reporter {
         }
     }
 
-    private StatusReport core(boolean forReader, Runnable pace) {
+    private StatusReport core(boolean masked, Runnable pace) {
         ReloadReport lastReload = ReloadReport.ofOrNull(reloading.reloads().lastOrNull());
         InForce inForce = node.inForce();
         NodeFigures figures = node.figures();
@@ -144,7 +144,7 @@ public final class Reporter {
                 events(0, EVENTS_SHOWN),
                 sessions(),
                 clusterOrNull(),
-                forReader && lastReload != null ? lastReload.masked() : lastReload,
+                masked && lastReload != null ? lastReload.masked() : lastReload,
                 reloading.status(),
                 node.warmUp(),
                 null,

@@ -81,7 +81,7 @@ public final class Service {
 
     private Reporter.Status status(Call call, Runnable pace) throws Problem {
         boolean omitRoutes = call.word("omit", Omission.class, null) != null;
-        Reporter.Status status = reporter.status(call.caller().readOnly(), pace);
+        Reporter.Status status = reporter.status(call.caller().mayBeOutsider(), pace);
         return omitRoutes ? new Reporter.Status(status.core().withoutRoutes(), status.features()) : status;
     }
 

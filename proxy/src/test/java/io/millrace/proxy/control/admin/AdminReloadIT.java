@@ -174,6 +174,16 @@ class AdminReloadIT {
     }
 
     @Test
+    @ExpectedLog({"reload refused", "s3cret"})
+    void theStatusThatAnyLocalUserCanReadQuotesNoValueOfARefusedFile() throws Exception {
+        node.edit("node: { workers: s3cret }\nadmin: { bind: 127.0.0.1:0 }\n" + REST);
+
+        assertThat(node.post("/reload", "{}").text()).contains("s3cret");
+        assertThat(node.json("/status").toString()).contains("node.workers").doesNotContain("s3cret");
+        assertThat(node.json("/reload/status").toString()).doesNotContain("s3cret");
+    }
+
+    @Test
     @ExpectedLog("reload failed")
     void anAddressThatIsTakenChangesNothing() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
