@@ -53,8 +53,15 @@ final class Site {
 
     /** Starts simulated nodes. */
     Site start(String poolKeys) {
+        return start(poolKeys, 0);
+    }
+
+    /** Each {@code stream} gives the nodes other random choices, and the clients the same. */
+    Site start(String poolKeys, int stream) {
         for (int i = 0; i < nodeCount; i++) {
-            nodes.add(new SimulatedNode(this, poolKeys, random.split()));
+            SplittableRandom own = random.split();
+            nodes.add(new SimulatedNode(
+                    this, poolKeys, stream == 0 ? own : new SplittableRandom(own.nextLong() + stream)));
         }
         return this;
     }

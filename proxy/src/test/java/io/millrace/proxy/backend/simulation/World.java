@@ -67,7 +67,7 @@ final class World {
         faultAt = Math.max(30, 10 * service);
         returnAt = faultAt + Math.max(60, 30 * service);
         endAt = 2 * returnAt - faultAt;
-        score = new Score(faultAt, returnAt, Math.max(20, 10 * service));
+        score = new Score(site.time, faultAt, returnAt, Math.max(20, 10 * service));
         sticky = chance(0.25);
 
         boolean backup = chance(0.6);
@@ -243,9 +243,9 @@ final class World {
                         .sum();
     }
 
-    /** Runs it to its end on simulated nodes. */
-    World simulate(String setting) {
-        site.start(keys(setting));
+    /** Runs it to its end on simulated nodes, with one {@code stream} of their random choices. */
+    World simulate(String setting, int stream) {
+        site.start(keys(setting), stream);
         while (!over()) {
             site.run(1);
         }

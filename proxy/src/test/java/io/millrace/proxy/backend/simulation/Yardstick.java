@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Compares the settings of a pool in one {@link World}. */
@@ -19,35 +20,63 @@ final class Yardstick {
     static final double HARM = 0.02;
     private static final double NEAR = 0.9;
 
+    /** Other random choices of the nodes alone can cost a world five points. */
+    private static final int STREAMS = 4;
+
     /**
-     * The gains are served shares, less that with all reactions off.
+     * What a setting changes, against all reactions off.
+     *
+     * @param gain in the served share
+     * @param checkedGain the same, or if that is a harm, the mean of several streams of random choices
+     * @param latency the factor by which served requests take longer
+     */
+    record Effect(double gain, double checkedGain, double latency) {
+        boolean harmed() {
+            return checkedGain < -HARM;
+        }
+    }
+
+    /**
+     * The effects in one world.
      *
      * @param touched whether a reaction has failed a request of a healthy world, or moved a session or a write
      * @param far whether {@code overload} misses 90 % of the best fixed setting
      */
-    record Result(
-            boolean healthy, boolean touched, double defaultsGain, double overloadGain, boolean far, String world) {
+    record Result(boolean healthy, boolean touched, Effect defaults, Effect overload, boolean far, String world) {
         boolean harmed() {
-            return Math.min(defaultsGain, overloadGain) < -HARM;
+            return defaults.harmed() || overload.harmed();
         }
     }
 
     private Yardstick() {}
 
     static Result measure(long seed) {
-        World off = new World(seed).simulate(OFF);
-        World defaults = new World(seed).simulate(DEFAULTS);
-        World overload = new World(seed).simulate(OVERLOAD);
+        World off = new World(seed).simulate(OFF, 0);
+        World defaults = new World(seed).simulate(DEFAULTS, 0);
+        World overload = new World(seed).simulate(OVERLOAD, 0);
         boolean healthy = off.extent == World.Extent.NONE && off.score.failures() == 0;
         return new Result(
                 healthy,
                 healthy
                         && Stream.of(defaults, overload)
                                 .anyMatch(run -> run.score.failures() > 0 || movedMore(run, off)),
-                defaults.score.share() - off.score.share(),
-                overload.score.share() - off.score.share(),
+                effect(seed, DEFAULTS, defaults.score, off.score),
+                effect(seed, OVERLOAD, overload.score, off.score),
                 fixedSettingExceeds(overload.score.settledShare() / NEAR, seed, off),
                 off.toString());
+    }
+
+    private static Effect effect(long seed, String setting, Score run, Score off) {
+        double gain = run.share() - off.share();
+        int streams = gain < -HARM ? STREAMS : 1;
+        double others = IntStream.range(1, streams)
+                .mapToDouble(stream -> share(seed, setting, stream) - share(seed, OFF, stream))
+                .sum();
+        return new Effect(gain, (gain + others) / streams, run.latency() / off.latency());
+    }
+
+    private static double share(long seed, String setting, int stream) {
+        return new World(seed).simulate(setting, stream).score.share();
     }
 
     /** A check that times out moves traffic with reactions off too. When that happens is chance, so only an ejection then counts. */
@@ -75,10 +104,11 @@ final class Yardstick {
         Predicate<World> exceeds = run -> run.score.settledShare() > share;
         return share < 1
                 && grid.stream()
-                        .anyMatch(setting -> exceeds.test(setting.equals(OFF) ? off : new World(seed).simulate(setting))
-                                || (partial
-                                        && exceeds.test(
-                                                withOperator(new World(seed)).simulate(setting))));
+                        .anyMatch(setting ->
+                                exceeds.test(setting.equals(OFF) ? off : new World(seed).simulate(setting, 0))
+                                        || (partial
+                                                && exceeds.test(withOperator(new World(seed))
+                                                        .simulate(setting, 0))));
     }
 
     private static World withOperator(World world) {

@@ -2,9 +2,9 @@ package io.millrace.proxy.backend.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.proxy.backend.simulation.Yardstick.Effect;
 import io.millrace.proxy.backend.simulation.Yardstick.Result;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,9 @@ final class YardstickTest {
                 .limit(8)
                 .mapToObj(Yardstick::measure)
                 .toList();
-        assertThat(results).anyMatch(Result::healthy).anyMatch(result -> result.overloadGain() > 0.1);
+        assertThat(results)
+                .anyMatch(Result::healthy)
+                .anyMatch(result -> result.overload().gain() > 0.1);
         assertThat(results).noneMatch(Result::touched).noneMatch(Result::harmed);
     }
 
@@ -44,23 +46,43 @@ final class YardstickTest {
                 results.stream().filter(Result::touched).count(),
                 results.stream().filter(Result::healthy).count(),
                 results.stream().filter(Result::far).count());
-        printGains("defaults", results, Result::defaultsGain);
-        printGains("overload", results, Result::overloadGain);
+        List<Effect> defaults = results.stream().map(Result::defaults).toList();
+        List<Effect> overload = results.stream().map(Result::overload).toList();
+        print("defaults", defaults);
+        print("overload", overload);
         assertThat(results).filteredOn(Result::touched).isEmpty();
-        assertThat(results).filteredOn(Result::harmed).hasSizeLessThan(1 + results.size() * 7 / 100);
+        assertThat(defaults)
+                .filteredOn(Effect::harmed)
+                .hasSizeLessThanOrEqualTo(Math.ceilDiv(5 * results.size(), 1000));
+        assertThat(overload)
+                .filteredOn(Effect::harmed)
+                .hasSizeLessThanOrEqualTo(Math.ceilDiv(15 * results.size(), 1000));
         assertThat(results).filteredOn(Result::far).hasSizeLessThan(1 + results.size() * 12 / 100);
     }
 
-    private static void printGains(String setting, List<Result> results, ToDoubleFunction<Result> gain) {
+    /** The mean is of the first stream, because checking only the harmed worlds would raise it. */
+    private static void print(String setting, List<Effect> effects) {
+        System.out.printf(
+                "%s: mean %+.2f points, worst %+.1f%n",
+                setting,
+                100 * effects.stream().mapToDouble(Effect::gain).average().orElseThrow(),
+                100 * effects.stream().mapToDouble(Effect::checkedGain).min().orElseThrow());
         double[] bounds = {-1, -0.1, -0.05, -Yardstick.HARM, Yardstick.HARM, 0.1, 1};
         for (int i = 1; i < bounds.length; i++) {
             double low = bounds[i - 1];
             double high = bounds[i];
-            long count = results.stream()
-                    .mapToDouble(gain)
+            long count = effects.stream()
+                    .mapToDouble(Effect::checkedGain)
                     .filter(each -> each >= low && each < high)
                     .count();
             System.out.printf("%s, %+.0f to %+.0f points: %d%n", setting, 100 * low, 100 * high, count);
+        }
+        double[] latencies =
+                effects.stream().mapToDouble(Effect::latency).sorted().toArray();
+        for (int percent : new int[] {1, 5, 50, 95, 99}) {
+            System.out.printf(
+                    "%s, latency at percentile %d: x%.2f%n",
+                    setting, percent, latencies[latencies.length * percent / 100]);
         }
     }
 }
