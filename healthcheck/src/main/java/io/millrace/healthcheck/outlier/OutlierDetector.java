@@ -6,9 +6,7 @@ import io.millrace.healthcheck.outlier.Decision.Cause;
 import io.millrace.healthcheck.outlier.Decision.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -23,9 +21,8 @@ import java.util.function.IntFunction;
  * <p>Threading: the thread that decides. Time: instants are arguments, of a monotonic clock in nanoseconds, which is that of
  * {@link Traffic}.
  * <br>Limits: of a pool's endpoints at most {@code maxPercent} are out by themselves, but always one may be; never the last
- * one that serves, and never the last zone in which one serves. Who is bad and stays in for that reason is counted in {@link
- * #overCap} and named in {@link #heldBack}. When those who were left fail, who is out returns. Failures on one request path
- * eject an endpoint, or mark a zone, only while the rest of its tier can serve that path.
+ * one that serves, and never the last zone in which one serves. When those who were left fail, who is out returns.
+ * Failures on one request path eject an endpoint, or mark a zone, only while the rest of its tier can serve that path.
  */
 public final class OutlierDetector {
 
@@ -41,9 +38,9 @@ public final class OutlierDetector {
      * Traffic is judged in windows. At the end of each one, in this order:
      *
      *   1. every endpoint is looked at by itself (failures in a row, failure ratio) and beside its tier (latency);
-     *   2. a zone is suspicious when at least two of its endpoints are, and no fewer than have given a good answer; or when it
-     *      is slow beside the other zones of its tier. It is marked if another zone, not suspicious itself, has an endpoint
-     *      that serves. What all zones have in common is not a zone's fault, and moving traffic would not help;
+     *   2. a zone is suspicious when at least two of its endpoints are, and no fewer than have given a good answer.
+     *      It is marked if another zone, not suspicious itself, has an endpoint that serves. What all zones have in common
+     *      is not a zone's fault, and moving traffic would not help;
      *   3. the suspicious endpoints of other zones are ejected, the worst first, as far as the cap goes.
      *
      * Failures in a row are urgent: the endpoint is ejected as soon as they are reported, and zones are looked at again, at
@@ -70,8 +67,6 @@ public final class OutlierDetector {
     private boolean deaf;
     private boolean zonesDue;
     private long zonesLookedAtNanos;
-    private long overCap;
-    private final Set<String> heldBack = new LinkedHashSet<>();
 
     /** @param seed of the jitter of returns, and of the first window's length, so that pools do not all look at once */
     public OutlierDetector(long seed, Siblings siblings) {
@@ -128,6 +123,8 @@ public final class OutlierDetector {
     }
 
     private void beginWindow(long nowNanos) {
+        ErrorMix.turnWindows(
+                roster.standings().stream().map(each -> each.errors).toList(), nowNanos - windowBeganNanos);
         windowBeganNanos = nowNanos;
         windowNanos = policy.window().toNanos();
         roster.standings().forEach(Standing::closeWindow);
@@ -314,27 +311,22 @@ public final class OutlierDetector {
 
     private void endWindow(List<Decision> decisions, long nowNanos) {
         roster.turnWindow();
-        for (Standing standing : roster.standings()) {
-            if (siblings.saturated(standing.index, windowBeganNanos)) {
-                standing.slowness.forget();
-                standing.zone.slowness.forget();
-            }
-        }
         roster.compareLatencies(policy);
         for (Standing standing : roster.standings()) {
             suspect(standing, suspicionOrNull(standing, nowNanos), nowNanos);
         }
         lookAtZones(decisions, nowNanos);
-        heldBack.clear();
         eject(roster.suspects(policy), decisions, nowNanos);
         beginWindow(nowNanos);
     }
 
     private void suspect(Standing standing, Suspicion suspicionOrNull, long nowNanos) {
+        long slowSinceNanos =
+                nowNanos - policy.latencyWindows() * policy.window().toNanos();
         boolean suspected = suspicionOrNull != null
                 && !standing.out()
                 && siblings.well(standing.index)
-                && !(policy.adaptive() && siblings.spared(standing.index, suspicionOrNull.cause(), nowNanos))
+                && !siblings.spared(standing.index, suspicionOrNull.cause(), slowSinceNanos, nowNanos)
                 && ejectionHelps(standing, suspicionOrNull, nowNanos);
         standing.suspect(suspected ? suspicionOrNull : null);
     }
@@ -355,7 +347,7 @@ public final class OutlierDetector {
     private void lookAtZones(List<Decision> decisions, long nowNanos) {
         zonesDue = false;
         zonesLookedAtNanos = nowNanos;
-        roster.zones().forEach(zone -> zone.look(policy, nowNanos));
+        roster.zones().forEach(zone -> zone.look(nowNanos));
         for (ZoneStanding zone : roster.zones()) {
             Suspicion suspicion = zone.suspicionOrNull();
             if (suspicion != null && roster.zones().stream().anyMatch(other -> canReplace(other, zone))) {
@@ -407,9 +399,6 @@ public final class OutlierDetector {
                 standing.eject(nowNanos, policy, random);
                 outAlone.add(standing);
                 decisions.add(decision(Kind.EJECTED, standing.index, standing.zone, suspicion, standing.term));
-            } else {
-                overCap++;
-                heldBack.add(standing.name);
             }
         }
     }
@@ -428,10 +417,20 @@ public final class OutlierDetector {
         return standing.term.out() ? Ejection.ENDPOINT : Ejection.NONE;
     }
 
-    /** Why an endpoint that is ejected, alone or with its zone, was. */
-    public Cause cause(int member) {
-        Standing standing = roster.standings().get(member);
-        return (standing.zone.term.out() ? standing.zone.markedFor() : standing.ejectedFor()).cause();
+    /** Whether the 503 and 429 responses of an endpoint, if it has any, may only mean that it is full. */
+    public boolean mayBeFull(int member, long nowNanos) {
+        return roster.standings().get(member).errors.mayBeFull(nowNanos - windowBeganNanos);
+    }
+
+    /**
+     * Whether the gateway failures of a suspect come among successes, and are no reason to eject it.
+     *
+     * @param compared whether another detector judges a minority of errors, by comparing endpoints
+     */
+    public boolean stillServes(int member, Cause cause, boolean compared, long nowNanos) {
+        ErrorMix errors = roster.standings().get(member).errors;
+        return cause != Cause.APP_FAILURES_IN_A_ROW
+                && errors.stillServes(cause == Cause.FAILURE_RATIO, compared, nowNanos - windowBeganNanos, nowNanos);
     }
 
     /** Whether an endpoint is ejected only for failures on one path. Its traffic then has to stay within its tier. */
@@ -458,16 +457,6 @@ public final class OutlierDetector {
             delay = zone.term.out() ? Math.min(delay, zone.term.leftNanos(nowNanos)) : delay;
         }
         return Math.max(0, delay);
-    }
-
-    /** How often an endpoint stayed in although it was bad, since too many others were out. */
-    long overCap() {
-        return overCap;
-    }
-
-    /** The names of those who stayed in although they were bad, as of the last window and since. */
-    List<String> heldBack() {
-        return List.copyOf(heldBack);
     }
 
     /** The ejections of endpoints and zones that have not ended. */

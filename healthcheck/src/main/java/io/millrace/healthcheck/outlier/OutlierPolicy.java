@@ -17,7 +17,6 @@ import java.time.Duration;
  * @param baseTime of the first ejection; the n-th lasts n times as long
  * @param longestTime of an ejection
  * @param maxPercent of a pool's endpoints that may be ejected at once, but always one
- * @param adaptive whether a full endpoint is kept, and an ejection that makes the pool serve fewer is undone
  */
 public record OutlierPolicy(
         int consecutiveGatewayFailures,
@@ -31,5 +30,4 @@ public record OutlierPolicy(
         Duration window,
         Duration baseTime,
         Duration longestTime,
-        int maxPercent,
-        boolean adaptive) {}
+        int maxPercent) {}

@@ -31,7 +31,6 @@ public final class Passage {
     private boolean errorCounted;
     private boolean excused;
     private boolean clientError;
-    private Traffic.Failure failure = Traffic.Failure.NO_RESPONSE;
 
     /** Something is on its way to the endpoint: a connect, or a request on a connection that was there. */
     public void begin(Traffic through, int stripeIndex, long nowNanos) {
@@ -101,30 +100,36 @@ public final class Passage {
 
     /** As {@link #answered}, for an HTTP status. {@code sticky} is whether the client chose the endpoint. */
     public void responded(int status, boolean sticky, long nowNanos) {
-        failure = sticky
-                ? Traffic.Failure.OF_SESSION
-                : status == 503 ? Traffic.Failure.REJECTION : Traffic.Failure.STATUS;
-        answered(Answer.ofStatus(status), nowNanos);
-        failure = Traffic.Failure.NO_RESPONSE;
+        answered(Answer.ofStatus(status), status, sticky, nowNanos);
     }
 
     /** The endpoint's answer begins, or its connection came about where that is all there is to see. */
     public void answered(Answer kind, long nowNanos) {
+        answered(kind, 0, false, nowNanos);
+        if (kind == Answer.OK) {
+            succeeded(nowNanos);
+        }
+    }
+
+    /** Counts the latency after {@link #responded}, but not for an error: quick errors would make others look slow. */
+    public void succeeded(long nowNanos) {
+        if (traffic.countsLatencies) {
+            stripe.countLatency(nowNanos - sentNanos);
+        }
+    }
+
+    private void answered(Answer kind, int status, boolean sticky, long nowNanos) {
         assert state == State.WAITING;
         state = State.ANSWERED;
         answer = kind;
         stripe.add(Stripe.WAITING, -1);
+        stripe.add(Stripe.WAITED, nowNanos - begunNanos);
         stripe.set(Stripe.ANSWERED_AT, nowNanos);
         stripe.countOutcome();
-        if (kind != Answer.GATEWAY_FAILURE) {
-            if (traffic.countsLatencies) {
-                stripe.countLatency(nowNanos - sentNanos);
-            }
-            if (traffic.estimating()) {
-                stripe.estimateAnswer(nowNanos - sentNanos, nowNanos);
-            }
+        if (kind != Answer.GATEWAY_FAILURE && traffic.estimating()) {
+            stripe.estimateAnswer(nowNanos - sentNanos, nowNanos);
         }
-        count(kind, nowNanos);
+        count(kind, status, sticky, nowNanos);
     }
 
     /**
@@ -147,7 +152,7 @@ public final class Passage {
         clientError = status >= 400 && status < 500 && status != 429;
     }
 
-    private void count(Answer kind, long nowNanos) {
+    private void count(Answer kind, int status, boolean sticky, long nowNanos) {
         switch (kind) {
             case OK -> {
                 stripe.add(Stripe.OK, 1);
@@ -160,7 +165,8 @@ public final class Passage {
                     stripe.estimateFailure(nowNanos - sentNanos, nowNanos);
                 }
                 countError();
-                traffic.lastFailure = failure;
+                traffic.failedStatus = status;
+                traffic.failedSession = sticky;
                 traffic.noteGatewayFailure(path, nowNanos);
             }
             case APP_FAILURE -> {
@@ -182,7 +188,7 @@ public final class Passage {
         }
         boolean counted = state == State.ANSWERED && answer != Answer.OK;
         if (state != State.OVER && !counted) {
-            count(Answer.GATEWAY_FAILURE, nowNanos);
+            count(Answer.GATEWAY_FAILURE, 0, false, nowNanos);
         }
         end();
     }

@@ -15,9 +15,6 @@ import java.util.stream.Collectors;
 /** The endpoints and zones of one pool with what is known of them. Threading: the thread that decides. */
 final class Roster {
 
-    /** There is no median of the others without another one. */
-    private static final int FEWEST_COMPARABLE = 2;
-
     private List<Standing> standings = List.of();
     private List<ZoneStanding> zones = List.of();
 
@@ -69,27 +66,16 @@ final class Roster {
     /** Ends the window of everybody; what it held can be read until the next one ends, or somebody peeks. */
     void turnWindow() {
         LatencyDelta.Scratch scratch = new LatencyDelta.Scratch();
-        zones.forEach(ZoneStanding::beginWindow);
-        for (Standing standing : standings) {
-            standing.turnWindow(scratch);
-            standing.zone.add(scratch.delta());
-        }
-        zones.forEach(ZoneStanding::endWindow);
+        standings.forEach(standing -> standing.turnWindow(scratch));
     }
 
-    /** Compares endpoints, and zones, with the others of their tier. */
+    /** Compares endpoints with the others of their tier. */
     void compareLatencies(OutlierPolicy policy) {
         standings.stream()
                 .collect(Collectors.groupingBy(
                         each -> each.zone.tier, Collectors.mapping(each -> each.slowness, Collectors.toList())))
                 .values()
-                .forEach(siblings ->
-                        Slowness.compare(siblings, policy, Math.max(policy.minSiblings(), FEWEST_COMPARABLE)));
-        zones.stream()
-                .collect(Collectors.groupingBy(
-                        zone -> zone.tier, Collectors.mapping(zone -> zone.slowness, Collectors.toList())))
-                .values()
-                .forEach(siblings -> Slowness.compare(siblings, policy, FEWEST_COMPARABLE));
+                .forEach(siblings -> Slowness.compare(siblings, policy));
     }
 
     /** Whom to eject, the worst first. A ratio counts only beside enough others of whom one can tell. */

@@ -9,13 +9,8 @@ public interface Siblings {
     /** Whether the endpoint is out of the way for a moment because connecting to it failed. */
     boolean passedOver(int member);
 
-    /** Whether an {@link OutlierPolicy#adaptive} policy is to keep a suspect, because the pool would serve fewer without it. */
-    default boolean spared(int member, Decision.Cause cause, long nowNanos) {
-        return false;
-    }
-
-    /** Whether the endpoint has had all the load that it can take since an instant, which explains its latency. */
-    default boolean saturated(int member, long sinceNanos) {
+    /** Whether to keep a suspect for now. A slow one is suspected for the time from {@code sinceNanos} on. */
+    default boolean spared(int member, Decision.Cause cause, long sinceNanos, long nowNanos) {
         return false;
     }
 }

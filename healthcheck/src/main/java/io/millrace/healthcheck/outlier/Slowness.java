@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** How slow an endpoint or a zone was in the last window, and for how many windows it has been slower than its siblings. */
+/** How slow an endpoint was in the last window, and for how many windows it has been slower than its siblings. */
 final class Slowness {
 
     /**
@@ -63,13 +63,14 @@ final class Slowness {
      * <p>Why the median of the others: half of them may be slow themselves and it still says what is normal, which an
      * average, moved by one sick endpoint, does not.
      */
-    static void compare(List<Slowness> siblings, OutlierPolicy policy, int enoughSiblings) {
+    static void compare(List<Slowness> siblings, OutlierPolicy policy) {
         List<Slowness> telling = siblings.stream()
                 .filter(each -> each.samples >= policy.latencyMinRequests())
                 .toList();
         long[] sorted = telling.stream().mapToLong(Slowness::p95Nanos).sorted().toArray();
         for (Slowness each : siblings) {
-            boolean comparable = telling.size() >= enoughSiblings && each.samples >= policy.latencyMinRequests();
+            boolean comparable =
+                    telling.size() >= Math.max(2, policy.minSiblings()) && each.samples >= policy.latencyMinRequests();
             each.judge(comparable && each.slow(sorted, policy.latencyFactor()));
         }
     }

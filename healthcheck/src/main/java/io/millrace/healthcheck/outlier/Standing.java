@@ -10,6 +10,7 @@ final class Standing {
     final Term term = new Term();
     final Slowness slowness = new Slowness();
     final ProbeMemory probes = new ProbeMemory();
+    final ErrorMix errors;
     int index;
     ZoneStanding zone;
 
@@ -29,6 +30,7 @@ final class Standing {
     Standing(String name, Traffic traffic) {
         this.name = name;
         this.traffic = traffic;
+        this.errors = new ErrorMix(traffic);
     }
 
     /** Ends a window and begins the next one. */

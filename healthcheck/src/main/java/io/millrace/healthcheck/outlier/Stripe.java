@@ -37,7 +37,8 @@ final class Stripe {
     private static final int SUCCEEDED_AT = AIR + 14;
     private static final int SUCCESS_TOOK = AIR + 15;
     private static final int SUCCESS_GAP = AIR + 16;
-    private static final int LENGTH = SUCCESS_GAP + 1 + AIR;
+    static final int WAITED = AIR + 17;
+    private static final int LENGTH = WAITED + 1 + AIR;
 
     /** An error rate of 100 %, in the fixed-point form of {@link #ERROR_RATE}. */
     private static final long ALL_ERRORS = 1 << 16;
@@ -79,10 +80,11 @@ final class Stripe {
         set(SUCCEEDED_AT, nowNanos);
     }
 
-    /** Whether the last success is less than eight response times old, or {@code byGaps} as many usual gaps between successes. */
-    boolean succeededLately(boolean byGaps, long nowNanos) {
+    /** Whether it succeeded within {@code leastNanos} or eight response times, or {@code byGaps} eight usual gaps. */
+    boolean succeededLately(long leastNanos, boolean byGaps, long nowNanos) {
         long usualNanos = Math.max(read(SUCCESS_TOOK), byGaps ? read(SUCCESS_GAP) : 0);
-        return nowNanos - read(SUCCEEDED_AT) < Math.min(8 * usualNanos, Traffic.LONGEST_PAUSE_NANOS);
+        return read(SUCCESS_TOOK) > 0
+                && nowNanos - read(SUCCEEDED_AT) < Math.clamp(8 * usualNanos, leastNanos, Traffic.LONGEST_PAUSE_NANOS);
     }
 
     /** An answer took {@code tookNanos}, as far as {@link #latencyNanos} goes. */

@@ -23,17 +23,16 @@ public final class Traffic {
     /** How long its open requests get to show that an endpoint still serves. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The kinds of gateway failures. */
-    enum Failure {
-        NO_RESPONSE,
-        STATUS,
-        /** A 503, which may mean full. */
-        REJECTION,
-        /** A status for a sticky client, who may have caused it. */
-        OF_SESSION
-    }
+    /** A full endpoint rejects all requests for as long as its workers have slow ones, also those of other nodes. */
+    private static final long FULL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    volatile Failure lastFailure = Failure.NO_RESPONSE;
+    private static final long FULL_AND_OPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The status of the last gateway failure; 0 if there was no whole response. */
+    volatile int failedStatus;
+
+    /** Whether that was for a sticky client, who may have caused it. */
+    volatile boolean failedSession;
 
     /** False while its latencies are compared with none, which saves their buckets. */
     volatile boolean countsLatencies = true;
@@ -205,20 +204,21 @@ public final class Traffic {
         return sum(Stripe.SERVED);
     }
 
-    /** Whether its error responses come among successes, so that it is full or some requests are bad. */
-    public boolean stillServes(Decision.Cause cause, long nowNanos) {
-        Failure failure = lastFailure;
-        if (failure == Failure.NO_RESPONSE
-                || cause == Decision.Cause.LATENCY
-                || (failure == Failure.STATUS && cause == Decision.Cause.FAILURE_RATIO)) {
-            return false;
-        }
-        boolean serves = waiting() > 0 && nowNanos - gatewayFailuresSinceNanos() < OPEN_NANOS;
+    /** Whether its gateway failures are error responses that come among successes; see {@link Stripe#succeededLately}. */
+    boolean failsAmongSuccesses(boolean byGaps, long nowNanos) {
+        boolean mayBeFull = failedStatus == 503;
+        boolean serves = waiting() > 0
+                && nowNanos - gatewayFailuresSinceNanos() < (mayBeFull ? FULL_AND_OPEN_NANOS : OPEN_NANOS);
         for (int index = 0; index < stripes.length(); index++) {
             Stripe stripe = stripes.getAcquire(index);
-            serves |= stripe != null && stripe.succeededLately(failure == Failure.OF_SESSION, nowNanos);
+            serves |= stripe != null && stripe.succeededLately(mayBeFull ? FULL_NANOS : 0, byGaps, nowNanos);
         }
-        return serves;
+        return serves && failedStatus != 0;
+    }
+
+    /** The sum of the times until its responses. */
+    long waitedNanos() {
+        return sum(Stripe.WAITED);
     }
 
     /** Answers with any other 5xx. */

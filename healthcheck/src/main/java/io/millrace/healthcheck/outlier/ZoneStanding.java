@@ -15,33 +15,14 @@ final class ZoneStanding {
 
     final String name;
     final Term term = new Term();
-    final Slowness slowness = new Slowness();
     final List<Standing> members = new ArrayList<>();
     int tier;
-
-    /** Null outside the turn of a window, because a node may have thousands of zones. */
-    private long[] latencies;
 
     private Suspicion suspicion;
     private Suspicion markedFor;
 
     ZoneStanding(String name) {
         this.name = name;
-    }
-
-    void beginWindow() {
-        latencies = new long[Latencies.BUCKETS];
-    }
-
-    void add(long[] more) {
-        for (int bucket = 0; bucket < latencies.length; bucket++) {
-            latencies[bucket] += more[bucket];
-        }
-    }
-
-    void endWindow() {
-        slowness.window(latencies);
-        latencies = null;
     }
 
     /** What speaks against the zone as a whole, as of the last look; null for nothing. */
@@ -55,7 +36,7 @@ final class ZoneStanding {
      * <p>Why members with a good answer count against it: a zone whose network is gone gives no good answer to anybody, and
      * two broken endpoints among many are not a zone.
      */
-    void look(OutlierPolicy policy, long nowNanos) {
+    void look(long nowNanos) {
         suspicion = null;
         if (term.out()) {
             return;
@@ -72,8 +53,6 @@ final class ZoneStanding {
         }
         if (bad.size() >= FEWEST && bad.size() >= good) {
             suspicion = together(bad, bad.size() + good, nowNanos);
-        } else if (members.size() >= FEWEST) {
-            suspicion = Suspicion.latencyOrNull(slowness, policy, nowNanos);
         }
     }
 
@@ -110,7 +89,6 @@ final class ZoneStanding {
 
     void clear(long nowNanos) {
         term.end(nowNanos);
-        slowness.forget();
         members.forEach(Standing::beginAnew);
     }
 

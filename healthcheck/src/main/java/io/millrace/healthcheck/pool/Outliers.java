@@ -11,19 +11,20 @@ import io.millrace.healthcheck.outlier.Siblings;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 
 /** The judge of a pool's live traffic, whose decisions it carries over to the members. Threading: the health loop. */
 final class Outliers {
 
     private final MemberEvents events;
-    private final OutlierDetector detector;
+    final OutlierDetector detector;
     /** They are looked at again with each tick, because their failures are reported only once. */
     private final Set<Member> spared = new LinkedHashSet<>();
 
     private List<Member> members = List.of();
 
-    Outliers(MemberEvents events, ResultCheck result, BiPredicate<Integer, Long> saturatedSince, long seed) {
+    /** @param slow gives null unless requests are sampled */
+    Outliers(MemberEvents events, ResultCheck result, Supplier<SlowMembers> slow, long seed) {
         this.events = events;
         this.detector = new OutlierDetector(seed, new Siblings() {
             @Override
@@ -37,19 +38,16 @@ final class Outliers {
             }
 
             @Override
-            public boolean spared(int member, Decision.Cause cause, long nowNanos) {
-                Member suspect = members.get(member);
-                boolean spares =
-                        suspect.plan().traffic().stillServes(cause, nowNanos) || result.spares(suspect, nowNanos);
+            public boolean spared(int member, Decision.Cause cause, long sinceNanos, long nowNanos) {
+                SlowMembers sampled = slow.get();
+                boolean spares = result.spares(members.get(member), nowNanos)
+                        || (cause == Decision.Cause.LATENCY
+                                ? sampled != null && sampled.detector.saturated(member, sinceNanos)
+                                : detector.stillServes(member, cause, sampled != null, nowNanos));
                 if (spares) {
-                    spared.add(suspect);
+                    spared.add(members.get(member));
                 }
                 return spares;
-            }
-
-            @Override
-            public boolean saturated(int member, long sinceNanos) {
-                return saturatedSince.test(member, sinceNanos);
             }
         });
     }
@@ -151,15 +149,6 @@ final class Outliers {
         Ejection ejection = detector.ejection(member.index());
         member.judge(ejection, ejection == Ejection.NONE ? "" : words);
         member.judgeForOnePath(detector.ejectedForOnePath(member.index()));
-    }
-
-    /** The share of its requests that an ejected member served, as far as the cause tells. */
-    double servedShare(Member member) {
-        return switch (detector.cause(member.index())) {
-            case LATENCY -> 1;
-            case FAILURE_RATIO -> 0.5;
-            case GATEWAY_FAILURES_IN_A_ROW, APP_FAILURES_IN_A_ROW -> 0;
-        };
     }
 
     List<OngoingEjection> ongoing() {

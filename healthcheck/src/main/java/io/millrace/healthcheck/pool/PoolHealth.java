@@ -120,11 +120,7 @@ public final class PoolHealth {
         this.shifts = new Shifts(name, surroundings.journal(), measuring);
         this.events = new MemberEvents(name, surroundings.journal());
         this.result = new ResultCheck(nowNanos);
-        this.outliers = new Outliers(
-                events,
-                result,
-                (member, sinceNanos) -> slow != null && slow.detector.saturated(member, sinceNanos),
-                surroundings.seed());
+        this.outliers = new Outliers(events, result, () -> slow, surroundings.seed());
         this.holds = new TierHolds(name, surroundings.holds());
         this.drill = new PoolDrill(name, events, this::suspect);
         apply(plan, List.of(), nowNanos);
@@ -562,7 +558,7 @@ public final class PoolHealth {
     /** Does what time brings, short of a decision. */
     void tick(long nowNanos) {
         if (slow != null) {
-            slow.detector.tick(nowNanos);
+            slow.detector.tick(member -> outliers.detector.mayBeFull(member, nowNanos), nowNanos);
         }
         if (plan.ejection() != null && plan.tiers().sharesTraffic() && result.due(nowNanos)) {
             checkResult(nowNanos);
@@ -580,20 +576,20 @@ public final class PoolHealth {
     }
 
     private void checkResult(long nowNanos) {
-        boolean adaptive = plan.ejection().adaptive() && !futile.outage();
+        boolean outage = futile.outage();
         String why = result.check(
                 slow == null ? 0 : slow.detector.shed(),
                 member -> member.slow()
                         ? slow.detector.servedShare(member.index(), nowNanos)
-                        : adaptive && member.judged() != Ejection.NONE && LastResortSelection.passes(member)
-                                ? outliers.servedShare(member)
+                        : !outage && member.judged() != Ejection.NONE && LastResortSelection.passes(member)
+                                ? result.shareSinceUndo(member)
                                 : -1,
-                !futile.outage() && tierSelection.nextChangeInNanos(nowNanos) != TierSelection.NEVER,
+                !outage && tierSelection.nextChangeInNanos(nowNanos) != TierSelection.NEVER,
                 nowNanos);
         if (why == null) {
             return;
         }
-        if (adaptive) {
+        if (!outage) {
             outliers.restart(why, nowNanos);
         }
         if (slow != null) {

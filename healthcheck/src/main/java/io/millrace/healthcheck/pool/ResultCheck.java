@@ -66,6 +66,7 @@ final class ResultCheck {
     private long undoneNanos;
     private long waitNanos = FIRST_WAIT_NANOS;
     private boolean watching;
+    private boolean demotionUndone;
     private double usualShare = 1;
     private double shareWhileEjected;
 
@@ -94,6 +95,10 @@ final class ResultCheck {
     @Nullable
     String check(long shed, ToDoubleFunction<Member> ownShare, boolean failingBack, long nowNanos) {
         countedNanos = nowNanos;
+        if (nowNanos - undoneNanos >= MEMORY_NANOS) {
+            atUndo.clear();
+            demotionUndone = false;
+        }
         if (counted.length == 0) {
             counted = members.stream().map(Counts::of).toArray(Counts[]::new);
         }
@@ -145,12 +150,24 @@ final class ResultCheck {
 
     private String undo(double share, double expected, long nowNanos) {
         watching = false;
+        demotionUndone |= members.stream().anyMatch(Member::slow);
         undoneNanos = nowNanos;
         shareWhileEjected = share;
         waitNanos = Math.min(2 * waitNanos, LONGEST_WAIT_NANOS);
         members.forEach(member -> atUndo.put(member, Counts.of(member)));
         return "the pool served " + Math.round(100 * expected) + " % of its requests before the ejection, and "
                 + Math.round(100 * share) + " % after it";
+    }
+
+    /** The share that a member has served since an undo. Before one it is 1, because its failures may have been chance. */
+    double shareSinceUndo(Member member) {
+        Counts then = atUndo.get(member);
+        return then == null ? 1 : Counts.of(member).since(then).share();
+    }
+
+    /** As {@link #spares}, if a demotion was undone. One endpoint's ejection says nothing about moving its zone. */
+    boolean sparesFromDemotion(Member member, long nowNanos) {
+        return demotionUndone && spares(member, nowNanos);
     }
 
     /** Whether a member has done no worse since an undone ejection than the pool did during it, or still works off a queue. */

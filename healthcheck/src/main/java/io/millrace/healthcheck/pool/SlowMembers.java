@@ -58,7 +58,7 @@ final class SlowMembers implements SlowDetector.Pool {
 
     @Override
     public boolean spared(int member, long nowNanos) {
-        return result.spares(members.get(member), nowNanos);
+        return result.sparesFromDemotion(members.get(member), nowNanos);
     }
 
     @Override

@@ -57,6 +57,9 @@ final class History {
     /** Whether a queue explains its latency. */
     boolean queued;
 
+    /** Whether its rejections may only mean that it is full. */
+    boolean full;
+
     int ejections;
     long returnedNanos;
 
@@ -100,19 +103,17 @@ final class History {
         long total = servedBy(nowNanos)
                 + sampler.inTime.sum()
                 + sampler.delayed.sum()
-                + sampler.later.sum()
+                + sampler.later.sumThenReset()
                 - sampler.revoked.sumThenReset();
         if (total != servedBy(nowNanos)) {
             served.add(new Served(nowNanos, total));
             served.subList(0, Math.max(0, served.size() - TICKS)).clear();
         }
-        queued = queue.observe(sampler, now == PoolSampler.Pressure.BACKLOGGED, usualNanos, nowNanos);
+        queued = queue.observe(sampler, usualNanos, nowNanos);
         if (queued || now != PoolSampler.Pressure.NONE) {
             limitedNanos = nowNanos;
         }
-        // An earlier trial may have left before its response, so each one starts the wait anew.
-        boolean tried = sampler.tried.getAndSet(false);
-        if ((sampler.asked.getAndSet(false) && !owes) || tried) {
+        if (sampler.asked.getAndSet(false) && !owes) {
             owes = true;
             askedNanos = nowNanos;
         }
@@ -186,14 +187,16 @@ final class History {
         return select(members, member -> fromNanos, toNanos);
     }
 
-    /** The requests by which {@code members} can be judged. Rejections only mean full, unless fewer are served than before. */
+    /** The requests by which {@code members} can be judged. The rejections of full ones are no evidence. */
     static List<Sample> evidence(List<History> members, long fromNanos, long nowNanos) {
         List<Sample> found = select(
                 members,
                 member -> fromNanos + Math.max(0, member.excusedNanos - fromNanos),
                 nowNanos - Sample.MATURE_NANOS);
         Predicate<Sample> full = sample -> sample.state == Sample.State.FULL && !sample.trial;
-        if (Sample.count(found, full) > 0 && !serveFewer(members, fromNanos, nowNanos)) {
+        if (Sample.count(found, full) > 0
+                && 2 * members.stream().filter(each -> each.full).count() > members.size()
+                && !serveFewer(members, fromNanos, nowNanos)) {
             found.removeIf(full);
         }
         return found;
@@ -263,16 +266,11 @@ final class History {
         return nowNanos - servedNanos;
     }
 
-    /** The usual time between its responses while it has requests; 0 before the first. */
-    long pauseNanos() {
-        return Math.min(usualNanos, gapNanos);
-    }
-
-    /** Whether it has responded since an instant, or has not had the time for that at this usual pause. */
-    boolean stillServes(long sinceNanos, long pauseNanos, long nowNanos) {
+    /** Whether it has responded since an instant, or has not had the time for that at its usual pause. */
+    boolean stillServes(long sinceNanos, long nowNanos) {
         return sampler.servedInNanos.get() > 0
                 || (usualNanos > 0 && servedNanos - sinceNanos > 0)
                 || nowNanos - (owes ? askedNanos : servedNanos)
-                        < Math.min(LONGEST_PAUSE_NANOS, PAUSE_GAPS * pauseNanos);
+                        < Math.min(LONGEST_PAUSE_NANOS, PAUSE_GAPS * Math.min(usualNanos, gapNanos));
     }
 }

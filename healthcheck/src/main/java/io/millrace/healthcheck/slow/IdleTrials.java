@@ -107,11 +107,7 @@ final class IdleTrials implements Trial.Terms {
         int failed = Sample.count(trials, isBad);
         boolean promising = failed <= badShare * (good + failed) / 3
                 || (badShare > Comparison.MOST && good > 0 && failed < 4 * FIRST_TRIALS + good / 3);
-        // An idle endpoint may only have been cold.
-        long pauseNanos = (MIN_TIMEOUT_NANOS / 2) << Math.min(trials.size(), 6);
-        boolean again = good == 0
-                && Sample.count(trials, sample -> sample.open() || nowNanos - sample.sentNanos < pauseNanos) == 0;
-        if (allowed && (trials.size() < FIRST_TRIALS || again || (promising && trials.size() - failed <= 5 * good))) {
+        if (allowed && (trials.size() < FIRST_TRIALS || (promising && trials.size() - failed <= 5 * good))) {
             timeouts.put(key, Math.max(MIN_TIMEOUT_NANOS, 2 * longestNanos));
         }
     }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -81,8 +82,6 @@ public final class SlowDetector {
     private boolean ejects;
     private long tickedNanos;
     private long ticks;
-    private long meanPauseNanos;
-
     private long shed;
     private long shedNanos;
 
@@ -133,11 +132,9 @@ public final class SlowDetector {
     /** Whether a member has served clients since an instant, or cannot have because of its load. */
     public boolean stillServes(int member, long sinceNanos, long nowNanos) {
         History history = members.get(member);
-        // A backup has seen too few requests to know its own pause.
-        long pauseNanos = Math.max(history.pauseNanos(), meanPauseNanos);
         return history.queued
                 || history.pressure == PoolSampler.Pressure.BACKLOGGED
-                || history.stillServes(sinceNanos, pauseNanos, nowNanos);
+                || history.stillServes(sinceNanos, nowNanos);
     }
 
     /** Whether a member has had a queue, or been at its concurrency limit, since an instant. */
@@ -145,8 +142,8 @@ public final class SlowDetector {
         return members.get(member).limitedNanos - sinceNanos >= 0;
     }
 
-    /** Call it about four times a second, or more often. */
-    public void tick(long nowNanos) {
+    /** Call it about four times a second, or more often. {@code mayBeFull} tells whose rejections are no fault. */
+    public void tick(IntPredicate mayBeFull, long nowNanos) {
         PoolSampler shared = sampler;
         if (shared == null || members.isEmpty() || nowNanos - tickedNanos < TICK_NANOS) {
             return;
@@ -162,6 +159,7 @@ public final class SlowDetector {
         for (History member : members) {
             member.observe(shared.limits.pressure(member.index, nowNanos), nowNanos);
             member.collect((ticks + member.index) % period == 0 ? each : 0, nowNanos);
+            member.full = !ejects || mayBeFull.test(member.index);
             if (serves(member)) {
                 serving.add(member);
             }
@@ -169,11 +167,6 @@ public final class SlowDetector {
                 member.excuse(nowNanos);
             }
         }
-        meanPauseNanos = (long) members.stream()
-                .mapToLong(History::pauseNanos)
-                .filter(nanos -> nanos > 0)
-                .average()
-                .orElse(0);
         if (ejects) {
             search.turnIfDue(serving, nowNanos - shedNanos < PAUSE_NANOS, nowNanos);
             serving.removeIf(member -> member.probation != null);

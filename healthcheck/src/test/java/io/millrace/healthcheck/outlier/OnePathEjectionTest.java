@@ -18,19 +18,7 @@ class OnePathEjectionTest {
 
     /** The default policy, except that any number of endpoints may be ejected. */
     private static final OutlierPolicy UNCAPPED = new OutlierPolicy(
-            5,
-            5,
-            50,
-            50,
-            3,
-            50,
-            3,
-            5,
-            TrafficField.WINDOW,
-            Duration.ofSeconds(30),
-            Duration.ofSeconds(300),
-            100,
-            false);
+            5, 5, 50, 50, 3, 50, 3, 5, TrafficField.WINDOW, Duration.ofSeconds(30), Duration.ofSeconds(300), 100);
 
     private TrafficField field;
 

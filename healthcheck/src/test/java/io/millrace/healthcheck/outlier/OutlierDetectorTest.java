@@ -324,8 +324,6 @@ class OutlierDetectorTest {
         }
         assertThat(pool.out()).isEqualTo(3);
         assertThat(pool.ejection(15)).isEqualTo(Ejection.NONE);
-        assertThat(pool.detector.heldBack()).containsExactly("a15");
-        assertThat(pool.detector.overCap()).isPositive();
     }
 
     @Test
@@ -356,7 +354,6 @@ class OutlierDetectorTest {
         pool.gatewayFailures(4, 9);
         pool.passWindow();
         assertThat(only(pool).member()).isEqualTo(4);
-        assertThat(pool.detector.heldBack()).containsExactly("a3", "a2", "a1");
     }
 
     @Test
@@ -367,7 +364,6 @@ class OutlierDetectorTest {
         pool.gatewayFailures(1, 100);
         pool.passWindow();
         assertThat(pool.taken()).isEmpty();
-        assertThat(pool.detector.heldBack()).containsExactly("a1");
         pool.passedOver.clear(2);
         pool.passWindow();
         assertThat(only(pool).member()).isEqualTo(1);
@@ -487,16 +483,16 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void aZoneThatIsSlowAsAWholeIsMarkedBesideTheOthersOfItsTier() {
+    void aZoneWhoseEndpointsAreAllSlowIsMarked() {
         TrafficField pool = new TrafficField(TrafficField.usual(), 1, 0)
-                .zone("a", 0, 2)
-                .zone("b", 0, 2)
+                .zone("a", 0, 3)
+                .zone("b", 0, 3)
                 .begin();
         pool.toNextWindow();
         for (int i = 0; i < 3; i++) {
             assertThat(pool.taken()).isEmpty();
-            for (int member = 0; member < 4; member++) {
-                pool.answer(member, Answer.OK, 50, member < 2 ? 90 : 10);
+            for (int member = 0; member < 6; member++) {
+                pool.answer(member, Answer.OK, 50, member < 3 ? 90 : 10);
             }
             pool.passWindow();
         }

@@ -62,8 +62,7 @@ class OutlierSimulationTest {
                 Duration.ofSeconds(5 + random.nextInt(10)),
                 Duration.ofSeconds(1 + random.nextInt(30)),
                 Duration.ofSeconds(30 + random.nextInt(300)),
-                random.nextInt(101),
-                false);
+                random.nextInt(101));
         TrafficField pool = new TrafficField(policy, seed, random.nextLong());
         int zones = 1 + random.nextInt(3);
         for (int zone = 0; zone < zones; zone++) {

@@ -40,7 +40,7 @@ final class TrafficField implements Siblings {
     /** Failures in a row 5, ratio 50 % of 50, latency 3 x for 3 windows of 50, 5 siblings, 30 s x n up to 300 s, 10 %. */
     static OutlierPolicy usual() {
         return new OutlierPolicy(
-                5, 5, 50, 50, 3, 50, 3, 5, WINDOW, Duration.ofSeconds(30), Duration.ofSeconds(300), 10, false);
+                5, 5, 50, 50, 3, 50, 3, 5, WINDOW, Duration.ofSeconds(30), Duration.ofSeconds(300), 10);
     }
 
     static TrafficField of(int members) {

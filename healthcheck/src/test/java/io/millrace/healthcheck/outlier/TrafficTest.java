@@ -303,7 +303,7 @@ class TrafficTest {
             passage.answered(answer, i + random.nextLong(10 * MILLI));
             if (answer == Answer.GATEWAY_FAILURE) {
                 to.raise(News.PASSED_OVER);
-            } else {
+            } else if (answer == Answer.OK) {
                 book[3]++;
             }
             book[fate]++;

@@ -174,8 +174,8 @@ class MonitorTest {
             rig.others.add(other("idle" + i, null, routing -> {}));
         }
         Duration window = Duration.ofSeconds(5);
-        OutlierPolicy policy = new OutlierPolicy(
-                0, 0, 50, 10, 0, 50, 3, 1, window, Duration.ofSeconds(30), Duration.ofMinutes(5), 50, false);
+        OutlierPolicy policy =
+                new OutlierPolicy(0, 0, 50, 10, 0, 50, 3, 1, window, Duration.ofSeconds(30), Duration.ofMinutes(5), 50);
         List<MemberPlan> members = rig.twoZones(2, false).members();
         rig.apply(new PoolPlan("web", null, MonitorRig.TIERS, Duration.ZERO, policy, members));
         Passage passage = new Passage();
@@ -494,19 +494,7 @@ class MonitorTest {
     @Test
     void failuresInARowEjectAtOnceAsLongAsOthersServe() {
         OutlierPolicy policy = new OutlierPolicy(
-                5,
-                0,
-                0,
-                50,
-                0,
-                50,
-                3,
-                5,
-                Duration.ofSeconds(10),
-                Duration.ofSeconds(30),
-                Duration.ofSeconds(300),
-                50,
-                false);
+                5, 0, 0, 50, 0, 50, 3, 5, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(300), 50);
         PoolPlan plain = rig.twoZones(1, true);
         rig.apply(new PoolPlan("web", null, MonitorRig.TIERS, Duration.ZERO, policy, plain.members()));
         rig.run(Duration.ofSeconds(5));

@@ -27,7 +27,7 @@ class PlanChangesTest {
     private static final TierPolicy NO_HOLD_DOWN = new TierPolicy(
             1.4, new MinAvailable(1, false), Duration.ZERO, 100, Duration.ofMillis(100), false, 50, false);
     private static final OutlierPolicy EJECTION = new OutlierPolicy(
-            5, 5, 50, 50, 3, 50, 3, 5, Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ofMinutes(5), 10, true);
+            5, 5, 50, 50, 3, 50, 3, 5, Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ofMinutes(5), 10);
 
     /** Members with one target share their check; there is none for a negative one. */
     private record Listed(String name, int tier, int weight, AdminState state, int target) {

@@ -22,19 +22,7 @@ class PoolHealthOperatorTest {
     private static final long START = Long.MAX_VALUE - 5;
     private static final int LIMIT = 5;
     private static final OutlierPolicy EJECTION = new OutlierPolicy(
-            LIMIT,
-            0,
-            0,
-            1,
-            0,
-            1,
-            1,
-            1,
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(30),
-            Duration.ofSeconds(300),
-            50,
-            false);
+            LIMIT, 0, 0, 1, 0, 1, 1, 1, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(300), 50);
 
     private final Traffic traffic = new Traffic(1);
     private final List<MemberPlan> members = List.of(member("mended", traffic), member("other", new Traffic(1)));

@@ -118,8 +118,7 @@ class PoolHealthSimulationTest {
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(300),
-                    10,
-                    false);
+                    10);
         }
 
         private PoolPlan plan(int count) {

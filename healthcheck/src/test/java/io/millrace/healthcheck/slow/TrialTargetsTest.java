@@ -55,7 +55,7 @@ class TrialTargetsTest implements SlowDetector.Pool {
 
     private void tick() {
         nowNanos += TimeUnit.MILLISECONDS.toNanos(250);
-        detector.tick(nowNanos);
+        detector.tick(member -> true, nowNanos);
     }
 
     private boolean backupGetsTrials() {

@@ -84,7 +84,7 @@ public final class ConfigReaderTest {
             Duration.ofSeconds(2), Duration.ofSeconds(1), 2, 3, 10, Duration.ofMillis(500), Duration.ofSeconds(10));
 
     private static final OutlierPolicy EJECTION = new OutlierPolicy(
-            5, 0, 50, 50, 3, 50, 3, 5, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofMinutes(5), 10, true);
+            5, 0, 50, 50, 3, 50, 3, 5, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofMinutes(5), 10);
 
     private static final TierPolicy TIERS = new TierPolicy(
             1.4,
@@ -637,8 +637,7 @@ public final class ConfigReaderTest {
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(2),
                         Duration.ofSeconds(3),
-                        50,
-                        false));
+                        50));
         PoolConfig pool = pool("failover: { overprovisioning: off, min-available: 25%, hold-down: 0s, ramp-step: 100%,"
                 + " ramp-interval: 1s, failback: manual, panic-threshold: off, prefer-local: true, slow-start: 0s }");
         assertThat(pool.tiers())

@@ -99,10 +99,7 @@ final class EjectionSpec {
                         ejection.of(WINDOW),
                         ejection.of(BASE_TIME),
                         ejection.of(LONGEST_TIME),
-                        ejection.of(MAX_PERCENT),
-                        SECTION.keys().stream()
-                                .noneMatch(key ->
-                                        key == APP_FAILURES ? ejection.of(APP_FAILURES) > 0 : ejection.says(key)));
+                        ejection.of(MAX_PERCENT));
     }
 
     /** The rules between the keys. */

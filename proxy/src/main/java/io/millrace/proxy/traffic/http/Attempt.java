@@ -111,6 +111,7 @@ final class Attempt {
         exchange.course().answered(head.status(), sentNanos, nowNanos);
         int status = judge(head.status(), EndpointErrors.grpcStatus(head), false, nowNanos);
         if (status < 400) {
+            passage.succeeded(nowNanos);
             exchange.recorder.outcome.backendSucceeded(nowNanos);
         }
         load.onResponse(status, sentNanos, nowNanos);

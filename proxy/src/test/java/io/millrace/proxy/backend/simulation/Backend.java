@@ -59,6 +59,9 @@ final class Backend {
     boolean checksQueue;
     ProbeResult checkResult = ProbeResult.passed(Layer.L7);
     Fault fault = Fault.NONE;
+    /** What {@link Fault#STATUS_500} sends. */
+    int errorStatus = 500;
+
     double faultShare = 1;
     double severity = 1;
     long writes;
@@ -130,7 +133,7 @@ final class Backend {
 
     private int errorFor(Call call, Fault met) {
         return switch (met) {
-            case STATUS_500 -> 500;
+            case STATUS_500 -> errorStatus;
             case STATUS_502 -> 502;
             case STATUS_503 -> 503;
             default -> {

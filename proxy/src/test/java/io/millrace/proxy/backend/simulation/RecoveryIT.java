@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -48,6 +49,7 @@ final class RecoveryIT {
         failingZone(OVERLOAD, Fault.STATUS_500, 1, 20);
         failingZone(OVERLOAD, Fault.STATUS_500, 0.3, 30);
         failingZone(OVERLOAD, Fault.HANGS, 0.3, 30);
+        IntStream.of(429, 500, 502, 503, 504).forEach(this::zoneThatFailsThreeInTen);
         failingEndpoint();
         peakOnSharedCores(Model.THRASHING, 20);
         peakOnSharedCores(Model.THRASHING, 30);
@@ -93,6 +95,19 @@ final class RecoveryIT {
             site.time.after(FAULT_AT, () -> backend.fault = fault);
         });
         expectFailover("a zone with %s on %s, %s".formatted(fault, share, keys), site, within);
+    }
+
+    private void zoneThatFailsThreeInTen(int status) {
+        Site site = site(OVERLOAD).zone(2, SPARE, false).zone(2, SPARE, true);
+        site.zones.get(0).forEach(backend -> {
+            backend.faultShare = 0.3;
+            backend.errorStatus = status;
+            site.time.after(FAULT_AT, () -> backend.fault = Fault.STATUS_500);
+        });
+        expect(
+                "a zone with %d on 0.3".formatted(status),
+                share(clients(site, 6, 0.03, 3), FAULT_AT + 30, SECONDS - 10),
+                0.9);
     }
 
     private void failingEndpoint() {

@@ -190,6 +190,8 @@ final class SimulatedRequest extends EndpointSearch {
             passage.judged(status);
             if (status >= 400) {
                 passage.countError();
+            } else {
+                passage.succeeded(time.nanos());
             }
             if (status < 500 && status != 429) {
                 endpoint.sampler().served(time.nanos() - passage.sentNanos());
