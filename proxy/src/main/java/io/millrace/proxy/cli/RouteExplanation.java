@@ -10,6 +10,7 @@ import io.millrace.proxy.config.OverloadConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.Protocol;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.config.policy.ActionConfig;
 import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.policy.PolicyConfig;
@@ -222,7 +223,8 @@ final class RouteExplanation {
     private void explainOverload(PoolConfig pool) {
         OverloadConfig overload = pool.connections().overload();
         if (overload != null) {
-            String spill = overload.spill() ? " spills to its next tier, then" : "";
+            long tiers = pool.zones().stream().map(ZoneConfig::tier).distinct().count();
+            String spill = overload.spill() && tiers > 1 ? " spills to its next tier, then" : "";
             line("overload", "pool " + pool.name() + spill + " sheds by priority with 503");
         }
     }

@@ -73,6 +73,13 @@ final class Baseline {
         }
     }
 
+    /** Starts from a sibling's latency if it has few responses. Those are the quickest, and would keep the limit low. */
+    void borrow(Baseline other, long nowNanos) {
+        if (all.weight < 4 * TRUSTED) {
+            restore(Math.max(typicalNanos(), other.typicalNanos()), nowNanos);
+        }
+    }
+
     boolean trusted() {
         return all.weight >= TRUSTED;
     }

@@ -116,7 +116,7 @@ final class Enforcement {
         boolean morePatient = !proven && backlog.silent() && waitedNanos > backlog.usualNanos() * 5 / 4;
         boolean beyond = morePatient
                 ? oldestFirst.size() < search.limit() + MAX_CREDITS
-                : urgent && served && inUse < 2L * search.limit();
+                : urgent && served && inUse <= 2L * search.limit();
         reachedNanos = nowNanos;
         round.reached = true;
         round.urgentWaited |= urgent && !beyond;
@@ -178,13 +178,10 @@ final class Enforcement {
 
     void onResponse(@Nullable Permit permit, long kind, long latencyNanos, boolean success, long nowNanos) {
         measuredResponses++;
-        if (success
+        useless |= success
                 && !served
                 && backlog.silent()
-                && QueueDetector.showsImpatience(latencyNanos, backlog.usualNanos())) {
-            usualNanos = latencyNanos;
-            useless = true;
-        }
+                && QueueDetector.showsImpatience(latencyNanos, backlog.usualNanos());
         int index = RequestKinds.index(kind);
         credits[index] =
                 baseline.cheap(kind, Math.max(usualNanos, slowNanos)) ? Math.min(credits[index] + 2, MAX_CREDITS) : 0;

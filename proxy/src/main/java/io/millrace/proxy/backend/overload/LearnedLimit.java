@@ -15,18 +15,11 @@ public final class LearnedLimit {
     /** A client that leaves sooner says nothing about the endpoint. */
     public static final long MIN_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** After a useless limit, there is no other until so long after the last response that was no slower. */
-    private static final long EXCUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     /** Null until the first request, so that pools without {@code overload} do not pay for it. */
     private volatile @Nullable QueueDetector detector;
 
     private volatile @Nullable Enforcement enforcement;
 
-    /** The latency at which a limit was useless; 0 for none. */
-    private volatile long naturalNanos;
-
-    private volatile long excusedNanos;
     private int lastLimit;
     private double saturatedPerSecond;
     private double measuredPerSecond;
@@ -103,7 +96,8 @@ public final class LearnedLimit {
     /** Limits an endpoint that takes over from {@code full} once requests pile up there, or the excess of a whole pool would bury it. */
     public void limitOverflowFrom(LearnedLimit full, long nowNanos) {
         long open = detector(nowNanos).open();
-        if (!enforced(nowNanos) && open > 2 + 1.5 * detector(nowNanos).steadyOpen) {
+        if (!enforced(nowNanos) && !detector(nowNanos).slowed && open > 2 + 1.5 * detector(nowNanos).steadyOpen) {
+            detector(nowNanos).baseline.borrow(full.detector(nowNanos).baseline, nowNanos);
             int limit = full.state(nowNanos).limit();
             long usualNanos = full.usualNanos(nowNanos);
             enforce(
@@ -165,9 +159,6 @@ public final class LearnedLimit {
             adjust(permit, kind, latencyNanos, success, nowNanos);
         } else if (success) {
             queues.onServed(kind, latencyNanos, nowNanos);
-            if (latencyNanos < naturalNanos * 5 / 4 && latencyNanos > naturalNanos / 2 && excused(nowNanos)) {
-                excusedNanos = nowNanos;
-            }
         }
     }
 
@@ -207,12 +198,8 @@ public final class LearnedLimit {
 
     // ---- start and end
 
-    private boolean excused(long nowNanos) {
-        return naturalNanos > 0 && nowNanos - excusedNanos < EXCUSED_NANOS;
-    }
-
     private synchronized void enforce(Backlog backlog, long nowNanos) {
-        if (enforcement == null && !excused(nowNanos)) {
+        if (enforcement == null) {
             enforcement = new Enforcement(detector(nowNanos).baseline, backlog, nowNanos);
             measuredPerSecond = 0;
             saturatedPerSecond = 0;
@@ -226,8 +213,6 @@ public final class LearnedLimit {
             enforcement = null;
             detector(nowNanos).restart();
             lastLimit = active.search.starting() ? lastLimit : active.search.limit();
-            naturalNanos = active.useless ? active.usualNanos : 0;
-            excusedNanos = nowNanos;
         }
         return enforcement;
     }

@@ -46,7 +46,6 @@ final class LimitSearch {
     private boolean starting;
     private boolean tightByNature;
     private int rises;
-    private double naturalLoss;
 
     LimitSearch(Backlog backlog, boolean settled) {
         this.settled = settled;
@@ -99,11 +98,11 @@ final class LimitSearch {
         boolean tight = ofPatience > 1.0 / 3;
         double stretch = round.stretch();
         boolean blind = round.lost() >= MOST;
-        double newLoss = blind ? 0 : round.lost() - naturalLoss;
+        double lost = blind ? 0 : round.lost();
         // A node whose urgent requests wait accepts a longer queue, and so takes capacity from the other nodes.
-        double target = (urgentWaited && !tight && newLoss <= 0 ? 3 : 1) * TARGET
-                + (newLoss < FEW ? Math.min(round.error(), TARGET) / 2 : 0);
-        double lowest = round.lost() - naturalLoss > FEW ? 1 : Math.min(limit, harmless);
+        double target = (urgentWaited && !tight && lost <= 0 ? 3 : 1) * TARGET
+                + (lost < FEW ? Math.min(round.error(), TARGET) / 2 : 0);
+        double lowest = round.lost() > FEW ? 1 : Math.min(limit, harmless);
         boolean halved = higherLimit >= 1.8 * limit() || (limit < lowest + 0.5 && higherLimit > 0);
         if (halved && !blind && stretch - natural > target && gainedNothing(round)) {
             undo(round, target, tight);
@@ -112,10 +111,9 @@ final class LimitSearch {
         // What was taken for natural may be the queue of other nodes, so it has to prove itself again.
         natural -= reached && !starting ? Math.max(0, Math.min(natural, MIN_STEP / 3)) : 0;
         boolean doubtful = tight && !tightByNature && !blind && (natural > 0 || round.lost() > 0 || !settled);
-        natural -= Math.max(doubtful ? 2 * MIN_STEP : 0, (newLoss - FEW) / 2);
+        natural -= Math.max(doubtful ? 2 * MIN_STEP : 0, (lost - FEW) / 2);
         natural = Math.min(natural, stretch + 2.5 * round.error());
         double excess = blind ? DOUBLE : stretch - natural - target;
-        naturalLoss *= excess < 0 && higherLimit > 0 ? 1 - FEW : 1;
         starting &= !queued(stretch - round.error());
         if (excess < 0 || halved || higherLimit == 0 || blind) {
             higherLimit = excess < 0 || blind ? 0 : limit();
@@ -145,9 +143,6 @@ final class LimitSearch {
         starting = certain > 0 && certain - natural > (tested ? 3 : 6) * TARGET;
         double most = natural + (tested || !tight ? 1.5 * TARGET : 2 * MIN_STEP);
         natural = starting ? round.stretch() : Math.min(round.stretch() - target + MIN_STEP * 2 / 3, most);
-        // Up to the baseline, nobody is outbid.
-        natural = settled ? Math.max(natural, Math.min(0, certain)) : natural;
-        naturalLoss = starting ? round.lost() : naturalLoss;
         tightByNature = tight && (starting || limit() > 3);
         quickest = Double.POSITIVE_INFINITY;
         limit = higherLimit;

@@ -28,6 +28,7 @@ final class QueueDetector {
     /** A shorter delay harms nobody. */
     static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long LONG_POLL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     final Baseline baseline = new Baseline();
@@ -48,6 +49,9 @@ final class QueueDetector {
     /** How many requests its present throughput and latency keep open. */
     volatile double steadyOpen;
 
+    /** Whether slow responses have thinned out without a surge. Requests then pile up even beside idle workers. */
+    volatile boolean slowed;
+
     // Guarded by `sampling`.
     private final Marks marks = new Marks();
     private final UsualLoad usual = new UsualLoad(baseline);
@@ -59,11 +63,11 @@ final class QueueDetector {
     /** Whether hardly any of the latest responses was prompt. */
     private boolean queued;
 
-    /** Whether requests piled up before any surge, so that one which follows is made of retries. */
-    private boolean slowedFirst;
-
     /** The most open requests beside which it has lately responded promptly. */
     private double harmlessOpen;
+
+    /** Whether more requests have lately come than usual. */
+    private boolean surge;
 
     QueueDetector(long nowNanos) {
         sampledNanos = nowNanos - SAMPLE_GAP_NANOS;
@@ -98,9 +102,6 @@ final class QueueDetector {
         }
         try {
             sampledNanos = nowNanos;
-            if (responses.beginsBatch(nowNanos)) {
-                responses.beginBatch(answered.sum(), open(), nowNanos);
-            }
             if (usual.telling(latencyNanos)) {
                 double stretch = baseline.stretch(kind, latencyNanos);
                 responses.add(stretch, stretch < PROMPT + Math.min(0, calmStretch + PROMPT), latencyNanos, nowNanos);
@@ -123,7 +124,6 @@ final class QueueDetector {
                 restarted = false;
                 marks.clear();
                 queued = false;
-                slowedFirst = false;
                 responses.stretch = 0;
                 responses.meanNanos = usual.serviceNanos();
             }
@@ -167,18 +167,25 @@ final class QueueDetector {
                 + (double) (now.left() - measured.left()) * patienceNanos / now.nanosSince(measured);
         fittingLimit = limitFor(bestPerNano, serviceNanos);
 
+        Mark calm = marks.back(now, mark -> mark.open() <= 1.5 * usual.open() + 2);
+        slowed = !surge
+                && baseline.settled
+                && responses.meanNanos > SLOW_NANOS
+                && now.sent() - calm.sent() < 1.6 * usual.perNano() * now.nanosSince(calm)
+                && now.responsesPerNano(calm) < 0.8 * usual.perNano();
+
+        // With spare workers, its responses soon come at a good part of their usual rate again.
+        boolean spare = slowed && perNano > usual.perNano() / 5;
         long spanNanos = Math.max(SLACK_NANOS, responses.meanNanos / 4);
-        if (now.open() < Math.max(3 * responses.batch, queued ? 0 : HEADROOM * harmlessOpen)) {
-            return null;
-        } else if (buried) {
+        if (buried) {
             return backlog(fittingLimit, now, perNano, bestPerNano, natural, 0);
-        } else if (grows(now, spanNanos) || grows(now, 4 * spanNanos)) {
+        } else if (!spare && (grows(now, spanNanos) || grows(now, 4 * spanNanos))) {
             double limit = Math.max(
                     limitFor(perNano, usual.serviceNanos(usual.unqueuedStretch())),
                     Math.min(2 * usual.open(), now.open() / 3.0));
             return backlog(limit, now, perNano, perNano, usual.unqueuedStretch(), 0);
         }
-        return judgeLosses(now, perNano);
+        return judgeLosses(now, perNano, spare);
     }
 
     private static double limitFor(double perNano, long serviceNanos) {
@@ -190,7 +197,7 @@ final class QueueDetector {
         Mark last = marks.before(now, 1);
         Mark due = marks.before(now, serviceNanos + SLACK_NANOS);
         Mark earlier = marks.before(now, 3 * usual.serviceNanos() + 12 * SLACK_NANOS);
-        boolean surge = usual.known() && (usual.exceeded(due, now) || usual.exceeded(earlier, now));
+        surge = usual.known() && (usual.exceeded(due, now) || usual.exceeded(earlier, now));
         double expected = (now.sent() - due.sent())
                 * (serviceNanos + SLACK_NANOS + 2 * usual.standardErrorNanos())
                 / now.nanosSince(due);
@@ -204,10 +211,8 @@ final class QueueDetector {
         double kept = usual.addTime(last, now, (surge && now.open() > HEADROOM * earlier.open()) || queued || piles);
         harmlessOpen *= kept;
         responses.longPollNanos *= Math.pow(kept, 0.02);
-        boolean settled = calmStretch > 2 * PROMPT && now.stretch() - calmStretch < PROMPT;
-        slowedFirst = (slowedFirst || (piles && !surge)) && !settled && now.open() > 4 * (harmlessOpen + SEVERAL);
         calmStretch += surge ? 0 : (earlier.stretch() - calmStretch) / 12;
-        return surge && piles && !slowedFirst;
+        return surge && piles;
     }
 
     /**
@@ -250,7 +255,7 @@ final class QueueDetector {
         return marks.back(marks.before(end, nanos), mark -> end.sampled() - mark.sampled() >= SEVERAL);
     }
 
-    private @Nullable Backlog judgeLosses(Mark now, double perNano) {
+    private @Nullable Backlog judgeLosses(Mark now, double perNano, boolean spare) {
         // After a sudden silence, patient clients get the time to show that the others are just impatient.
         boolean gradual = responses.latestNanos > patienceNanos / 2;
         long silenceNanos = Math.max(
@@ -266,7 +271,7 @@ final class QueueDetector {
         } else if (now.sampled() > losing.sampled()) {
             // A baseline that has learned part of the queue hides that part from the search, so the limit starts lower.
             double limit = now.open() / 2.0 * Math.exp(usual.unqueuedStretch());
-            return worsens(now, losing)
+            return !spare && worsens(now, losing)
                     ? backlog(limit, now, perNano, perNano, usual.unqueuedStretch(), (double) lost / (lost + others))
                     : null;
         }

@@ -60,7 +60,7 @@ final class UsualLoad {
         if (baseline.trusted()) {
             lowestLog = Math.min(lowestLog + (1 - kept), Baseline.log(baseline.typicalNanos()));
         }
-        baseline.settled = nanos > MEMORY_NANOS / 4.0 + 10 * serviceNanos();
+        baseline.settled = known() && nanos > MEMORY_NANOS / 4.0;
         return kept;
     }
 

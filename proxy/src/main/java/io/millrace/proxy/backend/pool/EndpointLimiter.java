@@ -290,14 +290,11 @@ public final class EndpointLimiter {
 
     private boolean overflows(EndpointSlot slot, Endpoint to) {
         Pool pool = current();
-        if (to.equals(slot.preferred)
-                || !slot.preferred().learnedLimit().enforced(nowNanos)
-                || !pool.has(to)
-                || !pool.has(slot.preferred())) {
-            return false;
-        }
-        // An endpoint that is demoted, or waits for its failback, has carried this traffic before.
-        return pool.tierOf(to) >= pool.tierOf(slot.preferred()) && pool.lanes().contain(pool.placeOf(to));
+        // An endpoint that is demoted has carried this traffic before.
+        return !to.equals(slot.preferred)
+                && slot.preferred().learnedLimit().enforced(nowNanos)
+                && pool.has(to)
+                && pool.lanes().contain(pool.placeOf(to));
     }
 
     private Endpoint hold(EndpointSlot slot, Endpoint endpoint) {

@@ -25,11 +25,11 @@ final class WaitingLine {
     /** Fewer requests than this in an interval are chance. */
     private static final int FEW = 3;
 
+    /** Clients with more patience than this are kept for longer, because they can outlast more overloads. */
+    private static final double SHORT_PATIENCE_NANOS = 3e9;
+
     private final TreeSet<EndpointSlot> waiters = new TreeSet<>(Comparator.comparingLong(slot -> slot.sequence));
     private boolean standing;
-
-    /** A slow service wastes much on a client who then leaves, so the newest go first until the oldest has shown its patience. */
-    private boolean cautious;
 
     private boolean hasStood;
     private long stoodNanos;
@@ -59,12 +59,12 @@ final class WaitingLine {
     /** The waiter to serve first. */
     @Nullable
     EndpointSlot first() {
-        return (standing || cautious) && !waiters.isEmpty() ? waiters.last() : oldest();
+        return standing && !waiters.isEmpty() ? waiters.last() : oldest();
     }
 
     @Nullable
     EndpointSlot after(EndpointSlot slot) {
-        return standing || cautious ? waiters.lower(slot) : waiters.higher(slot);
+        return standing ? waiters.lower(slot) : waiters.higher(slot);
     }
 
     void add(EndpointSlot slot, long nowNanos) {
@@ -96,9 +96,10 @@ final class WaitingLine {
 
     /** How long a waiter may still hope that the line stops standing. That time shrinks while it stands. */
     long hopeNanos(Priority priority, long nowNanos) {
+        double outlastedNanos = patienceNanos * Math.max(1.5, patienceNanos / SHORT_PATIENCE_NANOS);
         return priority == Priority.HIGH
                 ? patienceNanos / 2
-                : Math.min(3 * patienceNanos / 4, 3 * patienceNanos / 2 - (nowNanos - firstStoodNanos));
+                : (long) Math.min(0.85 * patienceNanos, outlastedNanos - (nowNanos - firstStoodNanos));
     }
 
     /** Decides once in each interval whether the line stands. Only pools with {@code overload} call it.
@@ -109,7 +110,6 @@ final class WaitingLine {
         intervalNanos = Math.max(MIN_INTERVAL_NANOS, 2 * usualNanos);
         EndpointSlot oldest = oldest();
         long longestNanos = oldest == null ? 0 : oldest.waitedNanos(nowNanos);
-        cautious = longestNanos > Math.max(usualNanos / 2, 3 * MIN_INTERVAL_NANOS) && longestNanos < 3 * usualNanos;
         boolean doomed =
                 leftAfterNanos > 0 && longestNanos > Math.max(leftAfterNanos / 4, leftAfterNanos - 2 * usualNanos);
         patienceNanos = Math.max(patienceNanos, leftAfterNanos);

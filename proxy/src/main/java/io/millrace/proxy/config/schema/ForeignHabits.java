@@ -63,7 +63,7 @@ final class ForeignHabits {
             pools : backup : write zones, and give the zone of the backup servers role: backup
             pools : maxconns? : write limits: { per-endpoint: N } on the pool
             pools : sendproxy(v2)? : write proxy-protocol: v1 or v2 on the pool
-            pools : spill(over)? : write overload: { spill: true }
+            pools : spill(over)? : write overload: on
             pools : ssl : write tls: {} on the pool
             pools.balance : source|src|iphash : write balance: maglev with hash: { on: source }
             pools.balance : uri : write balance: maglev with hash: { on: path }

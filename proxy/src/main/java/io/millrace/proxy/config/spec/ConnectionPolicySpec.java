@@ -102,7 +102,7 @@ final class ConnectionPolicySpec {
         return Set.copyOf(events);
     }
 
-    static ConnectionPolicy build(Values pool) {
+    static ConnectionPolicy build(Values pool, boolean spillByDefault) {
         Values retry = pool.of(CONNECT_RETRY);
         return new ConnectionPolicy(
                 retry == null ? Duration.ZERO : retry.of(WINDOW),
@@ -110,6 +110,6 @@ final class ConnectionPolicySpec {
                 closeOn(pool),
                 TcpKeepaliveSpec.build(pool.of(TcpKeepaliveSpec.OF_POOL)),
                 EndpointLimitsSpec.build(pool),
-                OverloadSpec.build(pool));
+                OverloadSpec.build(pool, spillByDefault));
     }
 }

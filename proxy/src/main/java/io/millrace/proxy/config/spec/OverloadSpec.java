@@ -14,6 +14,7 @@ import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -23,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class OverloadSpec {
 
-    private static final Key<Boolean> SPILL = Key.withDefault(
+    private static final Key<Boolean> SPILL = Key.optional(
             "spill",
             Scalars.bool(),
-            "false",
+            "true, unless the pool hashes, or has overprovisioning: off or failback: manual",
             "Send requests that the active tier cannot take to the next tier before shedding any");
 
     static final Key<Values> OVERLOAD = Key.optional(
@@ -56,7 +57,7 @@ public final class OverloadSpec {
             }
             String name = pool.of(PoolSpec.NAME);
             controlled.add(name);
-            boolean spill = pool.of(OVERLOAD).of(SPILL);
+            boolean spill = Boolean.TRUE.equals(pool.of(OVERLOAD).of(SPILL));
             // In a TCP pool it only keeps a busy endpoint from failing its health check.
             boolean keepsBusy = tcpPools.contains(name) && pool.of(PoolSpec.HEALTH_CHECK) != null;
             if (!httpPools.contains(name) && (spill || !keepsBusy)) {
@@ -110,8 +111,10 @@ public final class OverloadSpec {
                         + " it does not change which route matches");
     }
 
-    static @Nullable OverloadConfig build(Values pool) {
+    static @Nullable OverloadConfig build(Values pool, boolean spillByDefault) {
         Values overload = pool.of(OVERLOAD);
-        return overload == null ? null : new OverloadConfig(overload.of(SPILL));
+        return overload == null
+                ? null
+                : new OverloadConfig(Objects.requireNonNullElse(overload.of(SPILL), spillByDefault));
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.proxy.config.spec;
 
 import io.millrace.healthcheck.AdminState;
+import io.millrace.healthcheck.tier.TierPolicy;
 import io.millrace.proxy.config.Balance;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.HealthCheckConfig;
@@ -250,6 +251,7 @@ public final class PoolSpec {
     private static PoolConfig create(Values pool, boolean forRequests, boolean layer4, Duration sharedFlows) {
         Balance otherwise = forRequests ? Balance.LEAST_REQUEST : Balance.LEAST_CONNECTIONS;
         Balance balance = Objects.requireNonNullElse(pool.of(BALANCE), otherwise);
+        TierPolicy tiers = FailoverSpec.build(pool.of(FAILOVER), layer4);
         Values idle = pool.of(IDLE_CONNECTIONS);
         Values retry = pool.of(RETRY_BUDGET);
         return new PoolConfig(
@@ -262,11 +264,11 @@ public final class PoolSpec {
                 timeouts(pool.of(TIMEOUTS)),
                 new IdleConnections(idle.of(IDLE_MAX), idle.of(IDLE_AGE)),
                 new RetryBudget(retry.of(RETRY_PERCENT), retry.of(RETRY_MIN)),
-                ConnectionPolicySpec.build(pool),
+                ConnectionPolicySpec.build(pool, tiers.sharesTraffic() && !balance.hashes()),
                 UpstreamSpec.build(pool),
                 healthCheckOrNull(pool, pool.of(HEALTH_CHECK)),
                 EjectionSpec.buildOrNull(ConnectionPolicySpec.allowsEjection(pool) ? pool.of(EJECTION) : null),
-                FailoverSpec.build(pool.of(FAILOVER), layer4),
+                tiers,
                 FailoverSpec.slowStart(pool.of(FAILOVER)),
                 zones(pool).stream().map(zone -> zone(pool, zone.value())).toList(),
                 discovers(pool));

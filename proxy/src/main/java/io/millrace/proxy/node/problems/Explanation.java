@@ -79,10 +79,11 @@ record Explanation(String cause, String advice) {
     static Explanation ofPool(Cause cause, PoolConfig pool, boolean layer4, boolean idleBackup) {
         ConnectionPolicy policy = pool.connections();
         OverloadConfig overload = policy.overload();
+        boolean couldSpill = !layer4 && idleBackup && pool.tiers().sharesTraffic();
         String relief = "add capacity";
         if (!layer4 && overload == null) {
             relief = "set overload: on";
-        } else if (!layer4 && overload != null && idleBackup && !overload.spill()) {
+        } else if (couldSpill && overload != null && !overload.spill()) {
             relief = "set overload.spill to use the idle backup";
         }
         boolean hasBackup = pool.zones().stream().anyMatch(zone -> zone.role() == Role.BACKUP);

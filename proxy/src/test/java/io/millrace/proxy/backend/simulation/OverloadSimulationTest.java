@@ -100,7 +100,7 @@ final class OverloadSimulationTest {
     @ParameterizedTest
     @CsvSource({"1, 150, 150", "3, 150, 150", "1, 600, 160", "2, 300, 160"})
     void spillUsesTheBackupWithoutBuryingIt(int nodes, int offered, int possible) {
-        start(nodes, 4, "overload: { spill: true }", 3, 1);
+        start(nodes, 4, ON, 3, 1);
         offer(60, 10);
         assertThat(site.node().pool.picksByTier()[1]).isZero();
         offer(offered, 8);
@@ -108,9 +108,15 @@ final class OverloadSimulationTest {
         assertThat(site.node().pool.counters().limiter().spilled()).isPositive();
     }
 
-    @Test
-    void withoutSpillTheBackupStaysIdle() {
-        start(1, 4, "overload: on", 3, 1);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "overload: { spill: false }",
+                ON + ", failover: { overprovisioning: off }",
+                ON + ", failover: { failback: manual }"
+            })
+    void withoutSpillTheBackupStaysIdle(String keys) {
+        start(1, 4, keys, 3, 1);
         offer(150, 8);
         assertServes(3 * CAPACITY, 20);
         assertThat(site.node().pool.picksByTier()[1]).isZero();
@@ -287,7 +293,7 @@ final class OverloadSimulationTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void spillHoldsForAnHour(int nodes) {
-        start(nodes, 4, "overload: { spill: true }", 3, 1);
+        start(nodes, 4, ON, 3, 1);
         offer(150, 8);
         assertServes(150, HOUR);
     }
@@ -320,18 +326,18 @@ final class OverloadSimulationTest {
     void holdsTheTargets(double service, Shape shape, int workers, double load, int nodes, int seconds) {
         overload(service, shape, workers, load, nodes);
         assertServes(workers / service, seconds);
-        assertThat(high.servedShare()).as("seed %d: %s", SEED, high).isGreaterThan(nodes == 3 ? 0.98 : 0.99);
+        assertThat(high.servedShare()).as("seed %d: %s", SEED, high).isGreaterThan(0.99);
     }
 
     /** Each node keeps at least one request at the endpoint, so the queue there is longer and some high requests come too late. */
     @Tag("overload")
     @ParameterizedTest
-    @CsvSource({"CONSTANT, 10", "EXPONENTIAL, 2", "MIXED, 1.25"})
-    void threeNodesShareASingleWorker(Shape shape, double load) {
+    @CsvSource({"CONSTANT, 10, 0.93", "EXPONENTIAL, 2, 0.93", "MIXED, 1.25, 0.9"})
+    void threeNodesShareASingleWorker(Shape shape, double load, double highShare) {
         overload(0.1, shape, 1, load, 3);
         site.measure(HOUR);
-        assertThat(normal.served + high.served).isGreaterThan(85L * HOUR / 10);
-        assertThat(high.servedShare()).as("seed %d: %s", SEED, high).isGreaterThan(0.82);
+        assertThat(normal.served + high.served).isGreaterThan(9L * HOUR);
+        assertThat(high.servedShare()).as("seed %d: %s", SEED, high).isGreaterThan(highShare);
     }
 
     private void overload(double service, Shape shape, int workers, double load, int nodes) {

@@ -2,11 +2,13 @@ package io.millrace.proxy.backend.simulation;
 
 import static io.millrace.healthcheck.event.Transition.Kind.ENDPOINT_EJECTED;
 import static io.millrace.healthcheck.event.Transition.Kind.ENDPOINT_RETURNED;
+import static io.millrace.healthcheck.event.Transition.Kind.ZONE_MARKED;
 import static io.millrace.proxy.backend.simulation.Yardstick.DEFAULTS;
 import static io.millrace.proxy.backend.simulation.Yardstick.OVERLOAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.healthcheck.AdminState;
+import io.millrace.healthcheck.event.Transition;
 import io.millrace.proxy.backend.simulation.Backend.Fault;
 import io.millrace.proxy.backend.simulation.Backend.Model;
 import java.util.Arrays;
@@ -14,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Full, failing and thrashing endpoints on a moved clock. Service times vary by half in both directions. */
@@ -46,7 +49,14 @@ final class RecoverySimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({DEFAULTS + ", 1", DEFAULTS + ", 0", OVERLOAD + ", 1", OVERLOAD + ", 0"})
+    @CsvSource({
+        DEFAULTS + ", 1",
+        DEFAULTS + ", 0",
+        OVERLOAD + ", 1",
+        OVERLOAD + ", 0",
+        "ejection: { base-time: 10s }, 1",
+        "ejection: { consecutive-gateway-failures: 2 }, 0"
+    })
     void fullEndpointsStay(String keys, int backups) {
         Seeds.each(1, site -> {
             site.zone(3, 2, false).zone(backups, 2, true).backends.forEach(each -> each.model = Model.REJECTS_503);
@@ -57,13 +67,58 @@ final class RecoverySimulationTest {
         });
     }
 
-    @Test
-    void anExplicitThresholdEjectsFullEndpointsToo() {
+    @ParameterizedTest
+    @CsvSource({"1, 1, 0.003", "3, 1, 0.02", "2, 4, 0.01", "3, 8, 0.5"})
+    void aPeakEjectsNoFullEndpoint(int nodes, int workers, double service) {
+        Seeds.each(nodes, site -> {
+            site.zone(2, workers, false)
+                    .zone(1, workers, true)
+                    .backends
+                    .forEach(each -> each.model = Model.REJECTS_503);
+            double capacity = 2 * workers / service;
+            Clients clients = start(site, DEFAULTS, 0.4 * capacity, service, 3);
+            site.run(25);
+            clients.rate(2 * capacity);
+            site.run(25);
+            clients.rate(0.4 * capacity);
+            site.run(25);
+            site.nodes.forEach(node -> assertThat(
+                            node.transitions(ENDPOINT_EJECTED).stream().map(Transition::causes))
+                    .isEmpty());
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // share of the requests, rate, service time, seconds without the fault
+        "1,   200, 0.1,   25",
+        "0.7, 200, 0.1,   25",
+        "0.5, 200, 0.1,   25",
+        "0.7, 20,  0.005, 25",
+        "0.7, 20,  0.005, 0"
+    })
+    void aZoneThatSends503WithRoomToSpareLosesItsTrafficOnDefaults(
+            double share, double rate, double service, int healthy) {
         Seeds.each(1, site -> {
-            site.zone(3, 2, false).backends.forEach(each -> each.model = Model.REJECTS_503);
-            start(site, "ejection: { consecutive-gateway-failures: 5 }", 40, 0.3, 3);
-            site.run(20);
-            assertThat(site.node().transitions(ENDPOINT_EJECTED)).isNotEmpty();
+            Clients clients = start(site.zone(2, SPARE, false).zone(2, SPARE, true), DEFAULTS, rate, service, 3);
+            site.run(healthy);
+            fail(site.zones.get(0), Fault.STATUS_503, share);
+            site.run(share < 0.7 ? 30 : 15);
+            site.measure(30);
+            assertThat(clients.servedShare()).isGreaterThan(0.95);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {404, 429, 500})
+    void quickErrorsDoNotMakeTheOtherZoneLookSlow(int status) {
+        Seeds.each(1, site -> {
+            start(site.zone(3, SPARE, false).zone(3, SPARE, false), DEFAULTS, 100, 0.05, 3);
+            site.backends.forEach(each -> each.errorStatus = status);
+            fail(site.zones.get(0), Fault.STATUS_500, 1);
+            site.run(60);
+            assertThat(site.node().transitions(ENDPOINT_EJECTED)).isEmpty();
+            assertThat(site.node().transitions(ZONE_MARKED)).isEmpty();
         });
     }
 
@@ -218,6 +273,30 @@ final class RecoverySimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        // status, service time, seconds without the fault
+        "500, 0.03, 20",
+        "500, 0.03, 0",
+        "502, 0.03, 20",
+        "503, 0.03, 20",
+        "503, 0.03, 0",
+        "503, 0.5,  20",
+        "504, 0.5,  20",
+        "429, 0.03, 20"
+    })
+    void aZoneThatFailsThreeRequestsInTenLosesItsTraffic(int status, double service, int healthy) {
+        Seeds.each(1, site -> {
+            site.zone(2, SPARE, false).zone(2, SPARE, true).backends.forEach(each -> each.errorStatus = status);
+            Clients clients = start(site, OVERLOAD, 6, service, 3);
+            site.run(healthy);
+            fail(site.zones.get(0), Fault.STATUS_500, 0.3);
+            site.run(30);
+            site.measure(100);
+            assertThat(clients.servedShare()).isGreaterThan(0.9);
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"2, 1, 30, false", "1, 6, 2, false", "1, 6, 30, false", "1, 6, 30, true", "2, 50, 30, true"})
     void aBrokenPageOrOneClientsErrorsMoveNothing(int kind, int paths, double rate, boolean sticky) {
         Seeds.each(1, site -> {
@@ -283,6 +362,50 @@ final class RecoverySimulationTest {
             site.measure(60);
             assertThat(reports.servedShare()).as("reports").isGreaterThan(0.3);
             assertThat(cheap.servedShare()).as("others").isGreaterThan(0.95);
+        });
+    }
+
+    /** The number of requests hardly rises, and fewer responses come, as in a slowdown. */
+    @Test
+    void aSurgeOfOneCostlyPageAmongManyCheapOnesGetsALimit() {
+        Seeds.each(1, site -> {
+            site.zone(1, 4, false).backends.get(0).model = Model.SHARED_CORES;
+            Clients cheap = start(site, OVERLOAD, 100, 0.01, 2);
+            Clients reports = site.clients(2, 2, random -> random.nextDouble(0.25, 0.75));
+            site.run(30);
+            reports.rate(16);
+            site.run(20);
+            site.measure(60);
+            assertThat(reports.servedShare()).as("reports").isGreaterThan(0.25);
+            assertThat(cheap.servedShare()).as("others").isGreaterThan(0.9);
+        });
+    }
+
+    /** Only some slowdowns look like a queue, so it takes several seeds to find one. */
+    @Test
+    void aSlowdownWithSpareWorkersShedsNothing() {
+        for (int seed = 1; seed <= 8; seed++) {
+            Site site = new Site(seed, 2).zone(2, SPARE, false);
+            Clients clients = start(site, OVERLOAD, 30, 3, 24);
+            site.run(60);
+            site.slowPrimary(4);
+            site.run(150);
+            assertThat(clients.lost).as("seed %d", seed).isZero();
+        }
+    }
+
+    /** The yardstick has only sudden peaks. */
+    @ParameterizedTest
+    @EnumSource(names = {"QUEUE", "SHARED_CORES", "THRASHING"})
+    void trafficThatGrowsSlowlyBeyondTheCapacityGetsALimit(Model model) {
+        Seeds.each(1, site -> {
+            site.zone(1, 4, false).backends.get(0).model = model;
+            Clients clients = start(site, OVERLOAD, 20, 0.1, 2);
+            for (int rate = 20; rate < 60; rate++) {
+                clients.rate(rate);
+                site.measure(10);
+                assertThat(clients.served / 10.0).as("at %d a second", rate).isGreaterThan(0.55 * Math.min(rate, 40));
+            }
         });
     }
 

@@ -3,6 +3,7 @@ package io.millrace.proxy.config.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proxy.config.ConfigReader;
+import io.millrace.proxy.config.PoolConfig;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,15 +21,33 @@ class OverloadSpecTest {
             udp, pool: p                                    | on, health-check: { type: tcp }                      | backup  | nothing is shed
             """)
     void warnsOfWhatHasNoEffect(String listener, String overload, String role, String warning) {
-        ConfigReader.Valid read =
-                (ConfigReader.Valid) ConfigReader.read("lb.yaml", """
+        assertThat(read(listener, overload, role).warnings())
+                .hasSize(warning == null ? 0 : 1)
+                .allMatch(each -> each.toString().contains(warning));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            on                                              | true
+            { spill: false }                                | false
+            on, failover: { overprovisioning: off }         | false
+            on, failover: { failback: manual }              | false
+            on, balance: maglev                             | false
+            { spill: true }, failover: { failback: manual } | true
+            { spill: true }, balance: maglev                | true
+            """)
+    void spillsUnlessThatWouldReachAStandbyOrGiveUpAHash(String overload, boolean spills) {
+        PoolConfig pool =
+                read("http, pool: p", overload, "backup").config().pools().getFirst();
+        assertThat(pool.connections().overload().spill()).isEqualTo(spills);
+    }
+
+    private static ConfigReader.Valid read(String listener, String overload, String role) {
+        return (ConfigReader.Valid) ConfigReader.read("lb.yaml", """
                 listeners: [ { name: web, bind: ":8080", protocol: %s } ]
                 pools:
                   - { name: p, overload: %s,
                       zones: [ { name: a, endpoints: [ 10.0.0.1:80 ] }, { name: b, role: %s, endpoints: [ 10.0.1.1:80 ] } ] }
                 """.formatted(listener, overload, role));
-        assertThat(read.warnings())
-                .hasSize(warning == null ? 0 : 1)
-                .allMatch(each -> each.toString().contains(warning));
     }
 }

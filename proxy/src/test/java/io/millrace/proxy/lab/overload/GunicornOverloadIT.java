@@ -76,7 +76,7 @@ class GunicornOverloadIT {
     void whatThePrimaryCannotTakeSpillsToTheBackup(@TempDir Path directory) throws Exception {
         try (Gunicorn primary = Gunicorn.withWorkers(directory, 8011, 4);
                 Gunicorn backup = Gunicorn.withWorkers(directory, 8012, 4);
-                TestNode node = start(config("overload: { spill: true }", zones(primary, backup)));
+                TestNode node = start(config(ON, zones(primary, backup)));
                 Clients clients = new Clients(PATIENCE, node.web())) {
             clients.send(20, 3, PAGES);
             clients.send(50, SETTLING_SECONDS, PAGES);

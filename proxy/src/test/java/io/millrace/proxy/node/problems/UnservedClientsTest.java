@@ -231,11 +231,11 @@ class UnservedClientsTest {
     @Test
     void theAdviceFollowsTheConfigurationAndTheBackup() throws Exception {
         Cause shed = Failure.OVERLOADED.cause();
-        overload("on");
+        overload("{ spill: false }");
         assertThat(run(6, 5, shed)).singleElement().asString().contains("overloaded", "set overload.spill");
-        overload("{ spill: true }");
-        assertThat(run(1, 5, shed)).singleElement().asString().endsWith("; add capacity");
         overload("on");
+        assertThat(run(1, 5, shed)).singleElement().asString().endsWith("; add capacity");
+        overload("{ spill: false }");
         count(1, Cause.SERVED, "rest", 3);
         assertThat(run(1, 5, shed)).singleElement().asString().endsWith("; add capacity");
     }
