@@ -84,6 +84,9 @@ public final class OutlierDetector {
     public List<Decision> apply(OutlierPolicy next, ListDiff diff, IntFunction<Member> members, long nowNanos) {
         List<Decision> decisions = next == null ? returnAll("ejection is off", nowNanos) : List.of();
         boolean first = policy == null;
+        if (roster.standings().isEmpty() && first) {
+            windowBeganNanos = nowNanos;
+        }
         policy = next;
         boolean wasAlone = roster.standings().size() < 2;
         roster.arrange(diff, members);
