@@ -53,6 +53,7 @@ final class ErrorMix {
     // Fading sums of the calm windows, and of those since the last calm one.
     private Counts calm = Counts.NONE;
     private Counts troubled = Counts.NONE;
+    private boolean hasServedMost;
 
     ErrorMix(Traffic traffic) {
         this.traffic = traffic;
@@ -74,6 +75,7 @@ final class ErrorMix {
         Counts window = Counts.of(traffic, (double) windowNanos).plus(-1, atTurn);
         atTurn = Counts.of(traffic, 0);
         troubled = window.errorShare() < CALM ? Counts.NONE : window.plus(0.5, troubled);
+        hasServedMost |= window.served >= 10 && window.errorShare() < 0.4;
         if (troubled.errors == 0 && window.served > 0) {
             calm = window.plus(0.7, calm);
         } else if (troubled.errors > 0 && calm.served > 0) {
@@ -89,9 +91,15 @@ final class ErrorMix {
     /** A full endpoint is not idle, and serves as many requests as in calm times, or has more of them open. */
     boolean mayBeFull(long windowNanos) {
         Counts now = sinceCalm(windowNanos);
-        boolean idle = traffic.failedStatus == 503 && now.served >= 3 && now.open() < now.errorShare() / NODES;
-        boolean fewer = now.served * calm.nanos < (1 - now.errorShare() / 4) * calm.served * now.nanos;
-        boolean busier = calm.served > 0 && Math.max(now.open(), traffic.waiting()) > 1.2 * calm.open() + 0.1;
+        // A fault from the start leaves nothing to compare with. If other nodes fill it after all, the ejection is
+        // undone.
+        double nodes = hasServedMost || troubled.errorShare() < 0.4 ? NODES : 1.25;
+        boolean idle = traffic.failedStatus == 503 && now.served >= 3 && now.open() < now.errorShare() / nodes;
+        double usual = calm.served * now.nanos / Math.max(1, calm.nanos);
+        boolean fewer = now.served < (1 - now.errorShare() / 4) * usual;
+        boolean busier = calm.served > 0
+                && now.served > usual / 2 - Math.sqrt(usual)
+                && Math.max(now.open(), traffic.waiting()) > 1.2 * calm.open() + 0.1;
         return now.errorShare() < CALM || now.nanos < TELLING_NANOS || busier || !(idle || fewer);
     }
 

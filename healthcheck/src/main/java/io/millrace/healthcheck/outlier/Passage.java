@@ -123,7 +123,6 @@ public final class Passage {
         state = State.ANSWERED;
         answer = kind;
         stripe.add(Stripe.WAITING, -1);
-        stripe.add(Stripe.WAITED, nowNanos - begunNanos);
         stripe.set(Stripe.ANSWERED_AT, nowNanos);
         stripe.countOutcome();
         if (kind != Answer.GATEWAY_FAILURE && traffic.estimating()) {
@@ -156,6 +155,7 @@ public final class Passage {
         switch (kind) {
             case OK -> {
                 stripe.add(Stripe.OK, 1);
+                stripe.add(Stripe.WAITED, nowNanos - begunNanos);
                 stripe.noteSuccess(nowNanos - sentNanos, nowNanos);
                 traffic.noteOk(path);
             }

@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 
 /**
  * What live traffic saw of one endpoint.
@@ -207,16 +208,23 @@ public final class Traffic {
     /** Whether its gateway failures are error responses that come among successes; see {@link Stripe#succeededLately}. */
     boolean failsAmongSuccesses(boolean byGaps, long nowNanos) {
         boolean mayBeFull = failedStatus == 503;
-        boolean serves = waiting() > 0
+        boolean open = waiting() > 0
                 && nowNanos - gatewayFailuresSinceNanos() < (mayBeFull ? FULL_AND_OPEN_NANOS : OPEN_NANOS);
-        for (int index = 0; index < stripes.length(); index++) {
-            Stripe stripe = stripes.getAcquire(index);
-            serves |= stripe != null && stripe.succeededLately(mayBeFull ? FULL_NANOS : 0, byGaps, nowNanos);
-        }
-        return serves && failedStatus != 0;
+        return failedStatus != 0 && (open || succeededLately(mayBeFull ? FULL_NANOS : 0, byGaps, nowNanos));
     }
 
-    /** The sum of the times until its responses. */
+    /** Whether it hangs or is unreachable, so that each request that tries it again is lost slowly. */
+    public boolean unresponsive(long nowNanos) {
+        return gatewayFailuresInARow() > 0 && failedStatus == 0 && !succeededLately(0, false, nowNanos);
+    }
+
+    private boolean succeededLately(long leastNanos, boolean byGaps, long nowNanos) {
+        return IntStream.range(0, stripes.length())
+                .mapToObj(stripes::getAcquire)
+                .anyMatch(stripe -> stripe != null && stripe.succeededLately(leastNanos, byGaps, nowNanos));
+    }
+
+    /** The sum of the times until its good responses. */
     long waitedNanos() {
         return sum(Stripe.WAITED);
     }

@@ -582,7 +582,7 @@ public final class PoolHealth {
                 member -> member.slow()
                         ? slow.detector.servedShare(member.index(), nowNanos)
                         : !outage && member.judged() != Ejection.NONE && LastResortSelection.passes(member)
-                                ? result.shareSinceUndo(member)
+                                ? result.shareSinceUndo(member, nowNanos)
                                 : -1,
                 !outage && tierSelection.nextChangeInNanos(nowNanos) != TierSelection.NEVER,
                 nowNanos);

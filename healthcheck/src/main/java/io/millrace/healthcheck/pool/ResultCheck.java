@@ -95,7 +95,7 @@ final class ResultCheck {
     @Nullable
     String check(long shed, ToDoubleFunction<Member> ownShare, boolean failingBack, long nowNanos) {
         countedNanos = nowNanos;
-        if (nowNanos - undoneNanos >= MEMORY_NANOS) {
+        if (!watching && nowNanos - undoneNanos >= MEMORY_NANOS) {
             atUndo.clear();
             demotionUndone = false;
         }
@@ -159,10 +159,12 @@ final class ResultCheck {
                 + Math.round(100 * share) + " % after it";
     }
 
-    /** The share that a member has served since an undo. Before one it is 1, because its failures may have been chance. */
-    double shareSinceUndo(Member member) {
+    /** The share that a member has served since an undo. Before one, error responses may have been chance. */
+    double shareSinceUndo(Member member, long nowNanos) {
         Counts then = atUndo.get(member);
-        return then == null ? 1 : Counts.of(member).since(then).share();
+        return then == null
+                ? member.plan().traffic().unresponsive(nowNanos) ? 0 : 1
+                : Counts.of(member).since(then).share();
     }
 
     /** As {@link #spares}, if a demotion was undone. One endpoint's ejection says nothing about moving its zone. */

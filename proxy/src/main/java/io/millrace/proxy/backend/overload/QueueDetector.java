@@ -198,9 +198,7 @@ final class QueueDetector {
         Mark due = marks.before(now, serviceNanos + SLACK_NANOS);
         Mark earlier = marks.before(now, 3 * usual.serviceNanos() + 12 * SLACK_NANOS);
         surge = usual.known() && (usual.exceeded(due, now) || usual.exceeded(earlier, now));
-        double expected = (now.sent() - due.sent())
-                * (serviceNanos + SLACK_NANOS + 2 * usual.standardErrorNanos())
-                / now.nanosSince(due);
+        double expected = (double) (now.sent() - due.sent()) * (serviceNanos + SLACK_NANOS) / now.nanosSince(due);
         boolean piles = usual.known()
                 && now.delayedSince(recent, promptShareBesideQueue(recent, now))
                 && now.open() > Math.max(expected + SEVERAL / 2.0, 1.1 * due.open());

@@ -22,7 +22,6 @@ final class UsualLoad {
     private double samples;
     private double instant;
     private double latencyNanos;
-    private double squares;
 
     /** The lowest that the baseline has lately been. */
     private double lowestLog = Double.MAX_VALUE;
@@ -42,7 +41,6 @@ final class UsualLoad {
         samples += weight;
         instant += tookNanos < INSTANT_NANOS ? weight : 0;
         latencyNanos += weight * bounded;
-        squares += weight * bounded * bounded;
     }
 
     /** Adds the time between two marks. Returns the part of the past that it has kept. */
@@ -56,7 +54,6 @@ final class UsualLoad {
         samples *= kept;
         instant *= kept;
         latencyNanos *= kept;
-        squares *= kept;
         if (baseline.trusted()) {
             lowestLog = Math.min(lowestLog + (1 - kept), Baseline.log(baseline.typicalNanos()));
         }
@@ -84,11 +81,6 @@ final class UsualLoad {
     long serviceNanos(double stretch) {
         return Math.max(
                 1, (long) ((serviceNanos() + Baseline.JITTER_NANOS) * Math.exp(stretch)) - Baseline.JITTER_NANOS);
-    }
-
-    double standardErrorNanos() {
-        double count = Math.max(1, samples);
-        return Math.sqrt(Math.max(0, squares / count - Math.pow(latencyNanos / count, 2)) / count);
     }
 
     /** The stretch without a queue. It is below 0 if the baseline has learned a queue that grew slowly, or from the start. */

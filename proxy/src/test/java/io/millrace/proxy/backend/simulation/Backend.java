@@ -62,6 +62,7 @@ final class Backend {
     /** What {@link Fault#STATUS_500} sends. */
     int errorStatus = 500;
 
+    double errorSeconds;
     double faultShare = 1;
     double severity = 1;
     long writes;
@@ -110,7 +111,7 @@ final class Backend {
         writes += clients.writes ? 1 : 0;
         Fault met = fault != Fault.NONE && clients.meetsFaults && random.nextDouble() < faultShare ? fault : Fault.NONE;
         int error = errorFor(call, met);
-        Runnable respond = () -> time.after(ROUND_TRIP, () -> {
+        Runnable respond = () -> time.after(ROUND_TRIP + (error > 0 ? errorSeconds : 0), () -> {
             response.onHead(error > 0 ? error : clients.status);
             if (error == 0 && clients.streamSeconds > 0) {
                 time.after(clients.streamSeconds, response::onEnd);

@@ -95,7 +95,8 @@ final class RecoverySimulationTest {
         "0.7, 200, 0.1,   25",
         "0.5, 200, 0.1,   25",
         "0.7, 20,  0.005, 25",
-        "0.7, 20,  0.005, 0"
+        "0.7, 20,  0.005, 0",
+        "0.85, 40, 0.1,   0"
     })
     void aZoneThatSends503WithRoomToSpareLosesItsTrafficOnDefaults(
             double share, double rate, double service, int healthy) {
@@ -103,9 +104,41 @@ final class RecoverySimulationTest {
             Clients clients = start(site.zone(2, SPARE, false).zone(2, SPARE, true), DEFAULTS, rate, service, 3);
             site.run(healthy);
             fail(site.zones.get(0), Fault.STATUS_503, share);
-            site.run(share < 0.7 ? 30 : 15);
+            site.run(share < 0.7 || healthy == 0 ? 30 : 15);
             site.measure(30);
             assertThat(clients.servedShare()).isGreaterThan(0.95);
+        });
+    }
+
+    @Test
+    void slow503sAreNoSignOfAFullEndpoint() {
+        Seeds.each(1, site -> {
+            Clients clients = start(site.zone(1, SPARE, false).zone(1, SPARE, true), DEFAULTS, 10, 0.1, 3);
+            site.run(25);
+            site.backends.get(0).errorSeconds = 0.5;
+            fail(site.zones.get(0), Fault.STATUS_503, 0.7);
+            site.run(20);
+            site.measure(25);
+            assertThat(clients.servedShare()).isGreaterThan(0.9);
+        });
+    }
+
+    @Test
+    void anImperfectBackupSendsNoTrafficBackToAZoneThatHangs() {
+        Seeds.each(1, site -> {
+            start(
+                    site.zone(2, SPARE, false).zone(2, SPARE, true),
+                    DEFAULTS + ", timeouts: { response-head: 2s }",
+                    40,
+                    0.03,
+                    3);
+            fail(site.zones.get(1), Fault.STATUS_500, 0.25);
+            site.run(25);
+            fail(site.zones.get(0), Fault.HANGS, 1);
+            site.run(30);
+            assertThat(site.node().transitions.toString())
+                    .contains("ZONE_MARKED")
+                    .doesNotContain("before the ejection");
         });
     }
 
