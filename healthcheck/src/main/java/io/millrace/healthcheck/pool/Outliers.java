@@ -17,7 +17,9 @@ import java.util.function.Supplier;
 final class Outliers {
 
     private final MemberEvents events;
+    /** Calls that return decisions must go through this class. */
     final OutlierDetector detector;
+
     /** They are looked at again with each tick, because their failures are reported only once. */
     private final Set<Member> spared = new LinkedHashSet<>();
 
@@ -76,11 +78,6 @@ final class Outliers {
         return new OutlierDetector.Member(plan.name(), plan.zone(), plan.tier(), plan.traffic());
     }
 
-    /** The operator gives it new traffic again. */
-    void reopened(Member member) {
-        detector.reopened(member.index());
-    }
-
     /** Returns whether anything is decided, as all methods here do that follow. */
     boolean urgent(Member member, long nowNanos) {
         return carryOver(detector.urgent(member.index(), nowNanos), nowNanos);
@@ -103,21 +100,8 @@ final class Outliers {
         carryOver(detector.returnLastOfTiers(nowNanos), nowNanos);
     }
 
-    boolean anyOut() {
-        return detector.anyOut();
-    }
-
-    /** How long until {@link #advance} has something to do. */
-    long delayNanos(long nowNanos) {
-        return detector.delayNanos(nowNanos);
-    }
-
     void restart(String words, long nowNanos) {
         carryOver(detector.restart(words, nowNanos), nowNanos);
-    }
-
-    void stalled(long nowNanos) {
-        detector.stalled(nowNanos);
     }
 
     private boolean carryOver(List<Decision> decisions, long nowNanos) {
@@ -149,10 +133,6 @@ final class Outliers {
         Ejection ejection = detector.ejection(member.index());
         member.judge(ejection, ejection == Ejection.NONE ? "" : words);
         member.judgeForOnePath(detector.ejectedForOnePath(member.index()));
-    }
-
-    List<OngoingEjection> ongoing() {
-        return detector.ongoing();
     }
 
     void resume(List<OngoingEjection> ejections, long nowNanos) {

@@ -175,7 +175,7 @@ public final class PoolHealth {
         }
         holds.onPlan(members.tiers(), next.tiers().manualFailback());
         outliers.apply(next.ejection(), members, diff, nowNanos);
-        reopened.forEach(outliers::reopened);
+        reopened.forEach(member -> outliers.detector.reopened(member.index()));
         reopened.forEach(member -> member.reopen(nowNanos));
         news = true;
     }
@@ -284,7 +284,7 @@ public final class PoolHealth {
             releaseVerdicts(nowNanos);
             forgetOutage(nowNanos);
         }
-        futile.onDecision(members.all(), outliers.anyOut(), tierSelection, nowNanos);
+        futile.onDecision(members.all(), outliers.detector.anyOut(), tierSelection, nowNanos);
         if (outage.ongoing()) {
             futile.stop();
         }
@@ -382,7 +382,7 @@ public final class PoolHealth {
                         member.plan().name(),
                         new PoolMemory.KnownMember(
                                 member.health(), member.plan().tier(), member.wrongIdentity())));
-        List<OngoingEjection> ejections = new ArrayList<>(outliers.ongoing());
+        List<OngoingEjection> ejections = new ArrayList<>(outliers.detector.ongoing());
         if (slow != null) {
             ejections.addAll(slow.detector.ongoing());
         }
@@ -519,7 +519,7 @@ public final class PoolHealth {
 
     /** This process stood still: what was seen of traffic meanwhile says nothing. */
     void stalled(long nowNanos) {
-        outliers.stalled(nowNanos);
+        outliers.detector.stalled(nowNanos);
         measuring.stalled();
     }
 
@@ -546,8 +546,8 @@ public final class PoolHealth {
 
     /** How long until {@link #tick}, or a decision, has something to do. */
     long nextTickInNanos(long nowNanos) {
-        long tickNanos =
-                Math.min(pending() ? Monitor.QUICK_TICK_NANOS : Monitor.SLOW_TICK_NANOS, outliers.delayNanos(nowNanos));
+        long tickNanos = Math.min(
+                pending() ? Monitor.QUICK_TICK_NANOS : Monitor.SLOW_TICK_NANOS, outliers.detector.delayNanos(nowNanos));
         if (!news && !due) {
             return tickNanos;
         }

@@ -21,6 +21,7 @@ public final class EndpointSampler {
     final AtomicLong servedInNanos = new AtomicLong();
 
     final AtomicBoolean asked = new AtomicBoolean();
+    final AtomicBoolean tried = new AtomicBoolean();
     final LongAdder revoked = new LongAdder();
     final LongAdder inTime = new LongAdder();
     final LongAdder delayed = new LongAdder();

@@ -113,7 +113,9 @@ final class History {
         if (queued || now != PoolSampler.Pressure.NONE) {
             limitedNanos = nowNanos;
         }
-        if (sampler.asked.getAndSet(false) && !owes) {
+        // An earlier trial may have left before its response, so each one starts the wait anew.
+        boolean tried = sampler.tried.getAndSet(false);
+        if ((sampler.asked.getAndSet(false) && !owes) || tried) {
             owes = true;
             askedNanos = nowNanos;
         }
@@ -266,11 +268,16 @@ final class History {
         return nowNanos - servedNanos;
     }
 
-    /** Whether it has responded since an instant, or has not had the time for that at its usual pause. */
-    boolean stillServes(long sinceNanos, long nowNanos) {
+    /** The usual time between its responses while it has requests; 0 before the first. */
+    long pauseNanos() {
+        return Math.min(usualNanos, gapNanos);
+    }
+
+    /** Whether it has responded since an instant, or has not had the time for that at this usual pause. */
+    boolean stillServes(long sinceNanos, long pauseNanos, long nowNanos) {
         return sampler.servedInNanos.get() > 0
                 || (usualNanos > 0 && servedNanos - sinceNanos > 0)
                 || nowNanos - (owes ? askedNanos : servedNanos)
-                        < Math.min(LONGEST_PAUSE_NANOS, PAUSE_GAPS * Math.min(usualNanos, gapNanos));
+                        < Math.min(LONGEST_PAUSE_NANOS, PAUSE_GAPS * pauseNanos);
     }
 }

@@ -63,6 +63,7 @@ public final class PoolSampler {
         for (int i = 0; i < open.size(); i++) {
             Trial trial = open.get(i);
             if (trial.tryTake(kind, cost, nowNanos)) {
+                trial.target().tried.set(true);
                 return trial;
             }
         }

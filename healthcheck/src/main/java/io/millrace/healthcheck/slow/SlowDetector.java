@@ -82,6 +82,8 @@ public final class SlowDetector {
     private boolean ejects;
     private long tickedNanos;
     private long ticks;
+    private long meanPauseNanos;
+
     private long shed;
     private long shedNanos;
 
@@ -132,9 +134,11 @@ public final class SlowDetector {
     /** Whether a member has served clients since an instant, or cannot have because of its load. */
     public boolean stillServes(int member, long sinceNanos, long nowNanos) {
         History history = members.get(member);
+        // A backup has seen too few requests to know its own pause.
+        long pauseNanos = Math.max(history.pauseNanos(), meanPauseNanos);
         return history.queued
                 || history.pressure == PoolSampler.Pressure.BACKLOGGED
-                || history.stillServes(sinceNanos, nowNanos);
+                || history.stillServes(sinceNanos, pauseNanos, nowNanos);
     }
 
     /** Whether a member has had a queue, or been at its concurrency limit, since an instant. */
@@ -167,6 +171,11 @@ public final class SlowDetector {
                 member.excuse(nowNanos);
             }
         }
+        meanPauseNanos = (long) members.stream()
+                .mapToLong(History::pauseNanos)
+                .filter(nanos -> nanos > 0)
+                .average()
+                .orElse(0);
         if (ejects) {
             search.turnIfDue(serving, nowNanos - shedNanos < PAUSE_NANOS, nowNanos);
             serving.removeIf(member -> member.probation != null);
