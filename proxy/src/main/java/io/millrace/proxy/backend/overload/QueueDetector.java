@@ -102,6 +102,9 @@ final class QueueDetector {
         }
         try {
             sampledNanos = nowNanos;
+            if (responses.beginsBatch(nowNanos)) {
+                responses.beginBatch(answered.sum(), open(), nowNanos);
+            }
             if (usual.telling(latencyNanos)) {
                 double stretch = baseline.stretch(kind, latencyNanos);
                 responses.add(stretch, stretch < PROMPT + Math.min(0, calmStretch + PROMPT), latencyNanos, nowNanos);
@@ -177,7 +180,9 @@ final class QueueDetector {
         // With spare workers, its responses soon come at a good part of their usual rate again.
         boolean spare = slowed && perNano > usual.perNano() / 5;
         long spanNanos = Math.max(SLACK_NANOS, responses.meanNanos / 4);
-        if (buried) {
+        if (now.open() < 3 * responses.batch) {
+            return null;
+        } else if (buried) {
             return backlog(fittingLimit, now, perNano, bestPerNano, natural, 0);
         } else if (!spare && (grows(now, spanNanos) || grows(now, 4 * spanNanos))) {
             double limit = Math.max(

@@ -24,11 +24,29 @@ final class Responses {
     double stretch;
     double deviation;
 
+    /** The most requests that it has lately answered at once, as an event does long polls. */
+    double batch;
+
+    private long batchNanos;
+    private long batchAnswered;
+    private long batchOpen;
     private long newestSentNanos;
 
     Responses(long nowNanos) {
         lastAtNanos = nowNanos;
         newestSentNanos = nowNanos;
+        batchNanos = nowNanos;
+    }
+
+    boolean beginsBatch(long nowNanos) {
+        return nowNanos - batchNanos > 2 * Baseline.JITTER_NANOS;
+    }
+
+    void beginBatch(long answered, long open, long nowNanos) {
+        batch = Math.max(0.9 * batch, (double) Math.min(batchOpen + 1, answered - batchAnswered));
+        batchNanos = nowNanos;
+        batchAnswered = answered;
+        batchOpen = open;
     }
 
     void add(double ownStretch, boolean inTime, long latencyNanos, long nowNanos) {
