@@ -103,7 +103,7 @@ final class ErrorMix {
         return now.errorShare() < CALM || now.nanos < TELLING_NANOS || busier || !(idle || fewer);
     }
 
-    /** See {@link OutlierDetector#stillServes}. {@code ratio} is whether it has reached the policy's share of failures. */
+    /** See {@link OutlierDetector#stillServes}. {@code ratio} is whether it has reached the policy's share. */
     boolean stillServes(boolean ratio, boolean compared, long windowNanos, long nowNanos) {
         Counts now = sinceCalm(windowNanos);
         double earlier = now.errors - traffic.gatewayFailuresInARow();

@@ -425,11 +425,7 @@ public final class OutlierDetector {
         return roster.standings().get(member).errors.mayBeFull(nowNanos - windowBeganNanos);
     }
 
-    /**
-     * Whether the gateway failures of a suspect come among successes, and are no reason to eject it.
-     *
-     * @param compared whether another detector judges a minority of errors, by comparing endpoints
-     */
+    /** Whether a suspect's failures come among successes. With {@code compared}, demotion judges a minority. */
     public boolean stillServes(int member, Cause cause, boolean compared, long nowNanos) {
         ErrorMix errors = roster.standings().get(member).errors;
         return cause != Cause.APP_FAILURES_IN_A_ROW

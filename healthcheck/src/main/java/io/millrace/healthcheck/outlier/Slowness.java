@@ -71,7 +71,7 @@ final class Slowness {
         for (Slowness each : siblings) {
             boolean comparable =
                     telling.size() >= Math.max(2, policy.minSiblings()) && each.samples >= policy.latencyMinRequests();
-            each.judge(comparable && each.slow(sorted, policy.latencyFactor()));
+            each.slowWindows = comparable && each.slow(sorted, policy.latencyFactor()) ? each.slowWindows + 1 : 0;
         }
     }
 
@@ -82,10 +82,6 @@ final class Slowness {
         }
         siblingsNanos = median;
         return true;
-    }
-
-    private void judge(boolean slow) {
-        slowWindows = slow ? slowWindows + 1 : 0;
     }
 
     /** The median of what remains of {@code sorted}, at least two values, without one that equals {@code value}. */

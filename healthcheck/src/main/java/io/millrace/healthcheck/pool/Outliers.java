@@ -31,7 +31,8 @@ final class Outliers {
         this.detector = new OutlierDetector(seed, new Siblings() {
             @Override
             public boolean well(int member) {
-                return Outliers.well(members.get(member));
+                Member known = members.get(member);
+                return known.health() == Health.UP && known.plan().open();
             }
 
             @Override
@@ -52,10 +53,6 @@ final class Outliers {
                 return spares;
             }
         });
-    }
-
-    private static boolean well(Member member) {
-        return member.health() == Health.UP && member.plan().open();
     }
 
     /**

@@ -99,18 +99,11 @@ final class Enforcement {
     /** Urgent requests may go beyond the limit, so that they get through a node that has less than its share of the endpoint. */
     boolean hasRoom(boolean urgent, long waitedNanos, long nowNanos) {
         long inUse = inUse(nowNanos);
-        long silentNanos = nowNanos - newestServedNanos;
+        long silentNanos = Math.min((nowNanos - newestServedNanos) / 8, MIN_MEASURING_NANOS);
+        long dueNanos =
+                served ? usualNanos : Math.min(baseline.typicalNanos(), usualNanos / (backlog.silent() ? 8 : 1));
         // An endpoint that has lost all its requests would otherwise never show its recovery.
-        if (inUse < search.limit()
-                || nowNanos - issuedNanos
-                        > SECOND_NANOS / 2
-                                + Math.min(silentNanos / 8, MIN_MEASURING_NANOS)
-                                + 2
-                                        * (served
-                                                ? usualNanos
-                                                : Math.min(
-                                                        baseline.typicalNanos(),
-                                                        backlog.silent() ? usualNanos / 8 : usualNanos))) {
+        if (inUse < search.limit() || nowNanos - issuedNanos > SECOND_NANOS / 2 + silentNanos + 2 * dueNanos) {
             return true;
         }
         boolean morePatient = !proven && backlog.silent() && waitedNanos > backlog.usualNanos() * 5 / 4;

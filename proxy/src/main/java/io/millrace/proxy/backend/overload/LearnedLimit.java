@@ -95,24 +95,15 @@ public final class LearnedLimit {
 
     /** Limits an endpoint that takes over from {@code full} once requests pile up there, or the excess of a whole pool would bury it. */
     public void limitOverflowFrom(LearnedLimit full, long nowNanos) {
-        long open = detector(nowNanos).open();
-        if (!enforced(nowNanos) && !detector(nowNanos).slowed && open > 2 + 1.5 * detector(nowNanos).steadyOpen) {
-            detector(nowNanos).baseline.borrow(full.detector(nowNanos).baseline, nowNanos);
+        QueueDetector own = detector(nowNanos);
+        long open = own.open();
+        if (!enforced(nowNanos) && !own.slowed && open > 2 + 1.5 * own.steadyOpen) {
+            own.baseline.borrow(full.detector(nowNanos).baseline, nowNanos);
             int limit = full.state(nowNanos).limit();
             long usualNanos = full.usualNanos(nowNanos);
-            enforce(
-                    new Backlog(
-                            Math.max(
-                                    Math.max(limit, detector(nowNanos).steadyOpen) / 2,
-                                    detector(nowNanos).fittingLimit + 1),
-                            1,
-                            open,
-                            limit / (usualNanos + 1.0),
-                            usualNanos,
-                            0,
-                            Double.NaN,
-                            false),
-                    nowNanos);
+            double first = Math.max(Math.max(limit, own.steadyOpen) / 2, own.fittingLimit + 1);
+            double perNano = limit / (usualNanos + 1.0);
+            enforce(new Backlog(first, 1, open, perNano, usualNanos, 0, Double.NaN, false), nowNanos);
         }
     }
 

@@ -57,11 +57,9 @@ final class Round {
     }
 
     boolean mostlyServed() {
-        return 2
-                        * permits.stream()
-                                .filter(permit -> permit.abandoned || permit.open)
-                                .count()
-                < permits.size();
+        long unserved =
+                permits.stream().filter(each -> each.abandoned || each.open).count();
+        return 2 * unserved < permits.size();
     }
 
     /** Leaves out the highest and the lowest. Errors alone count as no delay. */
