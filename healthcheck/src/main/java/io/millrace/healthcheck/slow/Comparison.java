@@ -82,7 +82,7 @@ final class Comparison {
         this.others = others;
         this.sinceNanos = sinceNanos;
         this.nowNanos = nowNanos;
-        this.all = History.evidence(suspects, sinceNanos, nowNanos);
+        this.all = History.evidence(suspects, false, sinceNanos, nowNanos);
         all.removeIf(sample -> sample.trial);
         this.kinds = Kinds.of(all);
     }
@@ -107,7 +107,9 @@ final class Comparison {
         if (Sample.count(all, sample -> sample.bad(Sample.LATE_NANOS, nowNanos)) < FEW) {
             return null;
         }
-        Map<Kinds.Key, List<Sample>> elsewhere = kinds.sort(History.evidence(others, sinceNanos, nowNanos));
+        // Rejections that count against the suspects count against the others too.
+        boolean rejections = Sample.count(all, sample -> sample.state == Sample.State.FULL) > 0;
+        Map<Kinds.Key, List<Sample>> elsewhere = kinds.sort(History.evidence(others, rejections, sinceNanos, nowNanos));
         kinds.sort(all).forEach((key, here) -> add(here, elsewhere.getOrDefault(key, List.of())));
         if (bad.size() < Math.max(FEW, 3 * expectedBad) || !significant()) {
             return null;
@@ -180,7 +182,7 @@ final class Comparison {
         }
         long wellNanos = goodElsewhere.get(before).sentNanos;
         List<Sample> earlier =
-                History.evidence(others, wellNanos - 2 * MILD_LASTING_NANOS, wellNanos + Sample.MATURE_NANOS);
+                History.evidence(others, false, wellNanos - 2 * MILD_LASTING_NANOS, wellNanos + Sample.MATURE_NANOS);
         // After trouble that all had, the endpoints with the traffic must first finish their old requests.
         boolean shared =
                 Sample.count(earlier, sample -> sample.trial && sample.lost() && sample.kind == bad.get(0).kind) > 0;
@@ -214,7 +216,7 @@ final class Comparison {
         int troubled = 0;
         int clean = 0;
         for (History suspect : suspects) {
-            List<Sample> own = History.evidence(List.of(suspect), sinceNanos, nowNanos);
+            List<Sample> own = History.evidence(List.of(suspect), false, sinceNanos, nowNanos);
             int ownBad = Sample.count(own, badAfterNanos::containsKey);
             double expected = (double) Sample.count(own, compared::contains) * bad.size() / compared.size();
             boolean well = ownBad < expected / 3;

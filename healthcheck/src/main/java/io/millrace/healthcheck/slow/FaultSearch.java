@@ -138,7 +138,7 @@ final class FaultSearch {
     private void planTrials(List<History> busy, boolean sheds, long nowNanos) {
         boolean untestable = false;
         for (long nanos = 2 * Sample.MATURE_NANOS; terms == null && nanos < History.KEPT_NANOS; nanos *= 3) {
-            List<Sample> recent = History.evidence(busy, nowNanos - nanos, nowNanos);
+            List<Sample> recent = History.evidence(busy, false, nowNanos - nanos, nowNanos);
             List<Sample> latest = History.between(busy, nowNanos - nanos, nowNanos - Sample.LATE_NANOS / 4);
             if (latest.size() >= Comparison.FEW
                     && latest.stream().allMatch(sample -> sample.servedWithin(Sample.LATE_NANOS))) {

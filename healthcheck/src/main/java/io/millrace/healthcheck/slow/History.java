@@ -189,13 +189,11 @@ final class History {
         return select(members, member -> fromNanos, toNanos);
     }
 
-    /** The requests by which {@code members} can be judged. The rejections of full ones are no evidence. */
-    static List<Sample> evidence(List<History> members, long fromNanos, long nowNanos) {
-        List<Sample> found = select(
-                members,
-                member -> fromNanos + Math.max(0, member.excusedNanos - fromNanos),
-                nowNanos - Sample.MATURE_NANOS);
-        Predicate<Sample> full = sample -> sample.state == Sample.State.FULL && !sample.trial;
+    /** The requests by which {@code members} can be judged. Full ones are excused unless {@code strict}. */
+    static List<Sample> evidence(List<History> members, boolean strict, long fromNanos, long nowNanos) {
+        long toNanos = nowNanos - Sample.MATURE_NANOS;
+        List<Sample> found = select(members, each -> fromNanos + Math.max(0, each.excusedNanos - fromNanos), toNanos);
+        Predicate<Sample> full = sample -> !strict && sample.state == Sample.State.FULL && !sample.trial;
         if (Sample.count(found, full) > 0
                 && 2 * members.stream().filter(each -> each.full).count() > members.size()
                 && !serveFewer(members, fromNanos, nowNanos)) {

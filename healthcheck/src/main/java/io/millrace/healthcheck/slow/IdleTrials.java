@@ -40,7 +40,7 @@ final class IdleTrials implements Trial.Terms {
 
     IdleTrials(List<History> busy, List<History> idle, long sinceNanos, boolean sheds, long nowNanos) {
         this.nowNanos = nowNanos;
-        List<Sample> recent = History.evidence(busy, sinceNanos, nowNanos);
+        List<Sample> recent = History.evidence(busy, false, sinceNanos, nowNanos);
         kinds = Kinds.of(recent);
         if (Sample.count(recent, sample -> sample.bad(Sample.LATE_NANOS, nowNanos)) < Comparison.FEW) {
             return;

@@ -88,6 +88,16 @@ final class RecoverySimulationTest {
         });
     }
 
+    @Test
+    void noneOfManyEndpointsThatAreOftenFullIsDemoted() {
+        Seeds.each(1, site -> {
+            site.zone(15, 2, false).backends.forEach(each -> each.model = Model.REJECTS_429);
+            start(site, OVERLOAD, 25, 0, 30).cost = random -> random.nextExponential();
+            site.run(300);
+            assertThat(site.node().transitions(ENDPOINT_EJECTED).size()).isZero();
+        });
+    }
+
     @ParameterizedTest
     @CsvSource({
         // share of the requests, rate, service time, seconds without the fault
