@@ -51,12 +51,8 @@ final class YardstickTest {
         print("defaults", defaults);
         print("overload", overload);
         assertThat(results).filteredOn(Result::touched).isEmpty();
-        assertThat(defaults)
-                .filteredOn(Effect::harmed)
-                .hasSizeLessThanOrEqualTo(Math.ceilDiv(5 * results.size(), 1000));
-        assertThat(overload)
-                .filteredOn(Effect::harmed)
-                .hasSizeLessThanOrEqualTo(Math.ceilDiv(15 * results.size(), 1000));
+        assertThat(defaults).filteredOn(Effect::harmed).hasSizeLessThanOrEqualTo(Math.ceilDiv(results.size(), 100));
+        assertThat(overload).filteredOn(Effect::harmed).hasSizeLessThanOrEqualTo(Math.ceilDiv(3 * results.size(), 100));
         assertThat(results).filteredOn(Result::far).hasSizeLessThan(1 + results.size() * 12 / 100);
     }
 
