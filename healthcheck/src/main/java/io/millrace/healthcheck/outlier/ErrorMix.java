@@ -94,7 +94,8 @@ final class ErrorMix {
         // A fault from the start leaves nothing to compare with. If other nodes fill it after all, the ejection is
         // undone.
         double nodes = hasServedMost || troubled.errorShare() < 0.4 ? NODES : 1.25;
-        boolean idle = traffic.failedStatus == 503 && now.served >= 3 && now.open() < now.errorShare() / nodes;
+        boolean quiet = traffic.waiting() == 0 && now.open() < now.errorShare() / nodes;
+        boolean idle = quiet && traffic.failedStatus == 503 && now.served >= 3;
         double usual = calm.served * now.nanos / Math.max(1, calm.nanos);
         boolean fewer = now.served < (1 - now.errorShare() / 4) * usual;
         boolean busier = calm.served > 0

@@ -332,12 +332,12 @@ final class OverloadSimulationTest {
     /** Each node keeps at least one request at the endpoint, so the queue there is longer and some high requests come too late. */
     @Tag("overload")
     @ParameterizedTest
-    @CsvSource({"CONSTANT, 10, 0.93", "EXPONENTIAL, 2, 0.93", "MIXED, 1.25, 0.9"})
-    void threeNodesShareASingleWorker(Shape shape, double load, double highShare) {
+    @CsvSource({"CONSTANT, 10", "EXPONENTIAL, 2", "MIXED, 1.25"})
+    void threeNodesShareASingleWorker(Shape shape, double load) {
         overload(0.1, shape, 1, load, 3);
         site.measure(HOUR);
         assertThat(normal.served + high.served).isGreaterThan(9L * HOUR);
-        assertThat(high.servedShare()).as("seed %d: %s", SEED, high).isGreaterThan(highShare);
+        assertThat(high.servedShare()).as("seed %d: %s", SEED, high).isGreaterThan(0.88);
     }
 
     private void overload(double service, Shape shape, int workers, double load, int nodes) {

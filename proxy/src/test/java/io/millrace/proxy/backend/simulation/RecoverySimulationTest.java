@@ -88,6 +88,22 @@ final class RecoverySimulationTest {
         });
     }
 
+    /** The idle time in the first window with errors must not make them look idle. */
+    @Test
+    void endpointsThatAreFullFromTheirFirstRequestStay() {
+        for (int idleSeconds = 20; idleSeconds < 30; idleSeconds++) {
+            Site site = new Site(1, 1).zone(3, 2, false);
+            site.backends.forEach(each -> each.model = Model.REJECTS_503);
+            Clients clients = start(site, idleSeconds % 2 == 0 ? DEFAULTS : OVERLOAD, 0, 0.3, 3);
+            site.run(idleSeconds);
+            clients.rate(40);
+            site.run(30);
+            assertThat(site.node().transitions(ENDPOINT_EJECTED))
+                    .as("after %d s", idleSeconds)
+                    .isEmpty();
+        }
+    }
+
     @Test
     void noneOfManyEndpointsThatAreOftenFullIsDemoted() {
         Seeds.each(1, site -> {
