@@ -141,8 +141,13 @@ public sealed interface Probe {
      *
      * @param send bytes, one per character, ISO 8859-1
      * @param expectedPrefix how the answer must begin, one byte per character; empty for any answer
+     * @param expectedRegex expression that must be found in the first 4 KiB of the response; empty for any
      */
-    record Udp(String send, String expectedPrefix) implements Probe {
+    record Udp(String send, String expectedPrefix, String expectedRegex) implements Probe {
+
+        public Udp(String send, String expectedPrefix) {
+            this(send, expectedPrefix, "");
+        }
 
         /** Without the bytes, which may hold a secret. */
         @Override

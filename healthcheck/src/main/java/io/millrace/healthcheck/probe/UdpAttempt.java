@@ -33,10 +33,13 @@ final class UdpAttempt extends SimpleChannelInboundHandler<DatagramPacket> imple
     /** Read at least: enough to show what came in place of what was expected. */
     private static final int SHOWN_BYTES = 64;
 
+    private static final int REGEX_BYTES = 4096;
+
     private final EventLoop loop;
     private final Target target;
     private final byte[] question;
     private final String expectedPrefix;
+    private final String expectedRegex;
     private Listener listener;
     private DatagramChannel channel;
 
@@ -45,6 +48,7 @@ final class UdpAttempt extends SimpleChannelInboundHandler<DatagramPacket> imple
         this.target = target;
         this.question = probe.send().getBytes(StandardCharsets.ISO_8859_1);
         this.expectedPrefix = probe.expectedPrefix();
+        this.expectedRegex = probe.expectedRegex();
         this.listener = listener;
     }
 
@@ -53,10 +57,8 @@ final class UdpAttempt extends SimpleChannelInboundHandler<DatagramPacket> imple
         assert loop.inEventLoop();
         try {
             channel = wire.datagrams().get();
-            channel.config()
-                    .setAutoRead(false)
-                    .setRecvByteBufAllocator(
-                            new FixedRecvByteBufAllocator(Math.max(SHOWN_BYTES, expectedPrefix.length())));
+            int readBytes = Math.max(expectedRegex.isEmpty() ? SHOWN_BYTES : REGEX_BYTES, expectedPrefix.length());
+            channel.config().setAutoRead(false).setRecvByteBufAllocator(new FixedRecvByteBufAllocator(readBytes));
             channel.pipeline().addLast(this);
             loop.register(channel).addListener((ChannelFutureListener) this::registered);
         } catch (Throwable cause) {
@@ -101,10 +103,18 @@ final class UdpAttempt extends SimpleChannelInboundHandler<DatagramPacket> imple
     protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
         ByteBuf bytes = packet.content();
         String answer = bytes.toString(StandardCharsets.ISO_8859_1);
+        String shown = answer.substring(0, Math.min(answer.length(), Math.max(SHOWN_BYTES, expectedPrefix.length())));
         end(
-                answer.startsWith(expectedPrefix)
+                answer.startsWith(expectedPrefix) && (expectedRegex.isEmpty() || matchesRegex(bytes))
                         ? ProbeResult.passed(Layer.L7)
-                        : ProbeResult.failed(Layer.L7, Reason.BODY, "answer begins with \"" + answer + '"'));
+                        : ProbeResult.failed(Layer.L7, Reason.BODY, "answer begins with \"" + shown + '"'));
+    }
+
+    private boolean matchesRegex(ByteBuf response) {
+        StepReply reply = new StepReply();
+        reply.expect(new Probe.Step("", expectedRegex, true));
+        reply.append(response);
+        return reply.search() == StepReply.Search.FOUND;
     }
 
     @Override

@@ -84,6 +84,24 @@ class UdpProbeIT {
     }
 
     @Test
+    void aRegexMustMatchTheBytesInAdditionToThePrefix() throws IOException {
+        String padding = "x".repeat(1000);
+
+        assertThat(resultWithRegex("po" + padding + "\u0085\0")).isEqualTo("L7 passed");
+        assertThat(resultWithRegex("po" + padding + "\u0085\2"))
+                .startsWith("L7 body")
+                .hasSizeLessThan(100);
+        assertThat(resultWithRegex("no\u0085\0")).startsWith("L7 body");
+        assertThat(resultWithRegex("po" + padding.repeat(5) + "\u0085\0")).startsWith("L7 body");
+    }
+
+    private String resultWithRegex(String response) throws IOException {
+        ProbeHarness.Running running = harness.start(new Probe.Udp("x", "po", "[\\x80-\\x87]\\x00"), target(address()));
+        answer(received(), response);
+        return running.result().toString();
+    }
+
+    @Test
     void isRefusedByAClosedPort() {
         InetSocketAddress address = address();
         server.close();

@@ -43,6 +43,9 @@ final class CheckStepSpec {
     private static final String HEX = "pairs of hexadecimal digits such as \"0a ff\", " + LENGTH;
     private static final String REGEX = "a regular expression of " + LENGTH;
 
+    /** A regular expression over bytes. */
+    static final ScalarType<String> BYTE_REGEX = type(REGEX, CheckStepSpec::regex);
+
     private static final Key<String> SEND = Key.optional(
             "send",
             new Secret<>(type(TEXT, CheckStepSpec::text).expanding(Variables.Scope.PAYLOAD)),
@@ -55,10 +58,7 @@ final class CheckStepSpec {
     private static final Key<String> EXPECT_HEX =
             Key.optional("expect-hex", type(HEX, CheckStepSpec::hex), "anything", "Bytes that the reply must contain");
     private static final Key<String> EXPECT_REGEX = Key.optional(
-            "expect-regex",
-            type(REGEX, CheckStepSpec::regex),
-            "anything",
-            "Regular expression that must match within the reply's bytes");
+            "expect-regex", BYTE_REGEX, "anything", "Regular expression that must match within the reply's bytes");
 
     private static final List<Key<String>> SENDS = List.of(SEND, SEND_HEX);
     private static final List<Key<String>> EXPECTS = List.of(EXPECT, EXPECT_HEX, EXPECT_REGEX);

@@ -99,6 +99,11 @@ public final class ProbeSpec {
             new Secret<>(ProbeTypes.bytes()),
             "anything",
             "Bytes that the response must start with (udp)");
+    static final Key<String> EXPECT_REGEX = Key.optional(
+            "expect-regex",
+            CheckStepSpec.BYTE_REGEX,
+            "anything",
+            "Regular expression that must match within the first 4 KiB of the response (udp)");
 
     static final Key<List<Located<String>>> COMMAND = Key.optional(
             "command",
@@ -111,7 +116,7 @@ public final class ProbeSpec {
             List.of(PATH, METHOD, HOST, FIELDS, EXPECT_STATUS, EXPECT_BODY, EXPECT_BODY_REGEX, DRAIN_ON_404, IDENTITY);
     static final List<Key<?>> OF_GRPC = List.of(SERVICE, TLS);
     static final List<Key<?>> OVER_TLS = List.of(SERVER_NAME, CA_FILE, VERIFY, VERIFY_NAME);
-    static final List<Key<?>> OF_UDP = List.of(SEND, EXPECT_PREFIX);
+    static final List<Key<?>> OF_UDP = List.of(SEND, EXPECT_PREFIX, EXPECT_REGEX);
     static final List<Key<?>> OF_COMMAND = List.of(COMMAND);
 
     private ProbeSpec() {}
@@ -124,7 +129,8 @@ public final class ProbeSpec {
             case HTTP -> http(check, null);
             case HTTPS -> http(check, trust(check));
             case GRPC -> new Probe.Grpc(asksForTls(check) ? trust(check) : null, orEmpty(check.of(SERVICE)));
-            case UDP -> new Probe.Udp(check.of(SEND), orEmpty(check.of(EXPECT_PREFIX)));
+            case UDP ->
+                new Probe.Udp(check.of(SEND), orEmpty(check.of(EXPECT_PREFIX)), orEmpty(check.of(EXPECT_REGEX)));
             case ICMP -> new Probe.Icmp();
             case COMMAND ->
                 new Probe.Command(

@@ -35,7 +35,11 @@ record Recipe(ObjectNode file) {
     }
 
     private static List<ObjectNode> examples(String heading) throws IOException {
-        String page = Files.readString(PAGE);
+        return examples(PAGE, heading);
+    }
+
+    static List<ObjectNode> examples(Path file, String heading) throws IOException {
+        String page = Files.readString(file);
         String section = Pattern.compile("\n## ")
                 .splitAsStream(page)
                 .filter(each -> each.startsWith(heading + "\n"))
