@@ -53,6 +53,7 @@ public enum Errno {
     EHOSTDOWN(112),
     EHOSTUNREACH(113),
     ENOENT(2),
+    EPROTOTYPE(91),
     /** Another number, or an exception that has none. */
     OTHER(0);
 

@@ -36,6 +36,7 @@ import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.config.value.Localhost;
 import io.millrace.proxy.config.value.LogFormat;
 import io.millrace.proxy.config.value.LogTarget;
+import io.millrace.proxy.config.value.SyslogFacility;
 import io.millrace.proxy.traffic.route.Route;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -308,7 +309,8 @@ public final class ConfigReaderTest {
                         new ProxyProtocolConfig(List.of(Cidr.parse("10.0.0.0/8")), Duration.ofSeconds(1)),
                         UDP,
                         new AccessLogConfig(
-                                new LogTarget.ToSyslog("2001:db8::1", 514, true, new Origin("", 0, 0, "")),
+                                new LogTarget.ToSyslog(
+                                        "2001:db8::1", 514, true, SyslogFacility.LOCAL0, new Origin("", 0, 0, "")),
                                 LogFormat.of("%{status}", Protocol.HTTP),
                                 65_536,
                                 1 << 20,

@@ -13,6 +13,7 @@ import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.value.LogFormat;
 import io.millrace.proxy.config.value.LogTarget;
 import io.millrace.proxy.config.value.LogTargetType;
+import io.millrace.proxy.config.value.SyslogFacility;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ public final class AccessLogSpec {
             "to",
             new LogTargetType(),
             "Log destination: a file (relative to the configuration file), stdout, or a syslog server");
+    public static final Key<SyslogFacility> FACILITY = Key.withDefault(
+            "facility", Scalars.oneOf(SyslogFacility.class), "local0", "Facility of the messages (syslog only)");
     private static final Key<String> FORMAT = Key.withDefault(
             "format",
             Scalars.text(LogFormat.EXPECTED, LogFormat.MAX_LENGTH, LogFormat.FORM, LogFormat::checked),
@@ -42,7 +45,7 @@ public final class AccessLogSpec {
     public static final Key<Integer> KEEP =
             Key.withDefault("keep", Scalars.whole(1, 100), "5", "Number of rotated files to keep");
 
-    static final Section SECTION = new Section(List.of(TO, FORMAT, QUEUE, MAX_SIZE, KEEP));
+    static final Section SECTION = new Section(List.of(TO, FACILITY, FORMAT, QUEUE, MAX_SIZE, KEEP));
 
     private AccessLogSpec() {}
 
@@ -51,7 +54,7 @@ public final class AccessLogSpec {
         return log == null
                 ? null
                 : new AccessLogConfig(
-                        log.of(TO),
+                        log.of(TO).with(log.of(FACILITY)),
                         LogFormat.of(log.of(FORMAT), protocol),
                         log.of(QUEUE),
                         log.of(MAX_SIZE),
@@ -67,7 +70,14 @@ public final class AccessLogSpec {
                         log.value().of(FORMAT), log.value().located(FORMAT).spot(), reading);
             }
             LogTarget to = log.value().of(TO);
-            Located<Values> before = to == null ? null : first.putIfAbsent(key(to), log);
+            if (log.value().says(FACILITY)
+                    && (to instanceof LogTarget.ToFile || to instanceof LogTarget.ToStandardOutput)) {
+                reading.warn(
+                        log.value().located(FACILITY).spot(), "has no effect, because the log does not go to syslog");
+            }
+            Located<Values> before = to == null
+                    ? null
+                    : first.putIfAbsent(key(to.with(log.value().of(FACILITY))), log);
             if (before != null && !sameHandling(log.value(), before.value())) {
                 reading.refuse(
                         log.spot(),

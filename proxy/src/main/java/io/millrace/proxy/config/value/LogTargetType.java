@@ -5,6 +5,7 @@ import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.ValueType;
 import io.millrace.proxy.config.schema.Variables;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -12,14 +13,16 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
-/** Where an access log goes: a file, {@code stdout}, or a server by {@code syslog+udp://} or {@code syslog+tcp://}. */
+/** Where an access log goes: a file, {@code stdout}, or a syslog daemon by a {@code syslog+} URL. */
 public final class LogTargetType implements ValueType<LogTarget> {
     private static final String SCHEME = "syslog+";
     private static final String SYSLOG_PORT = "514";
     private static final Pattern SYSLOG =
             Pattern.compile("syslog\\+(udp|tcp)://(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9.-]+)(?::([0-9]{1,5}))?/?");
+    private static final Pattern LOCAL_SYSLOG = Pattern.compile("syslog\\+unix://(/\\P{Cntrl}+)");
+    private static final int MAX_SOCKET_PATH_BYTES = 107;
     private static final String EXPECTED =
-            "the path of a file, stdout, syslog+udp://HOST:PORT or syslog+tcp://HOST:PORT";
+            "the path of a file, stdout, syslog+unix:///PATH, syslog+udp://HOST:PORT or syslog+tcp://HOST:PORT";
     private static final FileType FILE = new FileType();
 
     @Override
@@ -41,6 +44,17 @@ public final class LogTargetType implements ValueType<LogTarget> {
     }
 
     private static LogTarget syslogOrNull(String text, String written, Spot spot, Reading reading) {
+        Matcher local = LOCAL_SYSLOG.matcher(text);
+        if (local.matches()) {
+            if (local.group(1).getBytes(StandardCharsets.UTF_8).length > MAX_SOCKET_PATH_BYTES) {
+                reading.refuse(
+                        spot,
+                        new Refused("too long", "a socket path of at most " + MAX_SOCKET_PATH_BYTES + " bytes"),
+                        written);
+                return null;
+            }
+            return new LogTarget.ToLocalSyslog(local.group(1), SyslogFacility.LOCAL0, reading.origin(spot));
+        }
         Matcher parts = SYSLOG.matcher(text);
         int port = parts.matches() ? Integer.parseInt(Objects.requireNonNullElse(parts.group(3), SYSLOG_PORT)) : 0;
         if (port < 1 || port > 65_535) {
@@ -48,7 +62,8 @@ public final class LogTargetType implements ValueType<LogTarget> {
             return null;
         }
         String host = parts.group(2).replaceAll("[\\[\\]]", "");
-        return new LogTarget.ToSyslog(host, port, parts.group(1).equals("tcp"), reading.origin(spot));
+        return new LogTarget.ToSyslog(
+                host, port, parts.group(1).equals("tcp"), SyslogFacility.LOCAL0, reading.origin(spot));
     }
 
     @Override

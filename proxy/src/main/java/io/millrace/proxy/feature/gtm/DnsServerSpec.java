@@ -82,8 +82,12 @@ final class DnsServerSpec {
     static final Key<Values> QUERY_LOG = Key.optional(
             "query-log",
             new ShortForm<>(
-                    new Section(
-                            List.of(AccessLogSpec.TO, AccessLogSpec.QUEUE, AccessLogSpec.MAX_SIZE, AccessLogSpec.KEEP)),
+                    new Section(List.of(
+                            AccessLogSpec.TO,
+                            AccessLogSpec.FACILITY,
+                            AccessLogSpec.QUEUE,
+                            AccessLogSpec.MAX_SIZE,
+                            AccessLogSpec.KEEP)),
                     AccessLogSpec.TO),
             "off",
             "One JSON line for each DNS response");

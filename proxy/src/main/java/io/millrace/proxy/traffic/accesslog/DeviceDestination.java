@@ -35,7 +35,8 @@ final class DeviceDestination implements Destination {
                         path.toString(),
                         null,
                         (Files.isDirectory(path) ? "is a directory" : "is a socket or a block device")
-                                + " (expected: a file, a named pipe, a character device, or syslog+udp://HOST:PORT)");
+                                + " (expected: a file, a named pipe, a character device, or syslog+unix://" + path
+                                + " for a syslog socket)");
         };
     }
 

@@ -4,10 +4,12 @@ import io.millrace.proxy.config.AccessLogConfig;
 import io.millrace.proxy.config.ConfigProblem;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.value.LogTarget;
+import io.millrace.proxy.config.value.SyslogFacility;
 import io.millrace.proxy.net.loop.WallClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
@@ -120,9 +122,19 @@ public final class LineSinks {
         }
         if (log.to() instanceof LogTarget.ToSyslog to) {
             String name = "syslog+" + (to.tcp() ? "tcp" : "udp") + "://" + to.host() + ":" + to.port();
-            return newSink(name, new Syslog(to.host(), to.port(), to.tcp(), node, WallClock.source()), log);
+            Syslog syslog = new Syslog(to.host(), to.port(), to.tcp(), to.facility(), node, WallClock.source());
+            return newSink(name + suffix(to.facility()), syslog, log);
+        }
+        if (log.to() instanceof LogTarget.ToLocalSyslog to) {
+            LocalSyslog syslog = new LocalSyslog(to, WallClock.source().withZone(ZoneId.systemDefault()));
+            return newSink("syslog+unix://" + to.path() + suffix(to.facility()), syslog, log);
         }
         return newSink("stdout", new StandardOutput(StandardStream.OUT), log);
+    }
+
+    /** Each facility of a daemon is a log of its own, whose metrics need their own name. */
+    private static String suffix(SyslogFacility facility) {
+        return facility == SyslogFacility.LOCAL0 ? "" : "#" + facility.word();
     }
 
     private static StandardStream streamOrNull(LogTarget target) {

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.accesslog;
 
+import io.millrace.proxy.config.value.SyslogFacility;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,9 +33,6 @@ final class Syslog implements Destination {
     private static final long RETRY_NANOS = RETRY_SECONDS * 1_000_000_000L;
     private static final int CONNECT_MILLIS = 2000;
 
-    /** Facility local0, severity informational. */
-    private static final int PRIORITY = 16 * 8 + 6;
-
     /** The addresses of the server; at least one. */
     interface Host {
         InetAddress[] addresses() throws UnknownHostException;
@@ -62,16 +60,16 @@ final class Syslog implements Destination {
     private int turn;
 
     /** @param node the name of this node, which messages carry as that of their host */
-    Syslog(String host, int port, boolean tcp, String node, InstantSource clock) {
-        this(() -> InetAddress.getAllByName(host), port, tcp, node, clock);
+    Syslog(String host, int port, boolean tcp, SyslogFacility facility, String node, InstantSource clock) {
+        this(() -> InetAddress.getAllByName(host), port, tcp, facility, node, clock);
     }
 
-    Syslog(Host host, int port, boolean tcp, String node, InstantSource clock) {
+    Syslog(Host host, int port, boolean tcp, SyslogFacility facility, String node, InstantSource clock) {
         this.host = host;
         this.port = port;
         this.tcp = tcp;
         this.clock = clock;
-        this.before = LineFormat.ascii("<" + PRIORITY + ">1 ");
+        this.before = LineFormat.ascii(facility.infoPriority() + "1 ");
         this.after = LineFormat.ascii(
                 " " + node + " millrace " + ProcessHandle.current().pid() + " access - ");
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.proxy.config.value.SyslogFacility;
 import io.millrace.proxy.net.loop.NanoClock;
 import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.ExpectedLog;
@@ -34,7 +35,7 @@ class SyslogTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private static Syslog syslog(int port, boolean tcp) {
-        return new Syslog(LOOPBACK.getHostAddress(), port, tcp, "lb-1", CLOCK);
+        return new Syslog(LOOPBACK.getHostAddress(), port, tcp, SyslogFacility.LOCAL0, "lb-1", CLOCK);
     }
 
     private static ByteBuffer lines(String lines) {
@@ -92,12 +93,13 @@ class SyslogTest {
     void goesOnToTheNextAddressOfItsHost() throws IOException {
         InetAddress[] addresses = {InetAddress.ofLiteral("127.0.0.2"), LOOPBACK};
         try (ServerSocket server = new ServerSocket(0, 5, LOOPBACK)) {
-            Syslog log = new Syslog(() -> addresses, server.getLocalPort(), true, "lb-1", CLOCK);
+            Syslog log = new Syslog(() -> addresses, server.getLocalPort(), true, SyslogFacility.LOCAL0, "lb-1", CLOCK);
             assertThat(log.ready(0)).isTrue();
             log.close();
         }
         try (DatagramSocket server = new DatagramSocket(0, LOOPBACK)) {
-            Syslog log = new Syslog(() -> addresses, server.getLocalPort(), false, "lb-1", CLOCK);
+            Syslog log =
+                    new Syslog(() -> addresses, server.getLocalPort(), false, SyslogFacility.LOCAL0, "lb-1", CLOCK);
             assertThat(log.ready(0)).isTrue();
             assertThatThrownBy(() -> log.write(lines("lost\n".repeat(1000)))).isInstanceOf(LineLostException.class);
             assertThat(log.ready(0)).isTrue();
@@ -127,7 +129,7 @@ class SyslogTest {
     /** The kernel lets nobody connect to the address of all who has not asked for that. */
     @Test
     void aServerThatCannotBeReachedOverUdpCostsNoDescriptors() throws IOException {
-        Syslog log = new Syslog("255.255.255.255", 514, false, "lb-1", CLOCK);
+        Syslog log = new Syslog("255.255.255.255", 514, false, SyslogFacility.LOCAL0, "lb-1", CLOCK);
         long before = descriptors();
         for (long attempt = 0; attempt < 200; attempt++) {
             long nowNanos = attempt * 2_000_000_000L;
