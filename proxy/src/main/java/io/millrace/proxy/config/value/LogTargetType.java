@@ -43,6 +43,11 @@ public final class LogTargetType implements ValueType<LogTarget> {
         return file == null ? null : new LogTarget.ToFile(file);
     }
 
+    /** Whether the text has the form of a syslog destination. */
+    public static boolean isSyslog(String text) {
+        return SYSLOG.matcher(text).matches() || LOCAL_SYSLOG.matcher(text).matches();
+    }
+
     private static LogTarget syslogOrNull(String text, String written, Spot spot, Reading reading) {
         Matcher local = LOCAL_SYSLOG.matcher(text);
         if (local.matches()) {

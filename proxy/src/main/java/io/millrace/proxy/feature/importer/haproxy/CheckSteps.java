@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.importer.haproxy;
 
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.SmtpSteps;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -25,17 +26,10 @@ final class CheckSteps {
         option.readFlag("post-41");
         return switch (option.name()) {
             case "option redis-check" -> List.of(Mapping.of("send", "PING\r\n").put("expect", "+PONG"));
-            case "option smtpchk" ->
-                List.of(
-                        Mapping.of("expect-regex", "^2\\d\\d"),
-                        text(
-                                        "send",
-                                        (option.args().size() == 2
-                                                        ? String.join(" ", option.readAll())
-                                                        : "HELO localhost")
-                                                + "\r\n")
-                                .put("expect-regex", "^2\\d\\d"),
-                        Mapping.of("send", "QUIT\r\n"));
+            case "option smtpchk" -> {
+                String hello = option.args().size() == 2 ? String.join(" ", option.readAll()) : "HELO localhost";
+                yield SmtpSteps.around(text("send", hello + "\r\n"));
+            }
             // An anonymous bind, and the result code "success".
             case "option ldap-check" ->
                 List.of(Mapping.of("send-hex", "300c020101600702010304008000").put("expect-hex", "0a0100"));

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** Turns a frontend or listen section into listeners: one for all the addresses that behave alike. */
 @NullMarked
@@ -21,8 +20,6 @@ final class FrontendTranslator {
 
     private static final int MAX_ADDRESSES = 64;
     private static final int MAX_RANGE = 256;
-    private static final String ABOVE_INFO =
-            "(?!.* (info|debug)\\b)log \\S+ \\S.* (emerg|alert|crit|err|warning|notice)";
 
     private final HaproxyModel model;
     private final Translation out;
@@ -185,7 +182,7 @@ final class FrontendTranslator {
                         .put("trusted-proxies", model.forwardFor(frontend).proxies());
             }
         }
-        keys.put("access-log", accessLog());
+        keys.put("access-log", LogLines.accessLog(frontend, model));
     }
 
     private void noteStricterTrust(Mapping keys) {
@@ -224,33 +221,5 @@ final class FrontendTranslator {
         }
         keys.child("forwarded").put("trusted-proxies", test.values());
         out.differs(line, "all rules see the last address in X-Forwarded-For that is not one of these proxies");
-    }
-
-    private @Nullable Mapping accessLog() {
-        // The log has HAProxy's format for the listener's protocol.
-        frontend.matching("option (https?|tcp)log").forEach(Directive::readName);
-        List<Directive> targets = frontend.all("log").stream()
-                .flatMap(own -> own.arg(0).equals("global") ? model.global().all("log").stream() : Stream.of(own))
-                .distinct()
-                .toList();
-        // Requests are logged at the level info.
-        List<Directive> lines = targets.stream()
-                .filter(target -> !target.text().matches(ABOVE_INFO))
-                .toList();
-        targets.forEach(Directive::readAll);
-        if (lines.isEmpty()) {
-            return null;
-        }
-        Directive line = lines.get(0);
-        lines.stream().skip(1).forEach(other -> out.differs(other, "left out, because a listener has one access log"));
-        String target = line.arg(0).replaceFirst("^(udp[46]?|ipv[46])@", "");
-        String to = "stdout";
-        if (target.matches("[A-Za-z0-9.-]+(:[0-9]+)?") && !target.matches("stdout|stderr")) {
-            to = "syslog+udp://" + target + (target.contains(":") ? "" : ":514");
-            out.differs(line, "only the access log is sent, in RFC 5424 form with facility local0");
-        } else if (!target.equals("stdout")) {
-            out.differs(line, "the access log goes to standard output");
-        }
-        return Mapping.of("to", to).put("format", "haproxy");
     }
 }

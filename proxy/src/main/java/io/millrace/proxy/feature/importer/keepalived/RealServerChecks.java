@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.importer.keepalived;
 import io.millrace.proxy.config.foreign.Directive;
 import io.millrace.proxy.feature.ha.HaConfig;
 import io.millrace.proxy.feature.importer.core.Mapping;
+import io.millrace.proxy.feature.importer.core.SmtpSteps;
 import io.millrace.proxy.feature.importer.core.Translation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class RealServerChecks {
     /** Redirections that change nothing, because only a command's exit code counts. */
     private static final Pattern DISCARDED_OUTPUT = Pattern.compile(" (?:[12&]?> ?/dev/null|2>&1)(?= |$)");
 
-    /** The timers that a checker inherits from its real server, and that from its virtual server. */
+    /** The timers that a checker inherits from its real server, and that from its virtual server. The delay is zero and the retries are negative while nobody has set them. */
     private record Timers(Duration interval, Duration timeout, Duration retryDelay, int retries) {
         Timers in(KeepalivedBlock block) {
             return new Timers(
@@ -32,6 +33,17 @@ final class RealServerChecks {
                     block.seconds(timeout, SHORTEST, Duration.ofMinutes(1), "connect_timeout"),
                     block.seconds(retryDelay, SHORTEST, LONGEST, "delay_before_retry"),
                     block.number(retries, 0, 99, "retry", "nb_get_retry"));
+        }
+
+        Timers withDefaultsOf(Directive checker) {
+            boolean dns = checker.name().equals("DNS_CHECK");
+            Duration usualDelay = dns ? interval : Duration.ofSeconds(1);
+            int usualRetries = dns ? 3 : 1;
+            return new Timers(
+                    interval,
+                    timeout,
+                    retryDelay.isZero() ? usualDelay : retryDelay,
+                    retries < 0 ? usualRetries : retries);
         }
     }
 
@@ -49,7 +61,7 @@ final class RealServerChecks {
 
     static void translate(
             Directive server, KeepalivedBlock block, @Nullable String virtualPort, Mapping pool, Translation out) {
-        Timers timers = new Timers(Duration.ofMinutes(1), Duration.ofSeconds(5), Duration.ofSeconds(1), 1).in(block);
+        Timers timers = new Timers(Duration.ofMinutes(1), Duration.ofSeconds(5), Duration.ZERO, -1).in(block);
         String host = block.word("", "virtualhost");
         List<Directive> unchecked = new ArrayList<>();
         for (Directive real : server.children("real_server")) {
@@ -67,9 +79,9 @@ final class RealServerChecks {
         KeepalivedBlock settings = new KeepalivedBlock(real, out);
         Timers timers = inherited.in(settings);
         String host = settings.word(inheritedHost, "virtualhost");
-        settings.refuse("(DNS|FILE|BFD|UDP)_CHECK", "write a health-check of type command or udp");
+        settings.refuse("(FILE|BFD|UDP)_CHECK", "write a health-check of type command or udp");
         List<Directive> checkers = real.children().stream()
-                .filter(child -> child.name().matches("(HTTP|SSL)_GET|(TCP|SMTP|PING|MISC)_CHECK"))
+                .filter(child -> child.name().matches("(HTTP|SSL)_GET|(TCP|SMTP|DNS|PING|MISC)_CHECK"))
                 .toList();
         for (Directive checker : checkers) {
             Mapping check = check(checker, real, timers, host);
@@ -93,18 +105,14 @@ final class RealServerChecks {
             case "SSL_GET" -> request(checker, block, check.put("type", "https").put("verify", false), host);
             case "PING_CHECK" -> check.put("type", "icmp");
             case "MISC_CHECK" -> command(checker, block, real, check);
+            case "DNS_CHECK" -> DnsCheck.write(checker, block, check, out);
+            case "SMTP_CHECK" -> smtp(block, check);
             default -> check.put("type", "tcp");
-        }
-        if (checker.name().equals("SMTP_CHECK")) {
-            check.append("steps", Mapping.of("expect", "220")).append("steps", Mapping.of("send", "QUIT\r\n"));
-            out.differs(checker, pool, "only the greeting is checked");
-            block.word("", "helo_name");
-            block.refuse("host", "write address and port in the pool's health-check");
         }
         String address = block.word(real.arg(0), "connect_ip");
         int port = block.number(0, 1, 65_535, "connect_port");
         Directive source = block.last("bindto");
-        Timers timers = inherited.in(block);
+        Timers timers = inherited.in(block).withDefaultsOf(checker);
         block.ignore("warmup|alpha|bind_port|log_all_failures|http_protocol|fast_recovery|enable_sni");
         return check.put("address", address.equals(real.arg(0)) ? null : address)
                 .put(
@@ -121,6 +129,12 @@ final class RealServerChecks {
                 .put("fall", timers.retries() + 1)
                 .put("fast-interval", Collections.min(List.of(timers.retryDelay(), timers.interval())))
                 .put("longest-interval", timers.interval());
+    }
+
+    private static void smtp(KeepalivedBlock block, Mapping check) {
+        String name = block.word("smtpchecker.keepalived.org", "helo_name");
+        check.put("type", "tcp").put("steps", SmtpSteps.around(Mapping.of("send", "HELO " + name + "\r\n")));
+        block.refuse("host", "write address and port in the pool's health-check");
     }
 
     /** The real server's address becomes a variable, so that all servers have the same command. */

@@ -56,7 +56,7 @@ final class HttpListeners {
         new ConnectionSettings(context, socket.servers()).writeTo(listener);
         context.accounts().addServers(socket);
         realAddress(socket, listener);
-        accessLog(out, socket, listener, "clf");
+        AccessLogs.write(out, socket, listener, "clf");
         keepQueriesOutOfLog(socket, listener);
         RouteList routes = new RouteList(context.limit());
         for (Named named : ServerNameOrder.of(socket.servers(), out)) {
@@ -77,19 +77,6 @@ final class HttpListeners {
         StricterPaths.note(listener, socket.listen(), out);
         if (routes.protectsPaths()) {
             out.alwaysDiffers(socket.listen());
-        }
-    }
-
-    /** Millrace's user cannot write to nginx's log directory, and both may run for a while. */
-    static void accessLog(Translation out, ListenSocket socket, Mapping listener, String format) {
-        for (NginxScope server : socket.servers()) {
-            Stream.concat(server.all("access_log").stream(), server.descendants())
-                    .filter(log ->
-                            log.name().equals("access_log") && !log.arg(0).equals("off"))
-                    .forEach(log -> {
-                        listener.child("access-log").put("to", "stdout").put("format", format);
-                        out.alwaysDiffers(log);
-                    });
         }
     }
 

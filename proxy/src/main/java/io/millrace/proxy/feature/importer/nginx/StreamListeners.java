@@ -73,7 +73,7 @@ final class StreamListeners {
         }
         listener.put("access", rules.toAccess());
         ZoneLimit.enforced(server, "limit_conn").forEach(limit -> limitConnections(socket, limit, listener));
-        HttpListeners.accessLog(out, socket, listener, "json");
+        AccessLogs.write(out, socket, listener, "json");
         listener.putAll(keys);
         context.accounts().addStream(socket);
     }
