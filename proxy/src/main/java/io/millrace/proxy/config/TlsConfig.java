@@ -9,8 +9,10 @@ import io.millrace.proxy.config.tls.TicketConfig;
 import io.millrace.proxy.config.tls.TlsAlgorithmLists;
 import io.millrace.proxy.config.tls.TlsProfile;
 import io.millrace.proxy.config.tls.UnknownNames;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * TLS that ends at a listener.
@@ -23,6 +25,8 @@ import java.util.List;
  * @param clientAuth null for off
  * @param hsts null for off; https only
  * @param hostCertificates from memory
+ * @param clientCas the hosts that ask for client certificates, with the CAs that they name. A wildcard covers one label,
+ *     and an empty list exempts a name from it
  */
 public record TlsConfig(
         List<CertificateFiles> certificates,
@@ -36,11 +40,13 @@ public record TlsConfig(
         HstsConfig hsts,
         ManagedNames managed,
         TlsAlgorithmLists algorithms,
-        List<HostCertificate> hostCertificates) {
+        List<HostCertificate> hostCertificates,
+        Map<String, List<X509Certificate>> clientCas) {
     public TlsConfig {
         certificates = List.copyOf(certificates);
         alpn = List.copyOf(alpn);
         hostCertificates = List.copyOf(hostCertificates);
+        clientCas = Map.copyOf(clientCas);
     }
 
     /** Without certificates from memory. */
@@ -68,7 +74,8 @@ public record TlsConfig(
                 hsts,
                 managed,
                 algorithms,
-                List.of());
+                List.of(),
+                Map.of());
     }
 
     /** With all algorithms of the profile. */
@@ -121,8 +128,8 @@ public record TlsConfig(
                 ManagedNames.NONE);
     }
 
-    /** A copy with these certificates from memory in place of its own. */
-    public TlsConfig withHostCertificates(List<HostCertificate> next) {
+    /** A copy with these certificates from memory and these client CAs in place of its own. */
+    public TlsConfig withHosts(List<HostCertificate> next, Map<String, List<X509Certificate>> nextClientCas) {
         return new TlsConfig(
                 certificates,
                 unknownNames,
@@ -135,6 +142,7 @@ public record TlsConfig(
                 hsts,
                 managed,
                 algorithms,
-                next);
+                next,
+                nextClientCas);
     }
 }

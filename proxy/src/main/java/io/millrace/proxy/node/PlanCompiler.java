@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -185,8 +186,13 @@ final class PlanCompiler {
                             : TYPES_BY_PHASE.getOrDefault(phase, List.of());
             if (phase == Phase.GUARD) {
                 types.forEach(type -> plan.addGuards(type, () -> addShared((PolicyType<?, ?>) type, route, plan)));
-                types.forEach(type ->
-                        plan.addGuards(type, () -> addOwn((PolicyType<?, ?>) type, route, context, plan)));
+                // A feature can give its routes a guard that has no key in the file. That goes first.
+                Stream.concat(
+                                route.byType().keySet().stream()
+                                        .filter(type -> type.phase() == phase && !types.contains(type)),
+                                types.stream())
+                        .forEach(type ->
+                                plan.addGuards(type, () -> addOwn((PolicyType<?, ?>) type, route, context, plan)));
                 plan.endGuards();
             } else {
                 types.forEach(type -> addShared((PolicyType<?, ?>) type, route, plan));

@@ -227,6 +227,7 @@ public record TlsSetup(
             ServerTls tls = listeners.get(listener.name());
             if (tls != null && listener.tls() != null && !tls.equals(except.listeners.get(listener.name()))) {
                 tls.serve(listener.tls().hostCertificates());
+                tls.requestCertificates(listener.tls().clientCas());
             }
         }
     }

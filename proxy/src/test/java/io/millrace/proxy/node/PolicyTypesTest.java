@@ -38,6 +38,9 @@ final class PolicyTypesTest {
             }
         }
 
+        // The Kubernetes controller adds this guard to its routes itself, and no file can name it.
+        assertThat(written.remove("io.millrace.proxy.feature.kubernetes.ingress.ClientAuthGuard$Type"))
+                .isTrue();
         assertThat(PolicySpec.TYPES)
                 .isNotEmpty()
                 .hasOnlyElementsOfType(PolicyType.class)

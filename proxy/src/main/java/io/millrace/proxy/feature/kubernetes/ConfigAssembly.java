@@ -3,9 +3,9 @@ package io.millrace.proxy.feature.kubernetes;
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.RouteConfig;
-import io.millrace.proxy.config.tls.HostCertificate;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.ingress.ClientAuthHosts;
 import io.millrace.proxy.feature.kubernetes.ingress.DroppedIngresses;
 import io.millrace.proxy.feature.kubernetes.model.Budget;
 import io.millrace.proxy.feature.kubernetes.model.ClosedHosts;
@@ -46,6 +46,7 @@ final class ConfigAssembly {
     private final ClosedHosts closed;
     private final Map<String, List<Contribution.RankedRoute>> routes = new HashMap<>();
     private final ListenerCertificates certificates;
+    private final ClientAuthHosts clientAuth;
     private final Map<String, PoolConfig> pools = new LinkedHashMap<>();
     private final Map<String, ObjectKey> servicesByPool = new HashMap<>();
 
@@ -61,6 +62,7 @@ final class ConfigAssembly {
         this.closed = closed;
         this.budget = budget;
         certificates = new ListenerCertificates(inputs.settings().ingress(), owners);
+        clientAuth = new ClientAuthHosts(owners);
         this.inputs = inputs;
         passthrough = new PassthroughHosts(inputs, owners);
         dropped = new DroppedIngresses(inputs);
@@ -100,7 +102,8 @@ final class ConfigAssembly {
             return;
         }
 
-        reports.add(contribution.withWarnings(certificates.add(contribution)));
+        reports.add(
+                contribution.withWarnings(certificates.add(contribution)).withWarnings(clientAuth.add(contribution)));
     }
 
     private void drop(Contribution contribution) {
@@ -171,12 +174,11 @@ final class ConfigAssembly {
                 .map(Contribution.RankedRoute::route)
                 .toList();
         all.addAll(FileRoutes.beforeCluster(listener).size(), ofCluster);
-        List<HostCertificate> own = certificates.of(listener);
         return listener.with(
                 all,
-                own.isEmpty() || listener.tls() == null
-                        ? listener.tls()
-                        : listener.tls().withHostCertificates(own),
+                listener.tls() == null
+                        ? null
+                        : listener.tls().withHosts(certificates.of(listener), clientAuth.of(listener)),
                 passthrough.on(listener),
                 listener.loginHeaders().withTenants(ofCluster, this::serviceOf));
     }

@@ -20,10 +20,12 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,11 @@ final class ListenerContext {
 
     private final Settings settings;
     private final @Nullable Trust trust;
+    private final TrustManager verifier;
+
+    /** For {@link #borrowEngines}, where each certificate needs a context. */
+    private final Map<ServerContext, Engines> borrowed = new WeakHashMap<>();
+
     private final Set<Engines> inUse = Collections.newSetFromMap(new WeakHashMap<>());
     private @Nullable Engines shared;
     private List<TicketKeys.Key> ticketKeys = List.of();
@@ -81,20 +88,40 @@ final class ListenerContext {
             if (trust != null) {
                 clientAuth = config.clientAuth().required() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
             }
+            return of(plan, config.tickets() != null, clientAuth);
+        }
+
+        static Settings of(ServerTls.Plan plan, boolean tickets, ClientAuth clientAuth) {
+            TlsConfig config = plan.config();
             return new Settings(
-                    config.profile(),
-                    config.algorithms(),
-                    plan.protocols(),
-                    plan.provider(),
-                    config.tickets() != null,
-                    clientAuth);
+                    config.profile(), config.algorithms(), plan.protocols(), plan.provider(), tickets, clientAuth);
         }
     }
 
     /** The trust is null if clients are not asked for certificates. */
     ListenerContext(ServerTls.Plan plan, @Nullable Trust trust) {
-        this.settings = Settings.of(plan, trust);
+        this(Settings.of(plan, trust), trust, trust == null ? new NoTrust() : trust.managerFor(plan.provider()));
+    }
+
+    private ListenerContext(Settings settings, @Nullable Trust trust, TrustManager verifier) {
+        this.settings = settings;
         this.trust = trust;
+        this.verifier = verifier;
+    }
+
+    /** One that asks for a certificate. It takes no tickets, because a resumed session would skip the request. */
+    static ListenerContext asking(ServerTls.Plan plan, TrustManager verifier) {
+        return new ListenerContext(Settings.of(plan, false, ClientAuth.OPTIONAL), null, verifier);
+    }
+
+    /** The engines for a certificate that belongs to another context. */
+    synchronized Engines borrowEngines(ServerContext certificate) throws SSLException {
+        Engines engines = borrowed.get(certificate);
+        if (engines == null) {
+            engines = enginesFor(certificate.identity());
+            borrowed.put(certificate, engines);
+        }
+        return engines;
     }
 
     /** Whether a new one made of these would be the same. */
@@ -139,8 +166,7 @@ final class ListenerContext {
         Provider provider = settings.provider();
         Profiles.settle(builder, settings.profile(), settings.protocols(), provider);
         Profiles.restrict(builder, settings.profile(), settings.algorithms(), provider);
-        builder.trustManager(trust == null ? new NoTrust() : trust.managerFor(provider))
-                .clientAuth(settings.clientAuth());
+        builder.trustManager(verifier).clientAuth(settings.clientAuth());
         if (provider == Provider.BORINGSSL) {
             builder.option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, MAX_CLIENT_CHAIN_BYTES)
                     .enableOcsp(true);

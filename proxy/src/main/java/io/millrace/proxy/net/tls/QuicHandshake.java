@@ -51,6 +51,8 @@ public final class QuicHandshake {
 
     @Nullable
     Identity chooseCertificate() {
+        // The client then falls back to TCP.
+        refused |= tls.needsTcp(serverName);
         Identity chosen = refused ? null : tls.identityOrNull(serverName, CURVES);
         heard = true;
         lacksCertificate = !refused && chosen == null;

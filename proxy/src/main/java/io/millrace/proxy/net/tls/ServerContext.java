@@ -69,20 +69,35 @@ final class ServerContext {
 
     /** Ownership: the engine is the caller's, who releases it where it is reference-counted. */
     SSLEngine newEngine(ByteBufAllocator allocator) {
-        SSLEngine engine = engines.context.newEngine(allocator);
+        return newEngine(allocator, engines, listener);
+    }
+
+    /** The same with the settings of another context; null if those cannot be used. */
+    SSLEngine newEngineOrNull(ByteBufAllocator allocator, ListenerContext other) {
+        try {
+            return newEngine(allocator, other.borrowEngines(this), other);
+        } catch (SSLException e) {
+            logFailure(e);
+            return null;
+        }
+    }
+
+    private SSLEngine newEngine(ByteBufAllocator allocator, ListenerContext.Engines source, ListenerContext settings) {
+        SSLEngine engine = source.context.newEngine(allocator);
         if (engine instanceof ReferenceCountedOpenSslEngine boring) {
-            if (engines.lackCertificate) {
+            if (source.lackCertificate) {
                 setCertificate(boring);
             }
             byte[] answer = stapled;
             if (answer != null) {
                 boring.setOcspResponse(answer);
             }
-            if (!listener.hasTickets()) {
+            if (!settings.hasTickets()) {
                 SSL.setOptions(boring.sslPointer(), SSL.SSL_OP_NO_TICKET);
             }
         }
         Reference.reachabilityFence(this);
+        Reference.reachabilityFence(source);
         return engine;
     }
 
@@ -98,13 +113,17 @@ final class ServerContext {
             }
             pair.setOn(engine);
         } catch (SSLException e) {
-            if (!failureLogged) {
-                failureLogged = true;
-                LOG.warn(
-                        "cannot use the certificate for {}: {}",
-                        Refused.printable(identity.names().toString()),
-                        e.getMessage());
-            }
+            logFailure(e);
+        }
+    }
+
+    private void logFailure(SSLException e) {
+        if (!failureLogged) {
+            failureLogged = true;
+            LOG.warn(
+                    "cannot use the certificate for {}: {}",
+                    Refused.printable(identity.names().toString()),
+                    e.getMessage());
         }
     }
 

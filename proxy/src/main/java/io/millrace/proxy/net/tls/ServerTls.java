@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,6 +44,7 @@ public final class ServerTls {
     private volatile ListenerTickets tickets;
     private final ManagedContexts managed;
     private volatile HostContexts hosts = HostContexts.NONE;
+    private volatile CertificateRequests requests = CertificateRequests.NONE;
 
     /** The time by which certificates are chosen. {@link #advance} sets it, so that no handshake reads the clock. */
     private volatile Instant time;
@@ -62,7 +64,7 @@ public final class ServerTls {
      */
     public record Plan(TlsConfig config, List<String> protocols, Provider provider) {
         public Plan {
-            config = config.withHostCertificates(List.of());
+            config = config.withHosts(List.of(), Map.of());
             protocols = List.copyOf(protocols);
         }
     }
@@ -214,6 +216,16 @@ public final class ServerTls {
         hosts = hosts.next(certificates, material.listener(), time);
     }
 
+    /** Replaces the {@link TlsConfig#clientCas} for new connections. With {@code client-auth}, all are asked anyway. */
+    public synchronized void requestCertificates(Map<String, List<X509Certificate>> casByHost) {
+        requests = requests.next(asksForCertificates() ? Map.of() : casByHost, plan);
+    }
+
+    /** Whether a name needs TCP, because QUIC cannot ask for client certificates by name. */
+    public boolean needsTcp(String serverNameOrNull) {
+        return requests.contextFor(serverNameOrNull) != null;
+    }
+
     /** The {@link HostCertificate#pattern}s that are served. */
     public Set<String> hostPatterns() {
         return hosts.patterns();
@@ -290,7 +302,11 @@ public final class ServerTls {
     public SSLEngine newEngineOrNull(ByteBufAllocator allocator, String serverNameOrNull, Set<EcCurve> ecdsa) {
         ServerMaterial current = material;
         ServerContext context = choiceOrNull(current, serverNameOrNull, ecdsa);
-        SSLEngine engine = context == null ? null : context.newEngine(allocator);
+        if (context == null) {
+            return null;
+        }
+        ListenerContext asking = requests.contextFor(serverNameOrNull);
+        SSLEngine engine = asking == null ? context.newEngine(allocator) : context.newEngineOrNull(allocator, asking);
         Reference.reachabilityFence(current);
         return engine;
     }

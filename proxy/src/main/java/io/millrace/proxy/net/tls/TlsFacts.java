@@ -28,6 +28,7 @@ import javax.net.ssl.SSLSession;
  *     asked for none
  * @param verified whether the client has shown a certificate, which then is trusted
  * @param chainOrNull the certificates of a verified client
+ * @param presentedOrNull null where the client was not asked for a certificate
  * @param tls what made the handshake
  */
 public record TlsFacts(
@@ -39,6 +40,7 @@ public record TlsFacts(
         byte[] certificateLines,
         boolean verified,
         ClientChain chainOrNull,
+        PresentedCertificates presentedOrNull,
         ServerTls tls) {
 
     private static final byte[] NO_LINES = new byte[0];
@@ -64,6 +66,7 @@ public record TlsFacts(
                 lines(tls, session, client, now),
                 client != null,
                 client == null ? null : new ClientChain(session.getPeerCertificates(), trustOrNull),
+                tls.asksForCertificates() || engine.getWantClientAuth() ? PresentedCertificates.of(session) : null,
                 tls);
     }
 
@@ -103,8 +106,16 @@ public record TlsFacts(
         if (!tls.bindsToName()) {
             return true;
         }
+        return tls.covers(serverNameOrNull, host(bytes, from, to));
+    }
+
+    /** Whether the client has sent this host, given as for {@link #covers}, as its SNI name. */
+    public boolean hasServerName(byte[] bytes, int from, int to) {
+        return host(bytes, from, to).equals(serverNameOrNull);
+    }
+
+    private static String host(byte[] bytes, int from, int to) {
         int end = to > from && bytes[to - 1] == '.' ? to - 1 : to;
-        String host = new String(bytes, from, end - from, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
-        return tls.covers(serverNameOrNull, host);
+        return new String(bytes, from, end - from, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
     }
 }

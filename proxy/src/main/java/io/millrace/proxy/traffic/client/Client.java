@@ -7,6 +7,7 @@ import io.millrace.proxy.net.proxyprotocol.ProxyHeader;
 import io.millrace.proxy.net.proxyprotocol.ProxyHeaderWriter;
 import io.millrace.proxy.net.proxyprotocol.ProxyTlvs;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.net.tls.PresentedCertificates;
 import io.millrace.proxy.net.tls.TlsFacts;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -146,7 +147,8 @@ public final class Client {
 
     /** The memory of what the client can make large: PROXY header extensions and its certificate. */
     public int heldBytes() {
-        return told.heldBytes() + certificateLines().length;
+        PresentedCertificates presented = tls == null ? null : tls.presentedOrNull();
+        return told.heldBytes() + certificateLines().length + (presented == null ? 0 : presented.heldBytes());
     }
 
     /** The header that tells an endpoint of this client before what the client itself says; null where none is sent. */

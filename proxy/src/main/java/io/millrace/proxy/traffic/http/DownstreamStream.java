@@ -46,6 +46,9 @@ public interface DownstreamStream {
         return false;
     }
 
+    /** Has the client's connection end after the requests that are under way. */
+    default void drainConnection() {}
+
     /** An interim answer (1xx). */
     void answerInterim(ResponseHead head);
 

@@ -493,6 +493,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     }
 
     @Override
+    public void drainConnection() {
+        downstream.drainConnection();
+    }
+
+    @Override
     public void onResumed(Decision decision) {
         wait = Wait.NOTHING;
         boolean forwards = decision == Decision.CONTINUE;

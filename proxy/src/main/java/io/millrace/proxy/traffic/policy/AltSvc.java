@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.policy;
 
+import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
@@ -33,7 +34,9 @@ public final class AltSvc implements ResponseFilter {
             head.drop(field);
         }
         int port = request.hasHead() ? port(request.head()) : 0;
-        if (port < 1 || port > MAX_PORT) {
+        TlsFacts tls = request.client().tlsOrNull();
+        boolean wasAsked = tls != null && tls.presentedOrNull() != null;
+        if (port < 1 || port > MAX_PORT || (wasAsked && tls.tls().needsTcp(tls.serverNameOrNull()))) {
             return;
         }
         Announcement known = last;

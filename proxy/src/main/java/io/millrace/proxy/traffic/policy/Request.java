@@ -47,6 +47,9 @@ public final class Request {
         /** A {@code deny} entry for one client is about to refuse the request. */
         void onBan();
 
+        /** Has the client's connection end after the requests that are under way. */
+        void drainConnection();
+
         Networks trustedProxies();
 
         boolean hasTrustedProxies();

@@ -58,7 +58,7 @@ final class CacheRequestTest {
         Client client = Client.of(ADDRESS, ADDRESS);
         if (words.contains("tls") || words.contains("mtls")) {
             client = client.secured(
-                    new TlsFacts("", "", null, null, null, new byte[0], words.contains("mtls"), null, null));
+                    new TlsFacts("", "", null, null, null, new byte[0], words.contains("mtls"), null, null, null));
         }
         Request request = new Request(null, null);
         request.begin(null, received, client, words.contains("trusted"), null);

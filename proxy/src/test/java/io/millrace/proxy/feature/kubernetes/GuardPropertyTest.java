@@ -42,6 +42,15 @@ class GuardPropertyTest {
     private static final String[] HOST_GUARDS = {
         "auth-tls-secret=ca", "server-snippet=deny all", "proxy-ssl-secret=ca", "ssl-ciphers=HIGH"
     };
+    private static final String[] CLIENT_AUTH = {
+        "auth-tls-secret=clients",
+        "auth-tls-secret=clients; auth-tls-verify-client=optional_no_ca",
+        "auth-tls-secret=clients; auth-tls-verify-client=off",
+        "auth-tls-secret=clients; canary=true; canary-weight=100",
+        "auth-tls-secret=clients; server-alias=a.bank.test",
+        "auth-tls-secret=bank/clients",
+        "auth-tls-match-cn=("
+    };
     private static final String[] SNIPPETS = {
         "server-snippet=return 302 https://guest.example$request_uri;",
         "server-snippet=allow all;location ^~ /admin { return 200;}",
@@ -139,6 +148,7 @@ class GuardPropertyTest {
     void noChangeInAnotherNamespaceOpensOrTakesARequest() {
         forEachSeed(SEEDS, () -> {
             TestCluster cluster = Tenants.cluster(STORE_BYTES);
+            cluster.apply(Tenants.clientCa("guest"));
             boolean byRoute = random.nextInt(4) == 0;
             String owned = any(HOST, HOST, HOST, "*.bank.test", "*.bank.test", "");
             boolean hasTls = !owned.isEmpty() && (byRoute || random.nextInt(3) > 0);
@@ -182,6 +192,7 @@ class GuardPropertyTest {
                                     .equals(isBroken ? Outcomes.CLOSED : byRoute ? "bank.app" : "bank.app guarded"),
                             kind + " keeps its requests");
                 }
+                check(owned.isEmpty() || outcomes.requestedCas(HOST).isEmpty(), kind + " keeps its handshake");
                 List<X509Certificate> offered = outcomes.certificates(HOST);
                 check(
                         owned.isEmpty()
@@ -219,6 +230,84 @@ class GuardPropertyTest {
             String outcome = new Outcomes(cluster.translate()).of(HOST, "/admin/users");
             check(outcome.equals(Outcomes.CLOSED) || outcome.equals("bank.app guarded"), guard + " holds");
         });
+    }
+
+    @Test
+    void aHostWithClientCertificatesIsGuardedByItsOwnCaOrClosed() {
+        Set<String> seen = new TreeSet<>();
+        forEachSeed(2 * SEEDS, () -> {
+            TestCluster cluster = Tenants.cluster(STORE_BYTES)
+                    .apply(Tenants.clientCa("bank"), Tenants.clientCa("guest"), edge("infra", ""));
+            String host = any(HOST, HOST, "*.bank.test", "origin.test");
+            if (host.startsWith("*") && random.nextBoolean()) {
+                // A listener for one name under the wildcard has no rules, so it exempts nothing.
+                cluster.apply(edge("bank", HOST));
+            }
+            String guard = ingress(
+                    "bank/whole",
+                    host,
+                    any("", "", "canary=true; ", "ssl-passthrough=true; ") + "auth-tls-secret=clients",
+                    "Prefix " + any("/", "/other") + " app");
+            String sibling = any(
+                    "",
+                    "use-regex=true",
+                    "auth-tls-verify-client=off",
+                    "ssl-passthrough=true",
+                    SNIPPETS[3],
+                    SNIPPETS[4]);
+            List<String> own = new ArrayList<>(List.of(
+                    guard,
+                    secureIngress(
+                            "bank/open",
+                            host,
+                            sibling + (host.equals("origin.test") ? "; server-alias=" + HOST : ""),
+                            any("/", "/admin"))));
+            Collections.shuffle(own, random);
+            own.forEach(cluster::apply);
+            cluster.recordHosts();
+            boolean isBroken = random.nextBoolean();
+            if (isBroken) {
+                breakClientAuth(cluster, guard);
+            }
+            for (int step = 0; step < 4; step++) {
+                cluster.apply(
+                        random.nextBoolean()
+                                ? change(any("Ingress", "HTTPRoute"), any(HOSTS))
+                                : secureIngress("guest/x" + step, any(HOSTS), any(CLIENT_AUTH), any("/", "/api")));
+                cluster = random.nextInt(4) == 0 ? cluster.restarted(random) : cluster;
+                Outcomes outcomes = new Outcomes(cluster.translateWithin(STORE_BYTES));
+                for (String path : PATHS) {
+                    String outcome = outcomes.of(HOST, path);
+                    seen.add(outcome);
+                    check(
+                            outcome.equals(Outcomes.CLOSED)
+                                    || (!isBroken
+                                            && outcome.equals("bank.app guarded")
+                                            && outcomes.clientCa(HOST, path).equals("bank/clients")),
+                            isBroken ? "an unusable rule closes the host" : "every request needs the owner's CA");
+                }
+                check(outcomes.passthrough(HOST).isEmpty(), "no connection is passed through");
+                check(
+                        isBroken
+                                || (outcomes.of(HOST, "/admin").equals("bank.app guarded")
+                                        && outcomes.requestedCas(HOST).equals(List.of(certificate("bank")))),
+                        "no other namespace locks the host or replaces its CA");
+            }
+        });
+        assertThat(seen).containsExactly("bank.app guarded", Outcomes.CLOSED);
+    }
+
+    private void breakClientAuth(TestCluster cluster, String guard) {
+        String secret = Tenants.clientCa("bank");
+        switch (random.nextInt(7)) {
+            case 0 -> cluster.delete(secret);
+            case 1 -> cluster.apply(Ingresses.secret("bank/clients", any("ca.crt", "tls.crt"), "none"));
+            case 2 -> cluster.apply(secret.replace("data: {", "data: { ca.crl: bm9uZQ==,"));
+            case 3 -> cluster.apply(secret.replace("data: {", "data: { auth: " + "A".repeat(400_000) + ","));
+            case 4 -> cluster.apply(guard.replace("\"clients\"", any("\"guest/clients\"", "\"a b\"")));
+            case 5 -> cluster.apply(guard.replace("nginx.ingress", "ingress"));
+            default -> cluster.apply(guard.replace("\"paths\":[", "\"paths\":[" + "{}, ".repeat(300)));
+        }
     }
 
     @Test
@@ -286,6 +375,7 @@ class GuardPropertyTest {
                                 any(SNIPPETS),
                                 any(SNIPPETS),
                                 "canary=true; canary-weight=100",
+                                any(CLIENT_AUTH),
                                 any(HOST_GUARDS)),
                         path)
                 : route(kind, name, host, path);

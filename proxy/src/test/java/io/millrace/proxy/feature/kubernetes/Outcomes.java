@@ -2,6 +2,7 @@ package io.millrace.proxy.feature.kubernetes;
 
 import io.millrace.proxy.config.ListenerConfig;
 import io.millrace.proxy.config.RouteConfig;
+import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.config.tls.HostCertificate;
 import io.millrace.proxy.node.RouteTables;
 import io.millrace.proxy.traffic.route.RouteRequest;
@@ -10,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** What clients of the listener {@code secure} get from a translation. */
 final class Outcomes {
@@ -23,10 +26,32 @@ final class Outcomes {
         table = RouteTables.of(listener, null, route -> route);
     }
 
+    /** The Secret that verifies the request's client certificate; empty if none does. */
+    String clientCa(String host, String path) {
+        RouteConfig route = route(host, path);
+        return route == null
+                ? ""
+                : route.policies().all().stream()
+                        .map(PolicyConfig::describe)
+                        .filter(line -> line.startsWith("client-certificate"))
+                        .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+                        .collect(Collectors.joining());
+    }
+
+    /** The CAs that a handshake with this SNI name asks for. */
+    List<X509Certificate> requestedCas(String host) {
+        Map<String, List<X509Certificate>> all = listener.tls().clientCas();
+        return all.getOrDefault(host, all.getOrDefault(host.replaceFirst("[^.]+", "*"), List.of()));
+    }
+
+    private RouteConfig route(String host, String path) {
+        byte[] bytes = (host + path).getBytes(StandardCharsets.US_ASCII);
+        return table.match(new RouteRequest().set(bytes, 0, host.length(), host.length(), bytes.length));
+    }
+
     /** {@link #CLOSED}, or {@code NAMESPACE.SERVICE}, followed by {@code guarded} if the request must pass a check. */
     String of(String host, String path) {
-        byte[] bytes = (host + path).getBytes(StandardCharsets.US_ASCII);
-        RouteConfig route = table.match(new RouteRequest().set(bytes, 0, host.length(), host.length(), bytes.length));
+        RouteConfig route = route(host, path);
         return route == null || route.pool() == null
                 ? CLOSED
                 : route.pool().substring(0, route.pool().indexOf(".80"))

@@ -31,6 +31,12 @@ final class Tenants {
         return cluster;
     }
 
+    /** The Secret {@code clients}, whose CA is the namespace's {@link #certificate}. */
+    static String clientCa(String namespace) {
+        return Ingresses.secret(
+                namespace + "/clients", "ca.crt", CERTIFICATES.get(namespace).getCertificatePEM());
+    }
+
     static X509Certificate certificate(String namespace) {
         return CERTIFICATES.get(namespace).getCertificate();
     }

@@ -13,6 +13,7 @@ import io.millrace.proxy.testing.tls.Certificates;
 import io.millrace.proxy.testing.tls.TlsClients;
 import io.netty.pkitesting.X509Bundle;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -39,7 +40,7 @@ final class HostCertificatesIT {
                 .toList();
         ListenerConfig web = file.listeners().get(0);
         return file.with(
-                List.of(web.with(web.routes(), TlsFolder.config(null).withHostCertificates(certificates))), List.of());
+                List.of(web.with(web.routes(), TlsFolder.config(null).withHosts(certificates, Map.of()))), List.of());
     }
 
     @Test

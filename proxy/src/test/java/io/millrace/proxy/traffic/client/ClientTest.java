@@ -23,7 +23,7 @@ class ClientTest {
     private static final ProxyHeader FRONT =
             new ProxyHeader(SOURCE, DESTINATION, new ProxyTlvs(bytes("h2"), bytes("front.test"), bytes("id"), null));
     private static final TlsFacts FACTS = new TlsFacts(
-            "TLSv1.3", "TLS_AES_128_GCM_SHA256", "shop.test", "http/1.1", "anna", new byte[0], true, null, null);
+            "TLSv1.3", "TLS_AES_128_GCM_SHA256", "shop.test", "http/1.1", "anna", new byte[0], true, null, null, null);
 
     private final Client plain = Client.of(REMOTE, LOCAL);
 

@@ -54,6 +54,8 @@ public final class ApiObject {
                 .asString("");
         boolean redirects = metadata.path("annotations").has("nginx.ingress.kubernetes.io/from-to-www-redirect");
         this.derivedBytes = (redirects ? 2 : 1) * derivedBytes(key.kind(), whole.path("spec"))
+                // A parsed CRL takes many times its length.
+                + 12L * whole.at("/data/ca.crl").asString("").length()
                 + snippetBytes(whole.at("/metadata/annotations"))
                 + REFERENCE_BYTES
                         * aliases.chars()

@@ -56,6 +56,7 @@ final class RelevantFields {
                 "/metadata/resourceVersion",
                 "/metadata/annotations/kubernetes.io~1ingress.class",
                 "/metadata/annotations/nginx.ingress.kubernetes.io~1canary",
+                "/metadata/annotations/nginx.ingress.kubernetes.io~1auth-tls-secret",
                 "/metadata/annotations/nginx.ingress.kubernetes.io~1server-alias",
                 "/metadata/annotations/nginx.ingress.kubernetes.io~1from-to-www-redirect",
                 "/spec/ingressClassName",
@@ -70,7 +71,7 @@ final class RelevantFields {
 
     /** With {@code auth-secret-type: auth-map}, any key can be a user. */
     private static ObjectNode secret(JsonNode whole) {
-        ObjectNode kept = copy(whole, "/data/tls.crt", "/data/tls.key", "/data/auth");
+        ObjectNode kept = copy(whole, "/data/tls.crt", "/data/tls.key", "/data/auth", "/data/ca.crt", "/data/ca.crl");
         whole.path("data").forEachEntry((name, value) -> {
             if (PASSWORD_HASH.matcher(value.asString("")).matches()) {
                 kept.withObject("/data").set(name, value);

@@ -2,6 +2,8 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 
 import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
+import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,9 @@ record Annotations(
     static final List<String> GUARDS =
             words("allowlist-source-range whitelist-source-range denylist-source-range auth-type auth-secret auth-url");
 
+    /** The same for a whole host. */
+    private static final List<String> CLIENT_AUTH_GUARDS = words("auth-tls-secret auth-tls-match-cn");
+
     /** ingress-nginx applies these guards to every path of their host, even from a canary. */
     private static final List<String> HOST_CERTIFICATE_GUARDS = words("auth-tls-secret proxy-ssl-secret");
 
@@ -51,7 +56,7 @@ record Annotations(
 
     /** The other guards of ingress-nginx. It is retired, so a name that is not listed here never guarded anything. */
     private static final List<String> UNSUPPORTED_GUARDS = words("""
-            auth-tls-secret proxy-ssl-secret ssl-ciphers
+            proxy-ssl-secret ssl-ciphers
             enable-modsecurity enable-owasp-core-rules modsecurity-snippet enable-global-auth auth-proxy-set-headers
             """);
 
@@ -69,6 +74,8 @@ record Annotations(
             limit-rps limit-rpm limit-burst-multiplier limit-connections limit-allowlist limit-whitelist
             auth-type auth-secret auth-secret-type auth-realm
             auth-url auth-method auth-signin auth-signin-redirect-param auth-response-headers
+            auth-tls-secret auth-tls-verify-client auth-tls-verify-depth auth-tls-match-cn auth-tls-error-page
+            auth-tls-pass-certificate-to-upstream
             enable-cors cors-allow-origin cors-allow-methods cors-allow-headers cors-expose-headers
             cors-allow-credentials cors-max-age
             configuration-snippet server-snippet auth-snippet satisfy limit-rate limit-rate-after
@@ -168,6 +175,7 @@ record Annotations(
 
     private static boolean isGuard(String name) {
         return GUARDS.contains(name)
+                || CLIENT_AUTH_GUARDS.contains(name)
                 || Snippet.NAMES.contains(name)
                 || UNSUPPORTED_GUARDS.contains(name)
                 || name.startsWith(OLD_PREFIX);
@@ -198,14 +206,16 @@ record Annotations(
     String hostGuard() {
         return Stream.concat(HOST_CERTIFICATE_GUARDS.stream(), isTrue("canary") ? Stream.empty() : HOST_GUARDS.stream())
                 .filter(name -> !text(name, text(OLD_PREFIX + name)).isEmpty())
-                .filter(name -> !snippets.containsKey(name))
+                .filter(name -> !snippets.containsKey(name) && !(CLIENT_AUTH_GUARDS.contains(name) && has(name)))
                 .findFirst()
                 .orElse(null);
     }
 
-    /** Whether one of them decides who is admitted, or might. */
+    /** Whether one of them decides who is admitted to its own paths, or might. */
     boolean mayGuard() {
-        return values.keySet().stream().anyMatch(name -> isGuard(name) && !snippets.containsKey(name))
+        return values.keySet().stream()
+                        .anyMatch(name ->
+                                isGuard(name) && !snippets.containsKey(name) && !CLIENT_AUTH_GUARDS.contains(name))
                 || snippet(Snippet.OF_PATH).mayGuard();
     }
 
@@ -271,6 +281,19 @@ record Annotations(
         }
         int shift = 10 * " kmg".indexOf(size.group(2));
         return Math.min(Long.parseLong(size.group(1)), MAX_BYTES >> shift) << shift;
+    }
+
+    ObjectKey secret(String name, ObjectKey ingress) throws InvalidException {
+        String text = text(name);
+        if (!text.matches("([a-z0-9-]{1,63}/)?[a-z0-9.-]{1,253}")) {
+            throw new InvalidException(
+                    "the annotation " + name + " names no Secret (expected: NAME or NAMESPACE/NAME)");
+        }
+        int slash = text.indexOf('/');
+        return new ObjectKey(
+                ObjectKind.SECRET,
+                slash < 0 ? ingress.namespace() : text.substring(0, slash),
+                text.substring(slash + 1));
     }
 
     List<String> list(String name, String fallback) {

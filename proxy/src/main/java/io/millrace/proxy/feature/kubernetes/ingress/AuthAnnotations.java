@@ -2,7 +2,6 @@ package io.millrace.proxy.feature.kubernetes.ingress;
 
 import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
-import io.millrace.proxy.feature.kubernetes.api.ObjectKind;
 import io.millrace.proxy.feature.kubernetes.model.Inputs;
 import io.millrace.proxy.feature.kubernetes.model.References;
 import io.millrace.proxy.feature.kubernetes.model.UnresolvedException;
@@ -32,15 +31,7 @@ record AuthAnnotations(
     private Map<String, Object> basic() throws InvalidException, UnresolvedException {
         boolean isMap =
                 annotations.oneOf("auth-secret-type", "auth-file", "auth-map").equals("auth-map");
-        String name = annotations.text("auth-secret");
-        if (!name.matches("([a-z0-9-]{1,63}/)?[a-z0-9.-]{1,253}")) {
-            throw new InvalidException("the annotation auth-secret names no Secret (expected: NAME or NAMESPACE/NAME)");
-        }
-        int slash = name.indexOf('/');
-        var secret = new ObjectKey(
-                ObjectKind.SECRET,
-                slash < 0 ? ingress.namespace() : name.substring(0, slash),
-                name.substring(slash + 1));
+        ObjectKey secret = annotations.secret("auth-secret", ingress);
         SecretUsers users = inputs.get(new SecretUsers.Read(References.follow(inputs, ingress, secret), isMap));
         if (users.text().isEmpty()) {
             throw new InvalidException(secret + " has no users"

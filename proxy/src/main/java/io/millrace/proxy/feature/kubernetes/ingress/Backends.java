@@ -21,7 +21,7 @@ final class Backends {
 
     final List<ServicePool> pools = new ArrayList<>();
 
-    private final Inputs inputs;
+    final Inputs inputs;
     private final ObjectKey ingress;
 
     Backends(Inputs inputs, ObjectKey ingress) {

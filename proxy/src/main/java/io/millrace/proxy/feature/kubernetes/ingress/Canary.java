@@ -51,6 +51,9 @@ final class Canary {
                         + claim.main().ingress().key() + ", whose guards it would get");
             }
         }
+        if (canary.ingress().clientAuth != null) {
+            canary.ingress().clientAuth.requireMetBy(claim.clientAuth(), backends.inputs);
+        }
         total = own.number("canary-weight-total", 100);
         weight = Math.min(total, own.number("canary-weight", 0));
         if (total < 1 || total > MAX_WEIGHT) {

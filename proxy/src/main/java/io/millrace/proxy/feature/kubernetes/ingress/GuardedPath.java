@@ -40,6 +40,11 @@ final class GuardedPath {
         ObjectKey ingress = claim.main().ingress().key();
         IngressPath path = claim.main().path();
         Annotations annotations = claim.annotations();
+        ClientAuth own = claim.main().ingress().clientAuth;
+        if (own != null && !path.isSolver()) {
+            // A snippet of another Ingress may rewrite to this path.
+            own.requireMetBy(claim.clientAuth(), inputs);
+        }
         limits = new LimitAnnotations(annotations, ingress);
         sources = limits.sources(claim.ofHost());
         headers = new PathHeaders(claim, warnings);

@@ -43,6 +43,9 @@ final class HostConflicts {
         @Nullable
         String problem;
 
+        @Nullable
+        ClientAuth clientAuth;
+
         final Map<String, List<Entry>> byPlace = new HashMap<>();
 
         Tenant(int position) {
@@ -80,6 +83,9 @@ final class HostConflicts {
         all.stream().filter(each -> each.hostProblem != null).forEach(each -> tenant(each).problem = each.hostProblem);
         mains.forEach(ingress -> entries(ingress).forEach(this::addPath));
         mains.forEach(this::addServerSnippet);
+        mains.forEach(this::addClientAuth);
+        all.stream().filter(each -> each.isCanary).forEach(this::addClientAuth);
+        mains.stream().filter(each -> tenant(each).clientAuth != null).forEach(this::addRest);
         all.stream().filter(each -> each.isCanary).flatMap(this::entries).forEach(this::addCanary);
 
         if (tenants.size() > 1) {
@@ -93,7 +99,8 @@ final class HostConflicts {
                     Tier.ofIngress(host, position(entry)),
                     rank(entry),
                     tenant(entry.ingress()).serverSnippet,
-                    tenant(entry.ingress()).usesRegex);
+                    tenant(entry.ingress()).usesRegex,
+                    tenant(entry.ingress()).clientAuth);
             Stream.concat(Stream.of(entry), Stream.ofNullable(claim.canary()))
                     .forEach(each -> claims.computeIfAbsent(each.ingress(), unused -> new ArrayList<>())
                             .add(claim));
@@ -184,9 +191,28 @@ final class HostConflicts {
         } else {
             tenant.problem = "its host has more than " + MAX_SERVER_SNIPPETS + " different server-snippets";
         }
-        // The rules also cover the paths that no Ingress names, so later tenants get none of them.
-        if ((snippet.mayGuard() || tenant.problem != null)
-                && !tenant.byPlace.containsKey("")
+        if (snippet.mayGuard() || tenant.problem != null) {
+            addRest(ingress);
+        }
+    }
+
+    /** As in ingress-nginx, the oldest decides. A host has one handshake, so only its owner can ask for certificates. */
+    private void addClientAuth(Ingress ingress) {
+        Tenant tenant = tenant(ingress);
+        ClientAuth own = ingress.clientAuth;
+        if (own == null || own.secret() == null || ingress.redirectTarget(host) != null) {
+            return;
+        }
+        if (tenant.position > 0) {
+            tenant.problem = "it cannot ask for client certificates, because another namespace had this host first";
+        }
+        tenant.clientAuth = Objects.requireNonNullElse(tenant.clientAuth, own);
+    }
+
+    /** A guard of the host also covers the paths that no Ingress names, so later tenants get none of them. */
+    private void addRest(Ingress ingress) {
+        Tenant tenant = tenant(ingress);
+        if (!tenant.byPlace.containsKey("")
                 && tenant.byPlace.getOrDefault("/", List.of()).stream()
                         .noneMatch(each -> each.path().text().equals("/"))) {
             addPath(new Entry(ingress, IngressPath.rest(host)));

@@ -34,12 +34,20 @@ record HostShare(
      *
      * @param serverSnippet that of all Ingresses of its tenant on the host
      * @param usesRegex whether ingress-nginx reads the host's paths as expressions
+     * @param clientAuth the rule of its tenant for client certificates on the host
      */
-    record Claim(Entry main, @Nullable Entry canary, Tier tier, long rank, Snippet serverSnippet, boolean usesRegex) {
+    record Claim(
+            Entry main,
+            @Nullable Entry canary,
+            Tier tier,
+            long rank,
+            Snippet serverSnippet,
+            boolean usesRegex,
+            @Nullable ClientAuth clientAuth) {
 
-        /** Whether it has no backend, and only brings unmatched requests to the server-snippet. */
+        /** Whether it has no backend, and only brings unmatched requests to the guards of the host. */
         boolean isRest() {
-            return serverSnippet.mayGuard()
+            return (serverSnippet.mayGuard() || clientAuth != null)
                     && main.path().equals(IngressPath.rest(main.path().host()));
         }
 

@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.kubernetes.ingress;
 
+import io.millrace.proxy.config.spec.Fragments.InvalidException;
 import io.millrace.proxy.feature.kubernetes.api.ApiObject;
 import io.millrace.proxy.feature.kubernetes.api.ObjectKey;
 import io.millrace.proxy.feature.kubernetes.model.HostClaim;
@@ -60,6 +61,9 @@ final class Ingress {
     /** Why no Ingress of its tier may serve its hosts; null if they may. */
     final @Nullable String hostProblem;
 
+    /** Null if it asks for no client certificates. */
+    final @Nullable ClientAuth clientAuth;
+
     final TlsSecrets secrets;
     final HostAliases.Added aliases;
 
@@ -83,12 +87,20 @@ final class Ingress {
                 || (annotations.mayBeOn("rewrite-target") && paths().anyMatch(this::differsFromTarget));
         isTooLarge = spec.has("outline") || pathsByHost.size() > MAX_PATHS || paths().count() > MAX_PATHS;
         String guard = annotations.hostGuard();
-        hostProblem = isTooLarge && !isCanary
-                ? tooLarge()
-                : guard == null
-                        ? null
-                        : object + " has the annotation " + guard
-                                + ", which guards the whole host and is not supported";
+        String problem = guard == null
+                ? null
+                : object + " has the annotation " + guard + ", which guards the whole host and is not supported";
+        ClientAuth auth = null;
+        try {
+            auth = ClientAuth.of(annotations, object.key());
+        } catch (InvalidException e) {
+            problem = "in " + object + ", " + e.getMessage();
+        }
+        if (auth != null && pathsByHost.containsKey("")) {
+            problem = object + " asks for client certificates, which needs a host in each rule";
+        }
+        clientAuth = auth;
+        hostProblem = isTooLarge && (!isCanary || auth != null) ? tooLarge() : problem;
         claimedHosts = isCanary
                 ? List.of()
                 : Stream.concat(pathsByHost.keySet().stream(), aliases.origins().keySet().stream())
@@ -103,7 +115,7 @@ final class Ingress {
                         .toList();
         List<String> excess = pathsByHost.keySet().stream().skip(MAX_PATHS).toList();
         excess.forEach(pathsByHost::remove);
-        uncoveredHosts = excess.isEmpty() || isCanary
+        uncoveredHosts = excess.isEmpty() || hostProblem == null
                 ? Set.of()
                 : excess.stream()
                         .flatMap(host -> DroppedIngresses.overlapping(host).stream())

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
@@ -180,12 +181,19 @@ public final class IngressTranslator {
             }
             return;
         }
-        if (ingress.annotations.has("app-root") && share.problem() == null) {
+        String problem = share.problem();
+        ClientAuthGuard guard = null;
+        try {
+            guard = problem == null ? clientAuthGuard(share) : null;
+        } catch (InvalidException | UnresolvedException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        if (ingress.annotations.has("app-root") && problem == null) {
             addAppRoot(share);
         }
         for (HostShare.Claim claim : share.claims()) {
-            if (share.problem() != null && !claim.main().path().isSolver()) {
-                warnings.add(claim.main().path().describe() + " responds 503: " + share.problem());
+            if (problem != null && !claim.main().path().isSolver()) {
+                warnings.add(claim.main().path().describe() + " responds 503: " + problem);
                 close(claim);
                 continue;
             }
@@ -199,7 +207,7 @@ public final class IngressTranslator {
             }
             var path = new PathRoutes(inputs, backends, claim, warnings);
             for (ListenerConfig listener : inputs.ingressListeners()) {
-                for (Map<String, Object> keys : path.on(listener, share.hasTls())) {
+                for (Map<String, Object> keys : path.on(listener, share.hasTls(), guard)) {
                     Variables.requireFewUses(keys);
                     Variables.requireOwnUser(keys, listener);
                     add(listener, keys, Place.of(claim), true);
@@ -209,6 +217,21 @@ public final class IngressTranslator {
                 throw new InvalidException("it needs too many routes (expected: at most " + MAX_ROUTES + ")");
             }
         }
+    }
+
+    /** Null if the host asks for no client certificates. */
+    private @Nullable ClientAuthGuard clientAuthGuard(HostShare share) throws InvalidException, UnresolvedException {
+        if (share.claims().isEmpty() || ingress.redirectTarget(share.host()) != null) {
+            return null;
+        }
+        ClientAuth ofHost = share.claims().getFirst().clientAuth();
+        if (ingress.clientAuth != null) {
+            ingress.clientAuth.requireMetBy(ofHost, inputs);
+        } else if (!ingress.annotations.has(ClientAuth.SECRET)
+                && ingress.annotations.values().keySet().stream().anyMatch(name -> name.startsWith("auth-tls-"))) {
+            warnings.add("its auth-tls annotations are ignored, because it has no " + ClientAuth.SECRET);
+        }
+        return ofHost == null ? null : ofHost.guard(inputs, memory);
     }
 
     /** nginx redirects /docs to the location /docs/, unless another path is exactly /docs. */
@@ -281,7 +304,9 @@ public final class IngressTranslator {
         if (route == null) {
             var named = PathRoutes.merged(
                     RegexBytes.forForm(keys, form), Map.of("name", ObjectNames.of(ingress.key(), built.size())));
+            var guard = (ClientAuthGuard) named.remove(ClientAuthGuard.NAME);
             route = counted ? memory.route(named, form) : Fragments.route(named, form);
+            route = guard == null ? route : guard.addTo(route);
             built.put(identity, route);
         }
         if (placed.add(List.of(listener.name(), route.name()))) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The routes of one path, as keys of the file. */
 @NullMarked
@@ -40,7 +41,8 @@ final class PathRoutes {
     }
 
     /** In the order in which they are tried. */
-    List<Map<String, Object>> on(ListenerConfig listener, boolean hasTls) throws InvalidException {
+    List<Map<String, Object>> on(ListenerConfig listener, boolean hasTls, @Nullable ClientAuthGuard guard)
+            throws InvalidException {
         List<Map<String, Object>> routes = new ArrayList<>();
 
         boolean forced = annotations.flag("force-ssl-redirect", false);
@@ -50,6 +52,7 @@ final class PathRoutes {
                     merged(match, Map.of("scheme", "http")),
                     Map.of("redirect", Map.of("scheme", "https", "status", 308))));
         }
+        int redirects = routes.size();
         for (SnippetCases.Case each : cases) {
             if (each.claim() == null) {
                 routes.add(route(each.match(), merged(each.keys(), own.responseHeaders(each.headers()))));
@@ -57,6 +60,10 @@ final class PathRoutes {
                 routes.addAll(
                         Objects.requireNonNull(targets.get(each.claim().main())).routes(listener, each));
             }
+        }
+        if (guard != null && !path.isSolver()) {
+            routes.subList(redirects, routes.size())
+                    .replaceAll(keys -> merged(keys, Map.of(ClientAuthGuard.NAME, guard)));
         }
         return routes;
     }

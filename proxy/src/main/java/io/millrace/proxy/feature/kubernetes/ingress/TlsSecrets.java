@@ -74,7 +74,7 @@ final class TlsSecrets {
         return secret == null && origin != null && !origin.redirects() ? of(inputs, ingress, origin.host()) : secret;
     }
 
-    private static String wildcard(String host) {
+    static String wildcard(String host) {
         return "*" + host.substring(Math.max(0, host.indexOf('.')));
     }
 }

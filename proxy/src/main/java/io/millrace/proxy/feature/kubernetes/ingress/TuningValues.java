@@ -24,7 +24,7 @@ final class TuningValues {
 
     private static final List<Form> FORMS = List.of(
             new Form(
-                    "ssl-redirect force-ssl-redirect enable-cors cors-allow-credentials session-cookie-secure from-to-www-redirect",
+                    "ssl-redirect force-ssl-redirect enable-cors cors-allow-credentials session-cookie-secure from-to-www-redirect auth-tls-pass-certificate-to-upstream",
                     "[01tTfF]|[tT]rue|TRUE|[fF]alse|FALSE",
                     "true or false"),
             new Form("proxy-body-size", "(?i)[0-9]{1,12}[kmg]?", "a size such as 512k, 8m or 1g"),
@@ -48,6 +48,10 @@ final class TuningValues {
                     "x-forwarded-prefix proxy-cookie-path proxy-cookie-domain proxy-redirect-from proxy-redirect-to",
                     ".{1,1024}",
                     "one line of at most 1,024 characters"),
+            // The defaults of these are the strictest values.
+            new Form("auth-tls-verify-client", "on|off|optional|optional_no_ca", "on, off, optional or optional_no_ca"),
+            new Form("auth-tls-verify-depth", "[0-9]{1,9}", "a whole number"),
+            new Form("auth-tls-error-page", "https?://[!#%-~]{1,2048}", "a whole URL without variables"),
             new Form("satisfy", "any|all", "any or all"),
             new Form(
                     "custom-http-errors",

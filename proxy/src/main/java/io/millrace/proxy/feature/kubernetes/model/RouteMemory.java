@@ -52,9 +52,7 @@ public final class RouteMemory {
             throw new Fragments.InvalidException(problem());
         }
         String text = keys.toString();
-        bytes += ROUTE_BYTES
-                + CHARACTER_BYTES * text.length()
-                + UNICODE_CLASS_BYTES * (count("\\p", text) + count("\\P", text));
+        bytes += ROUTE_BYTES + CHARACTER_BYTES * text.length() + unicodeClassBytes(text);
         if (isExceeded()) {
             throw new Fragments.InvalidException(problem());
         }
@@ -74,6 +72,17 @@ public final class RouteMemory {
             bytes += REFUSED_REGEX_BYTES * count("regex=", text);
             throw e;
         }
+    }
+
+    /** Compiles a valid expression that the object's routes share. */
+    public Pattern regex(String text) {
+        Pattern pattern = Pattern.compile(text);
+        bytes += INSTRUCTION_BYTES * pattern.programSize() + unicodeClassBytes(text);
+        return pattern;
+    }
+
+    private static long unicodeClassBytes(String text) {
+        return UNICODE_CLASS_BYTES * (count("\\p", text) + count("\\P", text));
     }
 
     private static int count(String part, String text) {

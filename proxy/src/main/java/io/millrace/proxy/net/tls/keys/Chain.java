@@ -58,7 +58,7 @@ public final class Chain {
         try {
             for (Pem.Block block : CertificateFormats.pemBlocks(pem)) {
                 if (block.label().equals("X509 CRL")) {
-                    lists.add((X509CRL) factory().generateCRL(new ByteArrayInputStream(block.content())));
+                    lists.add(revocationList(block.content()));
                 }
             }
         } catch (GeneralSecurityException e) {
@@ -69,6 +69,10 @@ public final class Chain {
                     "it has no list of revoked certificates (expected: at least one X509 CRL in PEM)");
         }
         return lists;
+    }
+
+    static X509CRL revocationList(byte[] der) throws GeneralSecurityException {
+        return (X509CRL) factory().generateCRL(new ByteArrayInputStream(der));
     }
 
     private static CertificateFactory factory() throws CertificateException {

@@ -2,6 +2,7 @@ package io.millrace.proxy.net.tls.keys;
 
 import io.millrace.proxy.config.value.Sha256;
 import java.io.ByteArrayOutputStream;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
@@ -79,6 +80,13 @@ public final class ClientCertificate {
             add(lines, "Client-Cert-Chain", String.join(", ", items));
         }
         return lines.toByteArray();
+    }
+
+    /** In PEM and percent-encoded, as nginx's {@code $ssl_client_escaped_cert}. */
+    public static String escapedPem(X509Certificate certificate) {
+        String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(encoded(certificate));
+        String pem = "-----BEGIN CERTIFICATE-----\n" + lines + "\n-----END CERTIFICATE-----\n";
+        return URLEncoder.encode(pem, StandardCharsets.US_ASCII).replace("+", "%20");
     }
 
     /** Whole bytes, without the zero byte that DER puts before a high bit. */

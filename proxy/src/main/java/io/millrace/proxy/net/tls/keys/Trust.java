@@ -105,7 +105,7 @@ public record Trust(X509ExtendedTrustManager manager, List<X509Certificate> auth
             return null;
         }
         try {
-            return new Trust(manager(roots, revoked), roots, revoked);
+            return of(roots, revoked);
         } catch (MaterialException e) {
             loading.refuse(authorities, e);
             return beforeOrNull;
@@ -123,6 +123,11 @@ public record Trust(X509ExtendedTrustManager manager, List<X509Certificate> auth
             loading.refuse(file, file + ": " + full.getMessage());
             return null;
         }
+    }
+
+    /** @param revoked empty for none */
+    public static Trust of(List<X509Certificate> authorities, List<X509CRL> revoked) throws MaterialException {
+        return new Trust(manager(authorities, revoked), authorities, revoked);
     }
 
     /** The authorities that the JDK trusts, which are those of the system where its packages say so. */

@@ -2,7 +2,9 @@ package io.millrace.proxy.net.tls.keys;
 
 import io.millrace.healthcheck.probe.Pem;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class UntrustedPem {
     private static final int MAX_PEM_BYTES = 64 << 10;
+    private static final int MAX_CA_BYTES = 256 << 10;
+    private static final int MAX_CRL_BYTES = 1 << 20;
     private static final int MAX_CERTIFICATES = 16;
     private static final int MIN_RSA_BITS = 2048;
     private static final int MAX_RSA_BITS = 8192;
@@ -28,7 +32,7 @@ public final class UntrustedPem {
     private UntrustedPem() {}
 
     public static PrivateKey key(byte[] pem) throws MaterialException {
-        Pem.Block block = blocks(pem, "private key").get(0);
+        Pem.Block block = blocks(pem, "private key", MAX_PEM_BYTES).get(0);
         if (block.label().startsWith("ENCRYPTED") || block.fields().containsKey("DEK-Info")) {
             throw new MaterialException("the private key is encrypted (expected: a key without a password)");
         }
@@ -77,18 +81,52 @@ public final class UntrustedPem {
     }
 
     private static List<X509Certificate> certificates(byte[] pem) throws MaterialException {
-        List<Pem.Block> blocks = blocks(pem, "certificate");
+        List<Pem.Block> blocks = blocks(pem, "certificate", MAX_PEM_BYTES);
         if (blocks.size() > MAX_CERTIFICATES) {
             throw new MaterialException(
                     "the chain has " + blocks.size() + " certificates (expected: at most " + MAX_CERTIFICATES + ")");
         }
+        return certificates(blocks);
+    }
+
+    /** A bundle of CAs; at least one. */
+    public static List<X509Certificate> authorities(byte[] pem) throws MaterialException {
+        return List.copyOf(certificates(blocks(pem, "certificate", MAX_CA_BYTES)));
+    }
+
+    /** At least one CRL. */
+    public static List<X509CRL> revocations(byte[] pem) throws MaterialException {
+        List<X509CRL> lists = new ArrayList<>();
+        for (Pem.Block block : blocks(pem, "CRL", MAX_CRL_BYTES)) {
+            try {
+                lists.add(Chain.revocationList(requireDer(block.content())));
+            } catch (MaterialException | GeneralSecurityException | RuntimeException mayQuoteInput) {
+                throw new MaterialException("CRL " + (lists.size() + 1) + " is malformed (expected: X.509)");
+            }
+        }
+        return lists;
+    }
+
+    public static X509Certificate certificate(byte[] der) throws MaterialException {
+        try {
+            return Chain.certificate(requireDer(der));
+        } catch (MaterialException | RuntimeException mayQuoteInput) {
+            throw new MaterialException("the certificate is malformed (expected: X.509)");
+        }
+    }
+
+    /** The JDK follows the nesting of BER until the stack overflows. */
+    private static byte[] requireDer(byte[] encoded) throws MaterialException {
+        Der.take(ByteBuffer.wrap(encoded), Der.SEQUENCE);
+        return encoded;
+    }
+
+    private static List<X509Certificate> certificates(List<Pem.Block> blocks) throws MaterialException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Pem.Block block : blocks) {
             try {
-                // Only DER: the JDK follows the nesting of BER until the stack overflows.
-                Der.take(ByteBuffer.wrap(block.content()), Der.SEQUENCE);
-                certificates.add(Chain.certificate(block.content()));
-            } catch (MaterialException | RuntimeException mayQuoteInput) {
+                certificates.add(certificate(block.content()));
+            } catch (MaterialException malformed) {
                 throw new MaterialException(
                         "certificate " + (certificates.size() + 1) + " is malformed (expected: X.509)");
             }
@@ -97,10 +135,10 @@ public final class UntrustedPem {
     }
 
     /** The blocks of one kind; at least one. */
-    private static List<Pem.Block> blocks(byte[] pem, String kind) throws MaterialException {
-        if (pem.length > MAX_PEM_BYTES) {
+    private static List<Pem.Block> blocks(byte[] pem, String kind, int maxBytes) throws MaterialException {
+        if (pem.length > maxBytes) {
             throw new MaterialException(
-                    "the " + kind + " has " + pem.length + " bytes (expected: at most " + MAX_PEM_BYTES + ")");
+                    "the " + kind + " has " + pem.length + " bytes (expected: at most " + maxBytes + ")");
         }
         List<Pem.Block> blocks;
         try {

@@ -53,6 +53,11 @@ abstract class ServerStream<C extends HttpDownstream> implements DownstreamStrea
     }
 
     @Override
+    public final void drainConnection() {
+        connection.drain();
+    }
+
+    @Override
     public final String listenerOrNull() {
         return connection.owner().name();
     }

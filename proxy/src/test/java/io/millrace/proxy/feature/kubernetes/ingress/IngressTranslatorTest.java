@@ -138,7 +138,14 @@ class IngressTranslatorTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            auth-tls-secret=ca | not supported
+            auth-tls-secret=ca | does not exist
+            auth-tls-secret=other/ca | ReferenceGrant
+            auth-tls-secret=A B | names no Secret
+            auth-tls-verify-client=on | no auth-tls-secret
+            auth-tls-match-cn=CN=a | no auth-tls-secret
+            auth-tls-secret=ca; auth-tls-match-cn=CN=(?!a) | RE2
+            auth-tls-secret=ca; auth-tls-match-cn=CN=a; auth-tls-verify-client=off | because of auth-tls-match-cn
+            proxy-ssl-secret=ca | not supported
             ingress.kubernetes.io/whitelist-source-range=10.0.0.0/8 | prefix
             whitelist-source-range= | blocks
             whitelist-source-range=10.0.0.0/33 | blocks
