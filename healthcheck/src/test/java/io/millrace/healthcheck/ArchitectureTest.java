@@ -43,6 +43,7 @@ class ArchitectureTest {
             ".schedule",
             ".name",
             ".probe",
+            ".fastcgi",
             ".command",
             ".errno",
             ".thread",

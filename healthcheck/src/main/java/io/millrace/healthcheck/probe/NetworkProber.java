@@ -69,7 +69,8 @@ public final class NetworkProber implements Prober {
             return stream(target, steps.trust(), false, question, listener);
         }
         if (probe instanceof Probe.Http http) {
-            Question question = new HttpQuestion(http);
+            Question question =
+                    http.fastCgi() ? attempt -> new FastCgiQuestion(http, attempt).send() : new HttpQuestion(http);
             return stream(target, http.trust(), http.http2(), question, listener);
         }
         if (probe instanceof Probe.Udp udp) {

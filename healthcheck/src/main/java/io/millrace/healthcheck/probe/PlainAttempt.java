@@ -40,6 +40,7 @@ final class PlainAttempt implements Attempt, ProbeOutcome, ProbeSockets.Handler 
                 || (probe instanceof Probe.Http http
                         && http.trust() == null
                         && !http.http2()
+                        && !http.fastCgi()
                         && http.path().startsWith("/")
                         && !http.method().equals("CONNECT"));
         return plainProbe

@@ -58,6 +58,7 @@ public sealed interface Probe {
      * @param drainOn404 whether 404 means: well, but no new traffic please
      * @param identity what tells this service from another one at a reused address; null for no such check
      * @param http2 whether the target speaks only HTTP/2; otherwise HTTP/1.1 is used, unless TLS agrees on HTTP/2
+     * @param fastCgi whether the request goes over FastCGI instead
      */
     record Http(
             TlsTrust trust,
@@ -70,7 +71,8 @@ public sealed interface Probe {
             String bodyRegex,
             boolean drainOn404,
             Field identity,
-            boolean http2)
+            boolean http2,
+            boolean fastCgi)
             implements Probe {
         public Http {
             fields = List.copyOf(fields);
@@ -100,11 +102,12 @@ public sealed interface Probe {
                     bodyRegex,
                     drainOn404,
                     identity,
+                    false,
                     false);
         }
 
         /** The same request over another kind of connection. */
-        public Http over(TlsTrust otherTrust, boolean onlyHttp2) {
+        public Http over(TlsTrust otherTrust, boolean onlyHttp2, boolean overFastCgi) {
             return new Http(
                     otherTrust,
                     method,
@@ -116,7 +119,8 @@ public sealed interface Probe {
                     bodyRegex,
                     drainOn404,
                     identity,
-                    onlyHttp2);
+                    onlyHttp2,
+                    overFastCgi);
         }
 
         /** Without the query, which may hold a secret. */

@@ -42,7 +42,8 @@ public record CheckInheritance(@Nullable PoolTlsConfig tls, UpstreamProtocol pro
         }
         if (probe instanceof Probe.Http http && !expectsRefusal(http)) {
             List<String> alpn = protocol == UpstreamProtocol.AUTO ? List.of("h2", "http/1.1") : List.of("http/1.1");
-            return http.over(merged(http.trust(), alpn, material), http2Only);
+            boolean fastCgi = protocol == UpstreamProtocol.FASTCGI;
+            return http.over(merged(http.trust(), fastCgi ? List.of() : alpn, material), http2Only, fastCgi);
         }
         return probe;
     }

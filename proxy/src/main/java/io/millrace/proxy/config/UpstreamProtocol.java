@@ -7,5 +7,8 @@ public enum UpstreamProtocol {
     /** HTTP/1.1. */
     H1,
     /** HTTP/2, in clear text by prior knowledge. */
-    H2
+    H2,
+
+    /** FastCGI in place of HTTP. No key sets it: a pool has it if a {@code fastcgi} route uses it. */
+    FASTCGI
 }

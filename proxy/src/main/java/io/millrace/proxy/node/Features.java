@@ -45,6 +45,7 @@ public final class Features implements Extensions.Provider {
             new io.millrace.proxy.feature.policy.redirect.RedirectSpec(),
             new io.millrace.proxy.feature.policy.respond.RespondSpec(),
             new io.millrace.proxy.feature.policy.files.StaticSpec(),
+            new io.millrace.proxy.feature.policy.files.FastCgiSpec(),
             new io.millrace.proxy.feature.policy.access.RouteAccessSpec(),
             new io.millrace.proxy.feature.policy.ratelimit.RateLimitSpec(),
             new io.millrace.proxy.feature.policy.concurrency.ConcurrencyLimitSpec(),

@@ -213,7 +213,7 @@ final class PlanCompiler {
 
     private <C extends PolicyConfig> void addOwn(
             PolicyType<?, C> type, Policies route, PolicyContext context, PlanBuilder plan) {
-        C config = route.mergedWith(listener.policies(), type);
+        C config = type.effective(route, listener.policies());
         if (config != null) {
             if (config.protection() == Protection.AUTHENTICATION) {
                 // Rate limits come first, so that they slow down password guessing.

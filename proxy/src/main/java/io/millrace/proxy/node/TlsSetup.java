@@ -196,6 +196,7 @@ public record TlsSetup(
             case AUTO -> List.of(Alpn.HTTP2, Alpn.HTTP1);
             case H1 -> List.of(Alpn.HTTP1);
             case H2 -> List.of(Alpn.HTTP2);
+            case FASTCGI -> List.of();
         };
     }
 

@@ -213,7 +213,10 @@ record Shape(NodeConfig node, List<Listener> listeners, Set<Object> traits) {
             boolean http2 = upstream.protocol() == UpstreamProtocol.H2;
             boolean proxied = upstream.proxyProtocol() != SendProxy.OFF;
             addIf(upstream.tls() != null, "tls: { ca: sample.pem, server-name: " + Request.HOST + " }", all);
-            addIf(upstream.protocol() != UpstreamProtocol.AUTO, "upstream-protocol: " + word(upstream.protocol()), all);
+            addIf(
+                    http2 || upstream.protocol() == UpstreamProtocol.H1,
+                    "upstream-protocol: " + word(upstream.protocol()),
+                    all);
             addIf(proxied, "proxy-protocol: " + word(upstream.proxyProtocol()), all);
             addIf(tls, HTTPS, origin);
             addIf(!tls && (http2 || proxied), "protocol: http, http2: { enabled: on }", origin);

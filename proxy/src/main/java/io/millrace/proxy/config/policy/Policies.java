@@ -29,6 +29,11 @@ public record Policies(Map<PolicyKey<?, ?>, PolicyConfig> byType, Set<String> po
         return byType.values();
     }
 
+    /** Whether the action sends requests over FastCGI. */
+    public boolean speaksFastCgi() {
+        return !byType.isEmpty() && byType.keySet().iterator().next().speaksFastCgi();
+    }
+
     /** Null if the policy is absent or {@code off}. */
     @SuppressWarnings("unchecked") // The type has built every value that is not off.
     public <C extends PolicyConfig> @Nullable C of(PolicyKey<?, C> type) {

@@ -59,6 +59,21 @@ public interface PolicyKey<V, C extends PolicyConfig> extends Extension {
     /** Called only for a file without problems. */
     C build(V value);
 
+    /** The same for a policy that also needs other keys of its listener or route. */
+    default C build(V value, Values owner) {
+        return build(value);
+    }
+
+    /** The settings to compile for a route with these policies; null for none. */
+    default @Nullable C effective(Policies route, Policies listener) {
+        return route.mergedWith(listener, this);
+    }
+
+    /** For an action, whether it stands beside {@code pool}, which then speaks FastCGI. */
+    default boolean speaksFastCgi() {
+        return false;
+    }
+
     /** Checks the rules between the parts of a value. A part that was refused is null. */
     default void check(Located<V> value, Reading reading) {}
 

@@ -137,8 +137,12 @@ public final class Scalars {
 
     /** One of the constants of an enum, each written as {@code word} says. */
     public static <E extends Enum<E>> ScalarType<E> oneOf(Class<E> type, Function<E, String> word) {
+        return oneOf(List.of(type.getEnumConstants()), word);
+    }
+
+    private static <E> ScalarType<E> oneOf(List<E> constants, Function<E, String> word) {
         Map<String, E> byWord = new LinkedHashMap<>();
-        for (E constant : type.getEnumConstants()) {
+        for (E constant : constants) {
             byWord.put(word.apply(constant), constant);
         }
         List<String> known = List.copyOf(byWord.keySet());
@@ -153,7 +157,13 @@ public final class Scalars {
 
     /** One of the constants of an enum, written in lower case with {@code -} for {@code _}. */
     public static <E extends Enum<E>> ScalarType<E> oneOf(Class<E> type) {
-        return oneOf(type, constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        return oneOf(List.of(type.getEnumConstants()));
+    }
+
+    /** The same for some of the constants. */
+    public static <E extends Enum<E>> ScalarType<E> oneOf(List<E> constants) {
+        return oneOf(
+                constants, constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));
     }
 
     /** The name of a listener, pool, zone or node. */

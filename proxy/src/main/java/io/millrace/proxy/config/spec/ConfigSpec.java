@@ -199,6 +199,7 @@ public final class ConfigSpec {
                 .map(listener -> ListenerSpec.build(root, listener, edits.routesOf(listener), false))
                 .toList();
         edits.finish(written, reading);
+        Set<String> fastCgi = FastCgiPools.names(written, edits);
         Set<String> forRequests = poolsOf(listeners, Protocol::speaksHttp);
         OverloadSpec.warn(root, listeners, forRequests, reading);
         Set<String> layer4 = poolsOf(listeners, protocol -> !protocol.speaksHttp());
@@ -220,7 +221,8 @@ public final class ConfigSpec {
                                 pool,
                                 forRequests.contains(pool.of(PoolSpec.NAME)),
                                 layer4.contains(pool.of(PoolSpec.NAME)),
-                                sharedFlows.get(pool.of(PoolSpec.NAME))))
+                                sharedFlows.get(pool.of(PoolSpec.NAME)),
+                                fastCgi.contains(pool.of(PoolSpec.NAME))))
                         .toList(),
                 root.items(ALARMS).stream()
                         .map(a -> AlarmSpec.build(a.value(), node.name()))

@@ -42,6 +42,7 @@ public final class CrossChecks {
                 HashSpec.onRequests(pools),
                 AffinitySpec.recognitions(pools));
         listenerChecks.check(listeners, edits);
+        FastCgiPools.check(listeners, pools, edits, reading);
         Located<Values> admin = root.located(ConfigSpec.ADMIN);
         listenerChecks.checkAdmin(admin);
         List<FeatureSpec> features = Extensions.of(FeatureSpec.class);

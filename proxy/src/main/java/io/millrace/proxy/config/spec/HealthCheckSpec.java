@@ -200,7 +200,8 @@ public final class HealthCheckSpec {
     /** Null where the pool has nothing to inherit, or the check turns TLS off. */
     private static CheckInheritance inheritanceOrNull(Values check, UpstreamConfig pool) {
         boolean tlsOff = check.says(ProbeSpec.TLS) && !check.of(ProbeSpec.TLS);
-        if (tlsOff || (pool.tls() == null && pool.protocol() != UpstreamProtocol.H2)) {
+        boolean http1 = pool.protocol() == UpstreamProtocol.AUTO || pool.protocol() == UpstreamProtocol.H1;
+        if (tlsOff || (pool.tls() == null && http1)) {
             return null;
         }
         return new CheckInheritance(

@@ -36,6 +36,10 @@ public final class PolicySpec {
     /** Actions other than {@code pool}. Like {@code pool}, one on a listener stands for a route that matches all. */
     public static final List<PolicyKey<?, ?>> ACTIONS = where(type -> type.phase() == Phase.ACTION);
 
+    private static final List<PolicyKey<?, ?>> ALONE =
+            where(type -> type.phase() == Phase.ACTION && !type.speaksFastCgi());
+    private static final List<PolicyKey<?, ?>> OVER_FASTCGI = where(PolicyKey::speaksFastCgi);
+    private static final List<PolicyKey<?, ?>> FORWARDING = where(type -> type.phase() == Phase.FORWARDING);
     private static final List<PolicyKey<?, ?>> OF_LISTENER = where(type -> type.merge() != Merge.ROUTE_ONLY);
 
     private static final Map<String, PolicyKey<?, ?>> BY_NAME =
@@ -77,9 +81,9 @@ public final class PolicySpec {
         return keys(TYPES, own);
     }
 
-    /** The keys of all actions, {@code pool} first. */
+    /** The keys of the actions that exclude each other, {@code pool} first. */
     public static List<Key<?>> actionKeys() {
-        return keys(ACTIONS, RouteSpec.POOL);
+        return keys(ALONE, RouteSpec.POOL);
     }
 
     /** Those of {@code keys} that a listener without HTTP cannot have. */
@@ -134,7 +138,7 @@ public final class PolicySpec {
 
     private static <V> @Nullable PolicyConfig build(PolicyKey<V, ?> type, Values owner) {
         V value = owner.of(type.key());
-        return value == null ? null : type.build(value);
+        return value == null ? null : type.build(value, owner);
     }
 
     /** The pools that a listener names, without those of its routes. */
@@ -144,6 +148,13 @@ public final class PolicySpec {
 
     static Stream<Located<String>> routePools(Values route) {
         return pools(route.located(RouteSpec.POOL), TYPES, route).stream();
+    }
+
+    /** The pools that get the requests of a listener or route over FastCGI: its own, and that of its mirror. */
+    static List<Located<String>> fastCgiPools(Values owner) {
+        return OVER_FASTCGI.stream().anyMatch(type -> owner.says(type.key()))
+                ? pools(owner.located(RouteSpec.POOL), FORWARDING, owner)
+                : List.of();
     }
 
     /** The pools that serve the clients of a listener or route. */
@@ -235,7 +246,7 @@ public final class PolicySpec {
     private static boolean checkActions(Values owner, Reading reading) {
         List<Key<?>> given = new ArrayList<>();
         given.add(RouteSpec.POOL);
-        setBy(owner, ACTIONS).forEach(type -> given.add(type.key()));
+        setBy(owner, ALONE).forEach(type -> given.add(type.key()));
         given.removeIf(key -> !owner.says(key));
         if (given.size() > 1) {
             reading.refuse(

@@ -11,6 +11,7 @@ import io.millrace.proxy.config.PoolTimeouts;
 import io.millrace.proxy.config.Resolve;
 import io.millrace.proxy.config.RetryBudget;
 import io.millrace.proxy.config.Role;
+import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.config.schema.DependentDefault;
 import io.millrace.proxy.config.schema.Extensions;
@@ -242,10 +243,18 @@ public final class PoolSpec {
      * @param sharedFlows how long its flows are silent at most, where other nodes are to know them; else null
      */
     static PoolConfig build(Values pool, boolean forRequests, boolean layer4, Duration sharedFlows) {
+        return build(pool, forRequests, layer4, sharedFlows, false);
+    }
+
+    static PoolConfig build(Values pool, boolean forRequests, boolean layer4, Duration sharedFlows, boolean fastCgi) {
         return pool.built(
                 PoolConfig.class,
-                Arrays.asList(forRequests, layer4, sharedFlows),
-                () -> create(pool, forRequests, layer4, sharedFlows));
+                Arrays.asList(forRequests, layer4, sharedFlows, fastCgi),
+                () -> create(fastCgi ? overFastCgi(pool) : pool, forRequests, layer4, sharedFlows));
+    }
+
+    private static Values overFastCgi(Values pool) {
+        return pool.without(UpstreamSpec.PROTOCOL).withDefault(UpstreamSpec.PROTOCOL, UpstreamProtocol.FASTCGI);
     }
 
     private static PoolConfig create(Values pool, boolean forRequests, boolean layer4, Duration sharedFlows) {

@@ -4,6 +4,7 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.RouteOrder;
 import io.millrace.proxy.config.policy.MatchConfig;
 import io.millrace.proxy.config.policy.PathForm;
+import io.millrace.proxy.config.policy.Policies;
 import io.millrace.proxy.config.schema.Key;
 import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Scalars;
@@ -61,8 +62,7 @@ public final class RouteSpec {
         PathForm form = listener.of(PATH_FORM);
         if (!listener.says(ListenerSpec.ROUTES)) {
             MatchConfig any = MatchSpec.build(Values.NONE, form);
-            return List.of(
-                    new RouteConfig(any, null, listener.of(ListenerSpec.POOL), PolicySpec.listenerAction(listener)));
+            return List.of(route(any, null, listener, PolicySpec.listenerAction(listener)));
         }
         boolean fileOrder = listener.of(ORDER) == RouteOrder.FILE;
         List<RouteConfig> written = items.stream()
@@ -73,11 +73,12 @@ public final class RouteSpec {
     }
 
     static RouteConfig build(Values route, PathForm form) {
-        return new RouteConfig(
-                MatchSpec.build(route.of(MATCH), form),
-                route.of(NAME),
-                route.of(POOL),
-                PolicySpec.routePolicies(route));
+        return route(MatchSpec.build(route.of(MATCH), form), route.of(NAME), route, PolicySpec.routePolicies(route));
+    }
+
+    /** The pool of a FastCGI route belongs to its action. */
+    private static RouteConfig route(MatchConfig match, String name, Values owner, Policies policies) {
+        return new RouteConfig(match, name, policies.speaksFastCgi() ? null : owner.of(POOL), policies);
     }
 
     /** Numbers the routes whose default name is taken. */

@@ -59,7 +59,7 @@ final class UpstreamSpec {
 
     static final Key<UpstreamProtocol> PROTOCOL = Key.withDefault(
             "upstream-protocol",
-            Scalars.oneOf(UpstreamProtocol.class),
+            Scalars.oneOf(List.of(UpstreamProtocol.AUTO, UpstreamProtocol.H1, UpstreamProtocol.H2)),
             "auto",
             "HTTP version to endpoints; auto negotiates by ALPN with tls, and is HTTP/1.1 without (http only)");
     private static final Key<Integer> MAX_STREAMS = Key.withDefault(

@@ -24,14 +24,27 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
  * Header names with a value each, which may hold variables.
  *
  * @param secret whether the values may be credentials, which neither messages nor the admin API show
+ * @param parameters whether they are FastCGI parameters instead, whose values may have several lines
  */
 @NullMarked
-public record HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phase, boolean secret)
+public record HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phase, boolean secret, boolean parameters)
         implements ValueType<Map<String, ValueTemplate>> {
 
     private static final int MAX_HEADERS = 64;
     private static final int MAX_VALUE = 8192;
     private static final String VALUE_EXPECTED = "one line of text, at most " + MAX_VALUE + " characters";
+
+    public HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phase, boolean secret) {
+        this(name, phase, secret, false);
+    }
+
+    public static HeaderValuesType ofParameters(ScalarType<String> name) {
+        return new HeaderValuesType(name, ValueTemplate.Phase.REQUEST, true, true);
+    }
+
+    private String item() {
+        return parameters ? "parameter" : "header";
+    }
 
     @Override
     public @Nullable Map<String, ValueTemplate> read(Node node, String path, Reading reading) {
@@ -41,7 +54,7 @@ public record HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phas
         }
         List<NodeTuple> entries = ((MappingNode) node).getValue();
         if (entries.size() > MAX_HEADERS) {
-            reading.refuse(Spot.of(node, path), entries.size() + " headers (expected: " + expected() + ")");
+            reading.refuse(Spot.of(node, path), entries.size() + " " + item() + "s (expected: " + expected() + ")");
             return null;
         }
         Map<String, ValueTemplate> headers = new LinkedHashMap<>();
@@ -55,7 +68,7 @@ public record HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phas
             }
             Spot first = seen.putIfAbsent(header.toLowerCase(Locale.ROOT), Spot.of(key, path));
             if (first != null) {
-                Refused duplicate = new Refused("duplicate header", "once; first on line " + first.line());
+                Refused duplicate = new Refused("duplicate " + item(), "once; first on line " + first.line());
                 reading.refuse(Spot.of(key, path), duplicate, header);
             }
             ValueTemplate value = value(entry.getValueNode(), path + "." + header, header, reading);
@@ -78,7 +91,7 @@ public record HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phas
         if (text == null) {
             return null;
         }
-        if (text.length() > MAX_VALUE || text.strip().chars().anyMatch(c -> (c < ' ' && c != '\t') || c == 0x7f)) {
+        if (text.length() > MAX_VALUE || text.strip().chars().anyMatch(this::isForbidden)) {
             reading.refuse(Spot.of(node, path), "not valid (expected: " + VALUE_EXPECTED + ")");
             return null;
         }
@@ -91,9 +104,13 @@ public record HeaderValuesType(ScalarType<String> name, ValueTemplate.Phase phas
         }
     }
 
+    private boolean isForbidden(int c) {
+        return (c < ' ' && c != '\t' && !(parameters && c == '\n')) || c == 0x7f;
+    }
+
     @Override
     public String expected() {
-        return "header names with their values, at most " + MAX_HEADERS;
+        return item() + " names with their values, at most " + MAX_HEADERS;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.proxy.traffic.http;
 
+import io.millrace.healthcheck.fastcgi.FastCgiParams;
 import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
@@ -213,6 +214,11 @@ public final class BackendCall {
 
     public RequestHead head() {
         return request.head();
+    }
+
+    /** The parameters of the script that the route has chosen; null for none. */
+    public @Nullable FastCgiParams fastCgiParams() {
+        return request.fastCgiParams();
     }
 
     boolean upgradeRequested() {

@@ -50,7 +50,7 @@ final class BufferingPhase {
     /** gRPC-Web also runs over HTTP/1.1, where each call would cost a connection in {@link #tryBeginInsteadOf}. */
     private boolean mayStreamGrpc(Pool chosen) {
         return switch (chosen.upstreamProtocol()) {
-            case H1 -> false;
+            case H1, FASTCGI -> false;
             case H2 -> call.speaksGrpc();
             case AUTO -> chosen.tlsOrNull() != null && call.speaksGrpc() && !FieldLines.isGrpcWeb(call.head());
         };

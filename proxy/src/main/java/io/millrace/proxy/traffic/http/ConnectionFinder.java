@@ -14,6 +14,7 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.net.loop.Footprint;
 import io.millrace.proxy.net.loop.Worker;
 import io.millrace.proxy.net.socket.TcpSocket;
+import io.millrace.proxy.traffic.wire.BodyFraming;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -123,6 +124,10 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
 
     /** Finds a connection to the endpoint that the search has picked. */
     void goTo(Endpoint endpoint, long nowNanos) {
+        if (pool().upstreamProtocol() == UpstreamProtocol.FASTCGI) {
+            goOverFastCgi(endpoint, nowNanos);
+            return;
+        }
         boolean anyVersion = !wantsHttp1(endpoint, nowNanos);
         if (anyVersion
                 && pool().mayShare()
@@ -131,6 +136,18 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             share(endpoint, endpoint.shared(worker), nowNanos);
         } else {
             goAlone(endpoint, nowNanos, anyVersion);
+        }
+    }
+
+    private void goOverFastCgi(Endpoint endpoint, long nowNanos) {
+        if (call.fastCgiParams() == null) {
+            // A reload has changed the pool's protocol while the request waited.
+            call.fail(Failure.UNAVAILABLE);
+        } else if (call.head().framing() == BodyFraming.CHUNKED) {
+            // It has overflowed the buffer, and without a length the script would see an empty body.
+            call.fail(Failure.BODY_TOO_LARGE);
+        } else {
+            connect(endpoint, nowNanos, false);
         }
     }
 

@@ -52,6 +52,7 @@ import io.millrace.proxy.traffic.wire.RequestHead;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -273,6 +274,7 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
         take(plan, edited, of.settings);
         recorder.beginFetch(plan, of.recorder, begunNanos);
         request.begin(plan, head, of.request.client(), of.request.trusted(), null);
+        request.setFastCgiParams(of.request.fastCgiParams());
         call(pool, unedited, begunNanos);
         backend.sendRest();
     }
@@ -529,6 +531,11 @@ public final class Exchange extends Deadline implements Request.Owner, StreamedB
     @Override
     public boolean isGuarded(OwnPath file) {
         return settings.routes().isGuarded(file, routeRequest());
+    }
+
+    @Override
+    public boolean isGuarded(OwnPath script, Collection<RoutePlan> limiting) {
+        return settings.routes().isGuarded(script, routeRequest(), limiting);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class HttpDate {
     }
 
     /** Adds the header unless there is one. */
-    static void addTo(ResponseHead head) {
+    public static void addTo(ResponseHead head) {
         if (head.find(DATE) < 0) {
             byte[] value = current().bytes;
             head.add(DATE, value, 0, value.length);

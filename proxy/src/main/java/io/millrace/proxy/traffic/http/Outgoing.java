@@ -39,7 +39,7 @@ public final class Outgoing {
     }
 
     /** Sends the next {@code bytes} of {@code source}, which remains the caller's. */
-    void send(ByteBuf source, int bytes) {
+    public void send(ByteBuf source, int bytes) {
         if (bytes <= COPY_LIMIT_BYTES && (gathered == null || gathered.writableBytes() >= bytes)) {
             room(bytes).writeBytes(source, bytes);
         } else if (gathered == null) {
@@ -81,6 +81,19 @@ public final class Outgoing {
             unflushed = false;
             socket.flush();
         }
+    }
+
+    /** Whether more of a request may be written. After the output has ended it may, and is dropped. */
+    public boolean writable() {
+        if (!socket.writable() && !socket.outputEnded()) {
+            flush();
+        }
+        return socket.writable() || socket.outputEnded();
+    }
+
+    /** Whether bytes wait for the peer to take them. */
+    public boolean blocked() {
+        return !socket.outputEnded() && (socket.unsentBytes() > 0 || !socket.writable());
     }
 
     /** Flushes where the socket is closed right afterwards, and the peer sends nothing more. */

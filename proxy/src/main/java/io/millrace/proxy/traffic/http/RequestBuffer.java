@@ -62,8 +62,8 @@ final class RequestBuffer implements Spool.Listener {
             send();
             return;
         }
-        // HTTP/1.1 has trailers only behind chunks.
-        if (trailers == null && call.head().framing() == BodyFraming.CHUNKED) {
+        // HTTP/1.1 has trailers only behind chunks, and FastCGI has none.
+        if ((trailers == null || call.fastCgiParams() != null) && call.head().framing() == BodyFraming.CHUNKED) {
             call.head().replaceChunked(spool.length());
         }
         if (!call.head().hasBody()) {

@@ -6,6 +6,7 @@ import io.millrace.proxy.traffic.wire.BodyFraming;
 import io.millrace.proxy.traffic.wire.Refusal;
 import io.millrace.proxy.traffic.wire.ResponseHead;
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -65,11 +66,11 @@ public final class ResponseReceiver {
                 : loginContinues && !request.head().expectContinue();
     }
 
-    /** An interim or final head; {@code rest} is what came behind it. Returns whether reading goes on here. */
-    public boolean onResponseHead(ResponseHead response, BodyFraming framing, ByteBuf rest) {
+    /** An interim or final head; {@code rest} is what came behind it, which only a 101 needs. Returns whether reading goes on here. */
+    public boolean onResponseHead(ResponseHead response, BodyFraming framing, @Nullable ByteBuf rest) {
         exchange.moved();
         if (response.status() == 101) {
-            return switchProtocols(response, rest);
+            return switchProtocols(response, Objects.requireNonNull(rest));
         }
         if (response.status() < 200) {
             return passInterim(response);

@@ -2,6 +2,7 @@ package io.millrace.proxy.traffic.policy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.healthcheck.fastcgi.FastCgiParams;
 import io.millrace.proxy.backend.pool.KeyRule;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.policy.Scheme;
@@ -15,6 +16,7 @@ import io.millrace.proxy.traffic.wire.HeaderName;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +62,9 @@ public final class Request {
         /** Whether the file's path belongs to a route with a check that the request has not passed. */
         boolean isGuarded(OwnPath file);
 
+        /** The same for a script. If it is not guarded, {@code limiting} gets the routes whose limits count for it. */
+        boolean isGuarded(OwnPath script, Collection<RoutePlan> limiting);
+
         /** Whether the headers of a trusted proxy say that the original client used TLS. */
         boolean forwardedSecure();
 
@@ -101,6 +106,7 @@ public final class Request {
     private @Nullable EndActions endActions;
     private @Nullable Deque<ResponseReview> reviews;
     private int heldBytes;
+    private @Nullable FastCgiParams fastCgiParams;
     private @Nullable RequestHead backendHead;
 
     /** The value of {@link #nextFilter} when {@link #backendHead} was made. */
@@ -139,6 +145,7 @@ public final class Request {
         authenticated = false;
         claims = Map.of();
         responseCookies = null;
+        fastCgiParams = null;
         reviews = null;
         if (record != null && record.wantsRealClient()) {
             record.realClient(realClient());
@@ -181,6 +188,7 @@ public final class Request {
     public void end() {
         heldBytes = 0;
         backendHead = null;
+        fastCgiParams = null;
         reviews = null;
         if (endActions != null) {
             endActions.run();
@@ -288,6 +296,21 @@ public final class Request {
         if (record != null) {
             record.claims(verified);
         }
+    }
+
+    /** The parameters of the script that its action has chosen; null for none. */
+    public @Nullable FastCgiParams fastCgiParams() {
+        return fastCgiParams;
+    }
+
+    public void setFastCgiParams(@Nullable FastCgiParams params) {
+        fastCgiParams = params;
+    }
+
+    /** For an action that continues: applies the rate and concurrency limits of other routes first. */
+    public Decision continueWithLimitsOf(Collection<RoutePlan> others) {
+        plan = plan().withFinalLimits(others);
+        return plan.filter(this);
     }
 
     /** Adds a Set-Cookie header to whatever response the request gets. */

@@ -9,6 +9,7 @@ import io.millrace.proxy.traffic.route.OtherGuard;
 import io.millrace.proxy.traffic.route.OtherReadings;
 import io.millrace.proxy.traffic.route.PreflightRule;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -92,6 +93,20 @@ public final class RoutePlan {
         int end = addRateLimits(others.targets(), filters);
         // A local action is among the filters already.
         return new RoutePlan(label, tally, filters, end, proxyAction, forwarding, List.of(responseFilters));
+    }
+
+    /** A plan for one request that has passed all filters, and now counts against the limits of other routes. */
+    RoutePlan withFinalLimits(Collection<RoutePlan> others) {
+        List<RequestFilter> filters = new ArrayList<>(List.of(requestFilters));
+        for (RoutePlan other : others) {
+            for (RequestFilter filter : other.requestFilters) {
+                if (filter.limitsRate()
+                        && filters.stream().noneMatch(own -> own.covers(filter) || filter.covers(own))) {
+                    filters.add(filter);
+                }
+            }
+        }
+        return new RoutePlan(label, tally, filters, rateLimitsEnd, proxyAction, forwarding, List.of(responseFilters));
     }
 
     /** They follow the route's own guards, except for those that need the user. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -219,7 +220,7 @@ final class Ambiguity<T> {
     }
 
     /** Whether the file's path, under a reading of the request's, belongs to a route with a check that the chosen one lacks. */
-    boolean isGuarded(OwnPath file, RouteRequest routed, @Nullable Route<T> matched) {
+    boolean isGuarded(OwnPath file, RouteRequest routed, @Nullable Route<T> matched, @Nullable Collection<T> passed) {
         RequestHead request = routed.head();
         HostRoutes<T> routes = routesOfHost(withAliases, request);
         if (routes == null || !routes.anyGuarded()) {
@@ -243,6 +244,9 @@ final class Ambiguity<T> {
             for (Route<T> other : owners(routes, file.resolve(reading), routed, chosen)) {
                 if (guards(other, file, reading, routed, chosen)) {
                     return true;
+                }
+                if (passed != null && other != null && other.guarded() && !alsoMatches(other, reading, routed)) {
+                    passed.add(other.target());
                 }
             }
         }

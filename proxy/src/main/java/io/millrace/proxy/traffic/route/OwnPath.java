@@ -19,6 +19,13 @@ public record OwnPath(Kind kind, String text, boolean ofOriginal) {
         ENCODING,
         INDEX,
         FALLBACK,
+
+        /** It is a script, and PATH_INFO follows it in the request. */
+        SCRIPT,
+
+        /** It is the request's path without the script, which a front controller takes for the same. */
+        PATH_INFO,
+
         /** A filter has set it, so any of its readings may be served. */
         TARGET
     }
@@ -44,7 +51,22 @@ public record OwnPath(Kind kind, String text, boolean ofOriginal) {
         return COMPRESSED.matcher(name).replaceFirst("");
     }
 
+    /** The index after the first segment that ends with .php; -1 if there is none. */
+    public static int scriptEnd(String path) {
+        int ending = path.indexOf(".php/");
+        return ending >= 0 ? ending + ".php".length() : path.endsWith(".php") ? path.length() : -1;
+    }
+
     String resolve(String requested) {
+        if (kind == Kind.SCRIPT || kind == Kind.PATH_INFO) {
+            int end = scriptEnd(requested);
+            if (end < 0 || end == requested.length()) {
+                return requested;
+            }
+            return kind == Kind.SCRIPT
+                    ? requested.substring(0, end)
+                    : requested.substring(0, requested.lastIndexOf('/', end - 1)) + requested.substring(end);
+        }
         String path = kind == Kind.FALLBACK
                 ? text
                 : requested.substring(0, requested.length() - (requested.endsWith("/") ? 1 : 0)) + text;
@@ -53,7 +75,7 @@ public record OwnPath(Kind kind, String text, boolean ofOriginal) {
 
     /** Whether {@code passed} lacks a check with which {@code owner}, the route of this path, guards the file. */
     boolean needsMore(Route<?> owner, Route<?> passed) {
-        return (kind == Kind.SUFFIX || kind == Kind.TARGET)
+        return (kind == Kind.SUFFIX || kind == Kind.TARGET || kind == Kind.SCRIPT || kind == Kind.PATH_INFO)
                 ? !passed.checks().containsAll(owner.checks())
                 : !passed.pageChecks().containsAll(owner.pageChecks());
     }

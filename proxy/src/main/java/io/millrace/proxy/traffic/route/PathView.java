@@ -42,6 +42,12 @@ public enum PathView {
         return hasNulOrClimbs(to, length) ? -1 : NormalPath.removeDotSegments(to, length);
     }
 
+    /** The normalized form of a path that starts with a slash. */
+    public static String normalized(String path) {
+        byte[] bytes = path.getBytes(ISO_8859_1);
+        return new String(bytes, 0, NORMALIZED.write(bytes, 0, bytes.length, bytes), ISO_8859_1);
+    }
+
     private static int mergeSlashes(byte[] path, int length) {
         int written = 1;
         for (int i = 1; i < length; i++) {

@@ -1,6 +1,7 @@
 package io.millrace.proxy.traffic.route;
 
 import io.millrace.proxy.traffic.wire.RequestHead;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -133,7 +134,12 @@ public final class RouteTable<T> {
 
     /** Whether the file's path belongs to a route with a check that the request's own route lacks. */
     public boolean isGuarded(OwnPath file, RouteRequest request) {
-        return ambiguity != null && ambiguity.isGuarded(file, request, route(request));
+        return isGuarded(file, request, null);
+    }
+
+    /** The same, and adds the other guarded routes of that path to {@code passedOrNull}, so that their limits can apply. */
+    public boolean isGuarded(OwnPath file, RouteRequest request, Collection<T> passedOrNull) {
+        return ambiguity != null && ambiguity.isGuarded(file, request, route(request), passedOrNull);
     }
 
     /** Whether routes see decoded paths, and this one has NUL or climbs above the root. */

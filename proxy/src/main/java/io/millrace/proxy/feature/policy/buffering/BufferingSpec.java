@@ -26,12 +26,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** The keys of the policy {@code buffering}. */
 @NullMarked
 public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingConfig> {
     private static final long DEFAULT_BYTES = 1L << 30;
+
+    /** What a FastCGI route buffers of a request even with {@code off}. It normally stays in memory. */
+    private static final long MIN_FASTCGI_BYTES = 1L << 20;
+
     private static final String EXPECTED = "on, off or a size 1KiB..1024GiB such as 100MiB";
     private static final ScalarType<Long> LIMIT = new ScalarType<>(
             EXPECTED,
@@ -53,7 +58,7 @@ public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingC
     private static final Key<Optional<Values>> KEY = Key.optional(
             "buffering",
             new KeepingOff(new OffOr(new Section(List.of(REQUEST, RESPONSE)))),
-            "off; for a route, the listener's",
+            "off, or on with fastcgi; for a route, the listener's",
             "Store bodies, so that slow clients hold no backend (http only)");
 
     public BufferingSpec() {
@@ -74,7 +79,7 @@ public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingC
         BufferingSpec type = Extensions.of(BufferingSpec.class).get(0);
         return config.listeners().stream()
                 .flatMap(listener -> listener.routes().stream()
-                        .filter(route -> route.policies().mergedWith(listener.policies(), type) != null))
+                        .filter(route -> type.effective(route.policies(), listener.policies()) != null))
                 .count();
     }
 
@@ -83,6 +88,18 @@ public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingC
         return buffering
                 .map(on -> new BufferingConfig(on.of(REQUEST), on.of(RESPONSE)))
                 .orElse(new BufferingConfig(0, 0));
+    }
+
+    /** PHP needs the length of a body first, and would run a script with the part of one that a client has abandoned. */
+    @Override
+    public @Nullable BufferingConfig effective(Policies route, Policies listener) {
+        BufferingConfig set = route.mergedWith(listener, this);
+        if (!route.speaksFastCgi() || (set != null && set.requestBytes() > 0)) {
+            return set;
+        }
+        return route.byType().containsKey(this) || listener.byType().containsKey(this)
+                ? new BufferingConfig(MIN_FASTCGI_BYTES, set == null ? 0 : set.responseBytes())
+                : new BufferingConfig(DEFAULT_BYTES, DEFAULT_BYTES);
     }
 
     @Override
@@ -103,11 +120,12 @@ public final class BufferingSpec extends PolicyType<Optional<Values>, BufferingC
         Policies own = Objects.requireNonNull(context.route()).policies();
         List<List<Object>> policies = Stream.concat(
                         own.inheritedFrom(context.listenerPolicies()).values().stream(), own.all().stream())
-                .filter(policy -> !(policy instanceof ActionConfig))
                 .map(policy -> List.of(
-                        policy.describe(),
+                        policy instanceof ActionConfig ? "" : policy.describe(),
                         policy.requestEdits(),
                         policy.protects() ? policy.check(context.match()) : ""))
+                // Of an action, only the choice of a script counts, which a request takes along.
+                .filter(parts -> parts.stream().anyMatch(part -> !part.equals("")))
                 .toList();
         return List.of(context.match(), policies);
     }

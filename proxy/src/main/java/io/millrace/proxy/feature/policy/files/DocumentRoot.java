@@ -36,6 +36,13 @@ record DocumentRoot(Path realRoot, boolean followLinks, PrivateFiles hidden) {
      */
     @Nullable
     Entry find(Path relative, String name) throws IOException {
+        Entry entry = findWithSources(relative, name);
+        return entry != null && hidden.hidesSources() && SourceFiles.isSource(entry) ? null : entry;
+    }
+
+    /** The same, but it also finds the source code that must not be served. */
+    @Nullable
+    Entry findWithSources(Path relative, String name) throws IOException {
         Path real = realPath(realRoot.resolve(relative));
         if (real == null || !(followLinks || real.startsWith(realRoot))) {
             return null;

@@ -51,6 +51,21 @@ final class FileKey implements Comparable<FileKey> {
         return this;
     }
 
+    /** The key of the path's first directory; null if it has none, or if dots or escapes could lead out of it. */
+    @Nullable
+    FileKey firstDirectory() {
+        int directoryEnd = -1;
+        for (int at = start + 1; at < end; at++) {
+            if (bytes[at] == '.' || bytes[at] == '%' || (bytes[at] == '/' && at == start + 1)) {
+                return null;
+            }
+            directoryEnd = directoryEnd < 0 && bytes[at] == '/' ? at + 1 : directoryEnd;
+        }
+        FileKey directory = new FileKey();
+        directory.slash = true;
+        return directoryEnd < 0 ? null : directory.setPath(route, bytes, start, directoryEnd);
+    }
+
     FileKey copy() {
         FileKey copy = new FileKey();
         copy.route = route;

@@ -30,6 +30,10 @@ final class FileLookup {
     private static final List<ContentCoding> CODINGS =
             List.of(ContentCoding.ZSTD, ContentCoding.BROTLI, ContentCoding.GZIP);
 
+    interface Search {
+        LookupResult run() throws IOException;
+    }
+
     private record Found(Entry entry, String suffix) {}
 
     private final StaticConfig config;
@@ -62,9 +66,14 @@ final class FileLookup {
      * @param largeBytes how much to read into memory of files that are not small
      */
     LookupResult find(@Nullable FilePath path, boolean redirects, long largeBytes, Worker worker) {
+        return resultOf(() -> tryFind(path, redirects, largeBytes, worker));
+    }
+
+    /** Runs a search, and turns its failure into a result. */
+    LookupResult resultOf(Search search) {
         for (int attempt = 1; ; attempt++) {
             try {
-                return tryFind(path, redirects, largeBytes, worker);
+                return search.run();
             } catch (AccessDeniedException denied) {
                 return new LookupResult(Outcome.FORBIDDEN);
             } catch (IOException failed) {

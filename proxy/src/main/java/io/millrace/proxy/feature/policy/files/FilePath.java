@@ -91,7 +91,8 @@ record FilePath(Path relative, String name, boolean trailingSlash) {
                 && name.chars().noneMatch(c -> c < 0x20 || c == 0x7f || c == '/' || c == '\\');
     }
 
-    private static @Nullable String decode(String segment) {
+    /** One character for each byte; null for a malformed escape. */
+    static @Nullable String decode(String segment) {
         StringBuilder decoded = new StringBuilder(segment.length());
         int at = 0;
         while (at < segment.length()) {

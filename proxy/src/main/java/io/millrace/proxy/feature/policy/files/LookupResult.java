@@ -6,7 +6,9 @@ import io.millrace.proxy.traffic.policy.Request;
 import io.millrace.proxy.traffic.route.OwnPath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link FileLookup} has found. Threading: made on a file thread, then owned by one worker. */
 @NullMarked
@@ -14,6 +16,8 @@ final class LookupResult {
 
     enum Outcome {
         FILE,
+        SCRIPT,
+
         /** The request lacks the trailing slash. */
         DIRECTORY,
         MISSING,
@@ -32,8 +36,25 @@ final class LookupResult {
     /** For each variant, the paths whose guards apply to it. */
     private final List<List<OwnPath>> ownPaths = new ArrayList<>(1);
 
+    private final @Nullable Script script;
+
     LookupResult(Outcome outcome) {
         this.outcome = outcome;
+        this.script = null;
+    }
+
+    LookupResult(Script script) {
+        this.outcome = Outcome.SCRIPT;
+        this.script = script;
+    }
+
+    Script script() {
+        return Objects.requireNonNull(script);
+    }
+
+    /** Whether it holds for all paths below the first directory of the requested one. */
+    boolean coversDirectory() {
+        return script != null && script.found() == Script.Found.AS_FALLBACK_FOR_DIRECTORY;
     }
 
     /** Whether the file was found under another name than the requested one, and a route guards that name. */

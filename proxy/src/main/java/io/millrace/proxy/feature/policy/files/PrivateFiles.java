@@ -1,6 +1,7 @@
 package io.millrace.proxy.feature.policy.files;
 
 import io.millrace.proxy.config.Config;
+import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.schema.PrivatePaths;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
@@ -58,6 +59,8 @@ final class PrivateFiles implements FeaturePart {
     /** Null until the first lookup, so a node that serves no files never looks at the disk. */
     private volatile @Nullable Indexed indexed;
 
+    private volatile boolean hidesSources;
+
     /** @param permanent paths that no configuration needs to name, such as a default state directory */
     PrivateFiles(LongSupplier clock, List<Path> permanent) {
         this.permanent = permanent;
@@ -68,8 +71,19 @@ final class PrivateFiles implements FeaturePart {
     @Override
     public Prepared<Void> prepare(Config next) {
         Names before = names;
+        boolean hidSources = hidesSources;
+        hidesSources = hidSources
+                || next.pools().stream().anyMatch(pool -> pool.upstream().protocol() == UpstreamProtocol.FASTCGI);
         add(Objects.requireNonNull(next.find(PrivatePaths.class)));
-        return new Prepared<>(null, () -> {}, () -> names = before.withVersion(names.version() + 1));
+        return new Prepared<>(null, () -> {}, () -> {
+            hidesSources = hidSources;
+            names = before.withVersion(names.version() + 1);
+        });
+    }
+
+    /** Whether the node has had a {@code fastcgi} route. Any root may lead to its scripts, by a link or a mount. */
+    boolean hidesSources() {
+        return hidesSources;
     }
 
     /** Rises with each reload. */

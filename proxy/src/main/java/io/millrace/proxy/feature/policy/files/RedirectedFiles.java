@@ -55,7 +55,7 @@ final class RedirectedFiles implements InternalRedirect {
         StaticConfig files =
                 new StaticConfig(List.of(mapping.root()), List.of(), null, null, false, mapping.followLinks());
         return new Directory(
-                mapping.prefix(), new StaticFiles(InternalRedirectConfig.KEY, files, false, threads, context));
+                mapping.prefix(), new StaticFiles(InternalRedirectConfig.KEY, files, false, null, threads, context));
     }
 
     @Override

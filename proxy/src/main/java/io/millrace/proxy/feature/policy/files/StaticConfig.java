@@ -61,7 +61,7 @@ record StaticConfig(
                 .map(root -> file.substring(root.length()));
     }
 
-    private static String encoded(Path directory) {
+    static String encoded(Path directory) {
         return directory.toAbsolutePath().normalize().toUri().getRawPath().replaceFirst("/$", "");
     }
 

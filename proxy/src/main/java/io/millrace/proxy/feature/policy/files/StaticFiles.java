@@ -1,5 +1,6 @@
 package io.millrace.proxy.feature.policy.files;
 
+import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.policy.PathForm;
 import io.millrace.proxy.config.policy.PolicyConfig;
 import io.millrace.proxy.feature.policy.files.HotFiles.Cached;
@@ -15,21 +16,30 @@ import io.millrace.proxy.traffic.policy.PolicyCounter;
 import io.millrace.proxy.traffic.policy.PolicyScope;
 import io.millrace.proxy.traffic.policy.ProxyAction;
 import io.millrace.proxy.traffic.policy.Request;
+import io.millrace.proxy.traffic.policy.RoutePlan;
 import io.millrace.proxy.traffic.route.OwnPath;
 import io.millrace.proxy.traffic.route.PathView;
 import io.millrace.proxy.traffic.wire.Method;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Responds with the file that the request path names below a root directory. Threading: any worker. */
+/**
+ * Responds with the file that the request path names below a root directory. On a {@code fastcgi} route, a request for
+ * one of its {@link Scripts} continues to the pool.
+ *
+ * <p>Threading: any worker.
+ */
 @NullMarked
 final class StaticFiles implements LocalAction {
 
@@ -53,7 +63,8 @@ final class StaticFiles implements LocalAction {
     private final PrivateFiles hidden;
     private final FileLookup lookup;
     private final boolean mounted;
-    private final boolean decodesPaths;
+    private final PathForm pathForm;
+    private final @Nullable Scripts scripts;
     private final FileThreads threads;
     private final @Nullable ProxyAction otherwise;
     private final @Nullable PolicyCounter forwarded;
@@ -66,13 +77,20 @@ final class StaticFiles implements LocalAction {
      * @param policy the key under which outcomes are counted
      * @param mounted whether a rewrite maps the route's prefix to a directory, so that the bare prefix needs a redirect
      */
-    StaticFiles(String policy, StaticConfig config, boolean mounted, FileThreads threads, PolicyContext context) {
+    StaticFiles(
+            String policy,
+            StaticConfig config,
+            boolean mounted,
+            @Nullable Scripts scripts,
+            FileThreads threads,
+            PolicyContext context) {
         PolicyScope scope = context.scope();
         String pool = config.elsePool();
         this.hidden = context.part(PrivateFiles.class);
         this.lookup = new FileLookup(config, fallbackPaths(config, context), threads, hidden);
         this.mounted = mounted;
-        this.decodesPaths = context.match().pathForm() == PathForm.DECODED;
+        this.pathForm = context.match().pathForm();
+        this.scripts = scripts;
         this.threads = threads;
         this.otherwise = pool == null ? null : new Forward(context.pool(pool));
         this.forwarded = pool == null ? null : scope.counter(policy, "forwarded");
@@ -87,13 +105,24 @@ final class StaticFiles implements LocalAction {
         if (config.fallback() == null) {
             return List.of();
         }
-        Stream<String> paths =
-                config.fallbackBelowRoots().map(path -> Objects.requireNonNullElse(config.stripPrefix(), "") + path);
-        for (PolicyConfig policy :
-                Objects.requireNonNull(context.route()).policies().all()) {
-            paths = paths.flatMap(path -> policy.pathsBefore(path, context.match()).stream());
-        }
-        return paths.map(path -> new OwnPath(OwnPath.Kind.FALLBACK, path)).toList();
+        return config.fallbackBelowRoots()
+                .map(path -> Objects.requireNonNullElse(config.stripPrefix(), "") + path)
+                .map(pathsBefore(context))
+                .flatMap(List::stream)
+                .map(path -> new OwnPath(OwnPath.Kind.FALLBACK, path))
+                .toList();
+    }
+
+    /** Gives the request paths that the route's policies change into a path. */
+    static Function<String, List<String>> pathsBefore(PolicyContext context) {
+        RouteConfig route = Objects.requireNonNull(context.route());
+        return changed -> {
+            Stream<String> paths = Stream.of(changed);
+            for (PolicyConfig policy : route.policies().all()) {
+                paths = paths.flatMap(path -> policy.pathsBefore(path, route.match()).stream());
+            }
+            return paths.toList();
+        };
     }
 
     private static LocalResponse error(int status, String text, String failure) {
@@ -108,13 +137,26 @@ final class StaticFiles implements LocalAction {
     @Override
     public Decision apply(Request request) {
         RequestHead head = request.head();
-        if (head.method() != Method.GET && head.method() != Method.HEAD) {
+        if (scripts == null && !reads(head)) {
             return forwardOr(request, METHOD_NOT_ALLOWED);
         }
-        if (otherwise != null && head.upgradeRequested()) {
+        if (scripts == null && otherwise != null && head.upgradeRequested()) {
             return forwardOr(request, NOT_FOUND);
         }
-        return serve(request, HotFiles.of(request.worker()).keyOf(cacheId(), head));
+        FileKey key = HotFiles.of(request.worker()).keyOf(cacheId(), head);
+        // Without files, the search needs no disk.
+        return scripts == null || scripts.hasFiles()
+                ? serve(request, key)
+                : respond(request, find(key, 0, request.worker()));
+    }
+
+    private static boolean reads(RequestHead head) {
+        return head.method() == Method.GET || head.method() == Method.HEAD;
+    }
+
+    @Override
+    public boolean needsRecord() {
+        return scripts != null && scripts.needsRecord();
     }
 
     /** Responds as to a GET for {@code path}, whatever the request's own path and method. */
@@ -133,7 +175,12 @@ final class StaticFiles implements LocalAction {
         long nowNanos = worker.nowNanos();
         Cached cached = hot.find(key, nowNanos);
         if (cached == null) {
-            return lookUp(request, key.copy());
+            // A front controller has countless paths, which need no lookup each.
+            FileKey directory = scripts == null ? null : key.firstDirectory();
+            cached = directory == null ? null : hot.find(directory, nowNanos);
+            if (cached == null || !cached.result().coversDirectory()) {
+                return lookUp(request, key.copy());
+            }
         }
         if (hot.needsRefresh(cached, nowNanos) && threads.tryReserveLookup()) {
             refresh(worker, cached.key(), hot.beginRefresh(cached));
@@ -180,13 +227,30 @@ final class StaticFiles implements LocalAction {
 
     /** Threading: a file thread. */
     private LookupResult find(FileKey key, long largeBytes, Worker worker) {
-        String requested = decodesPaths && key.path().startsWith("/") ? PathView.reencoded(key.path()) : key.path();
+        String requested = asRouted(key.path());
         FilePath path = requested == null ? null : FilePath.parse(requested);
         if (path != null && mounted) {
             path = path.withTrailingSlash(key.requestedWithSlash());
         }
         boolean redirects = path != null && !path.trailingSlash() && !key.requestedWithSlash();
-        return lookup.find(path, redirects, largeBytes, worker);
+        FilePath file = path;
+        Supplier<LookupResult> files = () -> lookup.find(file, redirects, largeBytes, worker);
+        Scripts runnable = scripts;
+        return runnable == null || requested == null
+                ? files.get()
+                : lookup.resultOf(() -> runnable.newLookup().find(requested, file, redirects, files));
+    }
+
+    /** PATH_INFO is split off after dot segments are resolved, so that the script is the one that routes have seen. */
+    private @Nullable String asRouted(String path) {
+        if (!path.startsWith("/")) {
+            return path;
+        }
+        return switch (pathForm) {
+            case DECODED -> PathView.reencoded(path);
+            case NORMALIZED -> scripts == null ? path : PathView.normalized(path);
+            case RAW -> path;
+        };
     }
 
     private void keep(Worker worker, FileKey key, LookupResult result, long startNanos) {
@@ -194,7 +258,8 @@ final class StaticFiles implements LocalAction {
             discard(result);
         } else {
             threads.lookupDelivered();
-            HotFiles.of(worker).put(key, result, startNanos);
+            FileKey directory = result.coversDirectory() ? key.firstDirectory() : null;
+            HotFiles.of(worker).put(directory == null ? key : directory, result, startNanos);
         }
     }
 
@@ -205,17 +270,42 @@ final class StaticFiles implements LocalAction {
 
     private Decision respond(Request request, LookupResult result) {
         if (result.isGuardedFrom(request)) {
-            request.record(forwarded == null ? notFound : forwarded, "guarded_file");
-            return forwarded == null ? NOT_FOUND : Decision.CONTINUE;
+            return withhold(request);
         }
         return switch (result.outcome()) {
-            case FILE -> counted(request, result.variantFor(request).respond(request));
+            case FILE ->
+                counted(
+                        request,
+                        scripts == null || reads(request.head())
+                                ? result.variantFor(request).respond(request)
+                                : METHOD_NOT_ALLOWED);
+            case SCRIPT -> run(request, result.script());
             case DIRECTORY -> counted(request, redirectToDirectory(request.head()));
             case MISSING -> forwardOr(request, NOT_FOUND);
             case FORBIDDEN -> counted(request, FORBIDDEN);
             case UNREADABLE -> counted(request, UNREADABLE);
             case OVERLOADED -> counted(request, OVERLOADED);
         };
+    }
+
+    private Decision withhold(Request request) {
+        boolean forwards = forwarded != null && scripts == null;
+        request.record(forwards ? Objects.requireNonNull(forwarded) : notFound, "guarded_file");
+        return forwards ? Decision.CONTINUE : NOT_FOUND;
+    }
+
+    private Decision run(Request request, Script script) {
+        List<RoutePlan> limiting = new ArrayList<>();
+        for (OwnPath path : script.ownPaths()) {
+            if (request.owner().isGuarded(path, limiting)) {
+                return withhold(request);
+            }
+        }
+        if (!Objects.requireNonNull(scripts).tryPrepare(request, script)) {
+            return counted(request, NOT_FOUND);
+        }
+        request.record(Objects.requireNonNull(forwarded));
+        return limiting.isEmpty() ? Decision.CONTINUE : request.continueWithLimitsOf(limiting);
     }
 
     /* A location that starts with two slashes, or with a slash and a backslash, would name another host. */
@@ -236,7 +326,7 @@ final class StaticFiles implements LocalAction {
     }
 
     private Decision forwardOr(Request request, LocalResponse withoutPool) {
-        if (forwarded == null) {
+        if (forwarded == null || scripts != null) {
             return counted(request, withoutPool);
         }
         request.record(forwarded);

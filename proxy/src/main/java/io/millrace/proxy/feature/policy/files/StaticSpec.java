@@ -28,7 +28,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class StaticSpec extends PolicyType<Values, StaticConfig> {
 
-    private static final String FILE_NAME = "[A-Za-z0-9_][A-Za-z0-9_.~-]{0,254}";
+    static final String FILE_NAME = "[A-Za-z0-9_][A-Za-z0-9_.~-]{0,254}";
     private static final String DEFAULT_INDEX = "index.html";
 
     private static final Key<List<Located<FileRef>>> ROOT = Key.required(
@@ -78,7 +78,7 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
             Scalars.bool(),
             "false",
             "Serve FILE.zst, FILE.br or FILE.gz in place of FILE to a client that accepts it");
-    private static final Key<Boolean> FOLLOW_LINKS = Key.withDefault(
+    static final Key<Boolean> FOLLOW_LINKS = Key.withDefault(
             "follow-links", Scalars.bool(), "false", "Also follow symbolic links that lead out of the root");
 
     static final Key<Boolean> OPTIONAL = Key.withDefault(
@@ -167,10 +167,14 @@ public final class StaticSpec extends PolicyType<Values, StaticConfig> {
 
     @Override
     public void compile(StaticConfig config, PolicyContext context, PlanBuilder plan) {
+        plan.action(new StaticFiles(STATIC.name(), config, isMounted(context), null, Shared.FILE_THREADS, context));
+    }
+
+    /** Whether a rewrite maps the route's prefix to a directory. */
+    static boolean isMounted(PolicyContext context) {
         Policies route = Objects.requireNonNull(context.route()).policies();
-        boolean mounted = route.all().stream().anyMatch(PolicyConfig::replacesPrefix)
+        return route.all().stream().anyMatch(PolicyConfig::replacesPrefix)
                 && context.match().paths().stream().noneMatch(path -> path.startsWith("="));
-        plan.action(new StaticFiles(STATIC.name(), config, mounted, Shared.FILE_THREADS, context));
     }
 
     @Override

@@ -199,7 +199,7 @@ final class Http1Upstream extends LoneUpstream
 
     @Override
     public boolean blocked() {
-        return !socket.outputEnded() && (socket.unsentBytes() > 0 || !socket.writable());
+        return out.blocked();
     }
 
     @Override
@@ -221,10 +221,7 @@ final class Http1Upstream extends LoneUpstream
 
     @Override
     public boolean writable() {
-        if (!socket.writable()) {
-            flush();
-        }
-        return socket.writable() || socket.outputEnded();
+        return out.writable();
     }
 
     @Override

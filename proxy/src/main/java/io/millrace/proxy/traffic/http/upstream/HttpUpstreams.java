@@ -12,7 +12,7 @@ import io.millrace.proxy.traffic.http.UpstreamConnection;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one worker's HTTP/1.1 and HTTP/2 backend connections. */
+/** Makes one worker's HTTP/1.1, HTTP/2 and FastCGI backend connections. */
 @NullMarked
 public final class HttpUpstreams implements UpstreamConnection.Factory {
     final HttpWorker http;
@@ -31,6 +31,9 @@ public final class HttpUpstreams implements UpstreamConnection.Factory {
     @Override
     public UpstreamConnection open(
             TcpSocket socket, Endpoint endpoint, Pool pool, UpstreamConnection.@Nullable Greeted greeted) {
+        if (pool.upstreamProtocol() == UpstreamProtocol.FASTCGI) {
+            return FastCgiUpstream.over(socket, endpoint, http);
+        }
         return speaksHttp2(socket, pool)
                 ? Http2Upstream.over(socket, endpoint, this, pool, 1, greeted)
                 : Http1Upstream.over(socket, endpoint, http);
