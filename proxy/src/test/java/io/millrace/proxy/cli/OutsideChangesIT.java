@@ -135,8 +135,8 @@ final class OutsideChangesIT {
 
     @Test
     @Tag("soak")
-    void aGeoipFileIsReloadedWhateverItsSizeAndRefusedIfItsRangesDoNotFit() throws Exception {
-        writeGeoip(1);
+    void aGeoipFileIsRefusedIfItOrItsRangesDoNotFitIntoTheHeap() throws Exception {
+        writeGeoip(1, 0);
         String file = config("""
                 gtm:
                   bind: "127.0.0.1:0"
@@ -150,28 +150,32 @@ final class OutsideChangesIT {
         try (MillraceProcess millrace = new MillraceProcess(SMALL_HEAP, "run", file)) {
             awaitLine(millrace, "traffic manager on");
             List<String> events = new ArrayList<>();
-            for (int bits = 15; bits <= 22; bits++) {
-                writeGeoip(bits);
+            for (int bits = 15; bits <= 21; bits++) {
+                writeGeoip(bits, 0);
                 String sequence = " seq=" + (bits - 14) + " ";
                 events.add(millrace.awaitLine(line -> line.contains(sequence)));
             }
             assertThat(events.get(0)).contains("GEOIP_RELOADED");
             assertThat(events.get(events.size() - 1)).contains("GEOIP_FAILED", "does not fit into the heap");
 
-            writeGeoip(1);
+            writeGeoip(1, 0);
             awaitLine(millrace, "GEOIP_RELOADED seq=" + (events.size() + 1));
+
+            writeGeoip(1, 70_000_000);
+            assertThat(millrace.awaitLine(line -> line.contains(" seq=" + (events.size() + 2) + " ")))
+                    .contains("GEOIP_FAILED", "does not fit into the heap");
             assertThat(millrace.running()).isTrue();
         }
     }
 
-    /** Replaces the database with 70 MB in which 2^{@code bits} long IPv6 prefixes alternate between two countries. */
-    private void writeGeoip(int bits) throws IOException {
+    /** Replaces the database with one in which 2^{@code bits} long IPv6 prefixes alternate between two countries. */
+    private void writeGeoip(int bits, int paddingBytes) throws IOException {
         int trunk = 100;
         int branches = (1 << bits) - 1;
         int nodes = trunk + branches;
         String germany = "\341\114country_code\102DE";
         String brazil = "\341\114country_code\102BR";
-        ByteBuffer file = ByteBuffer.allocate(70_000_000);
+        ByteBuffer file = ByteBuffer.allocate(8 * nodes + 200 + paddingBytes);
         for (int node = 1; node <= trunk; node++) {
             file.putInt(nodes).putInt(node);
         }
@@ -180,8 +184,10 @@ final class OutsideChangesIT {
             file.putInt(left < branches ? trunk + left + 1 : nodes + 16 + germany.length());
         }
         file.put(new byte[16]).put((germany + brazil).getBytes(ISO_8859_1));
-        file.position(file.limit() - 100)
-                .put("\253\315\357MaxMind.com\343\113record_size\241\40\112ip_version\241\6\112node_count\304"
+        file.position(file.limit() - 120)
+                .put(("\253\315\357MaxMind.com\345\113record_size\241\40\112ip_version\241\6"
+                                + "\133binary_format_major_version\241\2\133binary_format_minor_version\240"
+                                + "\112node_count\304")
                         .getBytes(ISO_8859_1))
                 .putInt(nodes);
         Path next = Files.write(directory.resolve("next.mmdb"), file.array());
