@@ -11,9 +11,11 @@ import io.millrace.proxy.testing.Await;
 import io.millrace.proxy.testing.BackendScript;
 import io.millrace.proxy.testing.OwnNetwork;
 import io.millrace.proxy.testing.RecordingBackend;
+import java.io.BufferedReader;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,8 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -133,6 +138,30 @@ final class HaproxyChecksIT {
         } finally {
             for (RecordingBackend backend : backends) {
                 backend.close();
+            }
+        }
+    }
+
+    @Test
+    void anSmtpCheckHoldsTheSameDialogue(@TempDir Path directory) throws Exception {
+        BlockingQueue<String> dialogues = new LinkedBlockingQueue<>();
+        try (RecordingBackend backend = RecordingBackend.start(connection -> {
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(connection.stream(), StandardCharsets.US_ASCII));
+            // HAProxy 2.6 fails a greeting of several lines.
+            connection.send("220 ready\r\n");
+            String hello = in.readLine();
+            connection.send("250-first\r\n250 last\r\n");
+            String quit = in.readLine();
+            connection.send("221 bye\r\n");
+            dialogues.add(hello + ", " + quit);
+        })) {
+            String source =
+                    START + "option smtpchk EHLO lb.test\nserver a %s check inter 1m\n".formatted(backend.address());
+            try (PeerComparison site = new PeerComparison(PeerProgram.HAPROXY, directory, source)) {
+                Callable<String> next = () -> dialogues.poll(60, TimeUnit.SECONDS);
+                assertThat(site.withPeer(next)).isEqualTo("EHLO lb.test, QUIT");
+                assertThat(site.withMillrace(next)).isEqualTo("EHLO lb.test, QUIT");
             }
         }
     }
