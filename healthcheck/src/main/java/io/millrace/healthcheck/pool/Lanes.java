@@ -260,8 +260,9 @@ final class Lanes {
         for (int i = 0; i < indexes.length; i++) {
             Member member = members.get(i);
             indexes[i] = member.index();
-            weights[i] = weight(member);
-            cold |= percent(member) != SlowStart.FULL_PERCENT;
+            int scaled = Math.min(member.plan().weight() * member.agentPercent(), AgentReport.MAX_PERCENT);
+            weights[i] = Math.max(1, scaled * percent(member) / SlowStart.FULL_PERCENT);
+            cold |= percent(member) != SlowStart.FULL_PERCENT || member.agentPercent() != AgentReport.FULL_PERCENT;
         }
         for (int i = 0; !cold && i < weights.length; i++) {
             weights[i] /= SlowStart.FULL_PERCENT;

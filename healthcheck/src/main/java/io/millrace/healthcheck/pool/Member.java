@@ -22,6 +22,15 @@ final class Member {
     private MemberPlan plan;
     private int index;
     private Health health;
+
+    /** What its check says, before its agent is considered. */
+    private Health checked;
+
+    /** Null for none. */
+    private Agent agent;
+
+    private boolean awaitsAgent;
+    private int agentPercent = AgentReport.FULL_PERCENT;
     private long healthSinceNanos;
     private boolean awaitsResult;
     private boolean wrongIdentity;
@@ -65,6 +74,7 @@ final class Member {
         this.plan = plan;
         this.index = index;
         this.health = health;
+        this.checked = health;
         this.addedLater = addedLater;
         this.healthSinceNanos = nowNanos;
         this.leftNanos = nowNanos;
@@ -120,8 +130,53 @@ final class Member {
     }
 
     void health(Health next, long sinceNanos) {
-        health = next;
+        checked = next;
+        health = healthWith(next);
         healthSinceNanos = sinceNanos;
+    }
+
+    Health checked() {
+        return checked;
+    }
+
+    /** Its health if its check says {@code verdict}. A pass counts only once the agent had its chance to object. */
+    Health healthWith(Health verdict) {
+        if (awaitsAgent && verdict != Health.DOWN) {
+            return Health.UNKNOWN;
+        }
+        return verdict == Health.UP && plan.agentStates().percent() == 0 ? Health.DEGRADED : verdict;
+    }
+
+    Agent agent() {
+        return agent;
+    }
+
+    /** Only a member that has yet to get traffic waits for its agent. Returns whether it has waited until now. */
+    boolean agent(Agent next) {
+        boolean waited = awaitsAgent;
+        agent = next;
+        awaitsAgent = next != null && next.awaited() && pending();
+        return waited;
+    }
+
+    /** For an event. */
+    String agentCause() {
+        return agent == null ? "its agent check has changed" : agent.cause();
+    }
+
+    /** The part of its weight that its agent asks for. At 0 it is DEGRADED, and keeps its weight as a reserve. */
+    int reportedPercent() {
+        int percent = agent != null && plan.agent().weighs() ? agent.report().percent() : 0;
+        return percent == 0 ? AgentReport.FULL_PERCENT : percent;
+    }
+
+    /** The {@link #reportedPercent} that is in use. */
+    int agentPercent() {
+        return agentPercent;
+    }
+
+    void agentPercent(int percent) {
+        agentPercent = percent;
     }
 
     /** Whether the last identity that its check saw was that of another service. */
@@ -180,7 +235,7 @@ final class Member {
 
     /** Whether it gets no new traffic because its check has no result yet. */
     boolean pending() {
-        return awaitsResult && health == Health.UNKNOWN && !drilled();
+        return awaitsResult() && health == Health.UNKNOWN && !drilled();
     }
 
     boolean drilled() {
@@ -207,7 +262,7 @@ final class Member {
     }
 
     boolean awaitsResult() {
-        return awaitsResult;
+        return awaitsResult || awaitsAgent;
     }
 
     void awaitResult(boolean awaits) {

@@ -63,7 +63,11 @@ final class MemberEvents {
             causes.add(Cause.of(member.lastTransition()));
         }
         causes.add(Cause.seen(change.cause() + (change.probes() > 1 ? " x" + change.probes() : "")));
-        health(member, change.after(), new Evidence(causes, signNanos, change.decidedNanos()), nowNanos);
+        health(
+                member,
+                member.healthWith(change.after()),
+                new Evidence(causes, signNanos, change.decidedNanos()),
+                nowNanos);
     }
 
     private void health(Member member, Health after, Evidence evidence, long nowNanos) {

@@ -16,6 +16,7 @@ import io.millrace.healthcheck.schedule.CheckStatus;
  * @param inFlight exchanges and connections under way
  * @param check how its check stands; null for a member without
  * @param drilled whether a drill has taken it out; {@code health} is its real health even then
+ * @param agent null for a member without
  */
 public record MemberStatus(
         MemberPlan plan,
@@ -29,4 +30,5 @@ public record MemberStatus(
         int warmPercent,
         int inFlight,
         CheckStatus check,
-        boolean drilled) {}
+        boolean drilled,
+        AgentStatus agent) {}

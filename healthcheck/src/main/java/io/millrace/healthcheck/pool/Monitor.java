@@ -90,7 +90,7 @@ public final class Monitor {
      * @param prober works on the loop of {@code wire}
      * @param nanoClock monotonic, as {@code System.nanoTime}; that of {@code PassOver} and {@code Traffic} too
      * @param seed of all chance: start times, jitter
-     * @param mostInFlight probes under way at a time, at least 1; each may take a descriptor
+     * @param mostInFlight probes under way at a time, at least 1; each may take a descriptor. Agents get a quarter more
      */
     public Monitor(
             Wire wire, Prober prober, LongSupplier nanoClock, InstantSource wallClock, long seed, int mostInFlight) {
@@ -105,7 +105,11 @@ public final class Monitor {
                 listener -> new Checker(loop, prober, nanoClock, seed, mostInFlight, listener),
                 new Results());
         this.checker = links.checker();
-        this.watch = new Watch(journal, checker, news, seed);
+        Agents agents = new Agents(
+                loop,
+                listener -> new Checker(loop, prober, nanoClock, seed, Math.ceilDiv(mostInFlight, 4), listener),
+                this::onAgentReports);
+        this.watch = new Watch(journal, checker, agents, news, seed);
     }
 
     /**
@@ -451,6 +455,14 @@ public final class Monitor {
                 }
             }
         }
+    }
+
+    private void onAgentReports(List<Ref> refs) {
+        guarded("the reports of agents", () -> {
+            watch.onAgentReports(refs, lookAtClock());
+            forgetUnusedChecks();
+            settle();
+        });
     }
 
     private void hear() {

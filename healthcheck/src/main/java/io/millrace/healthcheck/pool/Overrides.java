@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -34,7 +35,13 @@ final class Overrides {
     /** Rises with each override that is set. */
     private final Map<Key, Integer> order = new HashMap<>();
 
+    private final Function<AgentPlan, AgentReport> reports;
     private int sequence;
+
+    /** The {@code reports} of agents apply on top of the configuration, and below the overrides. */
+    Overrides(Function<AgentPlan, AgentReport> reports) {
+        this.reports = reports;
+    }
 
     private record Key(Scope scope, boolean onState) {
         static Key of(AdminOverride override) {
@@ -73,7 +80,7 @@ final class Overrides {
 
     /** What {@link #all} would return after {@link #trySay}; empty if that would fail. Changes nothing. */
     Optional<List<AdminOverride>> preview(List<AdminOverride> next, Collection<PoolPlan> plans) {
-        Overrides copy = new Overrides();
+        Overrides copy = new Overrides(reports);
         copy.replace(all());
         return copy.trySay(next, plans) ? Optional.of(copy.all()) : Optional.empty();
     }
@@ -123,7 +130,7 @@ final class Overrides {
 
     /** A plan with what was said of its members. */
     PoolPlan planned(PoolPlan plan) {
-        return words.isEmpty()
+        return leavesAlone(plan)
                 ? plan
                 : plan.with(plan.members().stream()
                         .map(member -> planned(plan.name(), member))
@@ -132,7 +139,7 @@ final class Overrides {
 
     /** The same for the next plan of a pool, if no override has changed since {@code before} became {@code planned}. */
     PoolPlan planned(PoolPlan next, PoolPlan before, PoolPlan planned) {
-        return words.isEmpty()
+        return leavesAlone(next)
                 ? next
                 : next.with(before.changeTo(next)
                         .carry(
@@ -140,9 +147,19 @@ final class Overrides {
                                 index -> planned(next.name(), next.members().get(index))));
     }
 
-    private MemberPlan planned(String pool, MemberPlan member) {
-        AdminOverride weight =
-                words.get(new Key(Scope.ofMember(pool, member.name()).target(), false));
+    private boolean leavesAlone(PoolPlan plan) {
+        return words.isEmpty() && plan.members().stream().allMatch(member -> member.agent() == null);
+    }
+
+    MemberPlan planned(String pool, MemberPlan configured) {
+        Scope scope = Scope.ofMember(pool, configured.name()).target();
+        AdminOverride weight = words.get(new Key(scope, false));
+        MemberPlan member = configured;
+        if (configured.agent() != null) {
+            AdminOverride own = words.get(new Key(scope, true));
+            AgentReport report = own != null && !own.closes() ? AgentReport.INITIAL : reports.apply(configured.agent());
+            member = configured.reporting(report, weight != null);
+        }
         return member.with(state(pool, member), weight == null ? member.weight() : weight.weight());
     }
 
@@ -171,7 +188,7 @@ final class Overrides {
         return stronger(configured, overridden);
     }
 
-    private static AdminState stronger(AdminState one, AdminState other) {
+    static AdminState stronger(AdminState one, AdminState other) {
         return one.compareTo(other) >= 0 ? one : other;
     }
 }

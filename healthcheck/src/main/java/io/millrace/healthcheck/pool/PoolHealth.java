@@ -88,6 +88,7 @@ public final class PoolHealth {
     private final TierHolds holds;
     private final TierClients clients = new TierClients();
     private final PoolDrill drill;
+    private final AgentWeights agentWeights;
 
     /** Null unless requests are sampled. */
     private SlowMembers slow;
@@ -123,6 +124,7 @@ public final class PoolHealth {
         this.outliers = new Outliers(events, result, () -> slow, surroundings.seed());
         this.holds = new TierHolds(name, surroundings.holds());
         this.drill = new PoolDrill(name, events, this::suspect);
+        this.agentWeights = new AgentWeights(nowNanos);
         apply(plan, List.of(), nowNanos);
     }
 
@@ -183,15 +185,17 @@ public final class PoolHealth {
     private void change(Member member, MemberPlan next, List<Cause> why, long nowNanos) {
         MemberPlan before = member.plan();
         member.plan(next);
+        boolean byAgent = next.agent() != null && !before.agentStates().equals(next.agentStates());
         if (before.admin() != next.admin() || before.weight() != next.weight()) {
-            events.admin(member, before, why, nowNanos);
+            List<Cause> causes = byAgent && why.isEmpty() ? List.of(Cause.seen(member.agentCause())) : why;
+            events.admin(member, before, causes, nowNanos);
         }
         if (next.check() == null) {
             boolean byRegistry = before.reportedDown() || next.reportedDown();
             inherit(
                     member,
                     next.initialHealth(),
-                    byRegistry ? "reported by the registry" : "no longer probed",
+                    byAgent ? member.agentCause() : byRegistry ? "reported by the registry" : "no longer probed",
                     nowNanos);
         } else if (next.admin() == AdminState.MAINTENANCE) {
             member.health(Health.UNKNOWN, nowNanos);
@@ -246,11 +250,35 @@ public final class PoolHealth {
 
     /** Takes over what is known of a member for another reason than that its own probes said so just now. */
     void inherit(Member member, Health health, String why, long nowNanos) {
-        if (member.health() != health && !outage.holdsVerdictOf(member)) {
-            events.inherited(member, health, why, nowNanos);
+        if (outage.holdsVerdictOf(member)) {
+            return;
+        }
+        if (member.health() != member.healthWith(health)) {
+            events.inherited(member, member.healthWith(health), why, nowNanos);
             member.health(health, nowNanos);
             news = true;
+        } else {
+            member.health(health, member.healthSinceNanos());
         }
+    }
+
+    /** Follows each new plan of a member. {@code agent} is null for none. */
+    void useAgent(Member member, Agent agent, long nowNanos) {
+        if (agent != null || member.agent() != null) {
+            member.agent(agent);
+            member.agentPercent(member.reportedPercent());
+            inherit(member, member.checked(), member.agentCause(), nowNanos);
+        }
+    }
+
+    /** A member's agent has news. The member's plan has the reported states already. */
+    void onAgentReport(Member member, long nowNanos) {
+        timeless = null;
+        if (member.agent(member.agent())) {
+            useAgent(member, member.agent(), nowNanos);
+            news = true;
+        }
+        agentWeights.onReport(member);
     }
 
     /** The probes of a member say something else than before. */
@@ -306,7 +334,9 @@ public final class PoolHealth {
     }
 
     private void applyVerdict(Member member, VerdictChange change, long nowNanos) {
-        if (member.health() != change.after()) {
+        if (member.health() == member.healthWith(change.after())) {
+            member.health(change.after(), member.healthSinceNanos());
+        } else {
             events.verdict(member, change, nowNanos);
             member.health(change.after(), change.decidedNanos());
             if (change.after() == Health.DOWN && change.cause().unanswered()) {
@@ -381,12 +411,17 @@ public final class PoolHealth {
                 .forEach(member -> known.put(
                         member.plan().name(),
                         new PoolMemory.KnownMember(
-                                member.health(), member.plan().tier(), member.wrongIdentity())));
+                                member.checked(), member.plan().tier(), member.wrongIdentity())));
+        Map<String, String> agents = new HashMap<>();
+        members.all().stream()
+                .filter(member -> member.agent() != null)
+                .forEach(member -> agents.put(
+                        member.plan().agent().id(), member.agent().report().asReply()));
         List<OngoingEjection> ejections = new ArrayList<>(outliers.detector.ongoing());
         if (slow != null) {
             ejections.addAll(slow.detector.ongoing());
         }
-        PoolMemory memory = new PoolMemory(nowNanos, known, ejections, failbacks(nowNanos));
+        PoolMemory memory = new PoolMemory(nowNanos, known, ejections, failbacks(nowNanos), agents);
         timeless = ejections.isEmpty() && memory.failbacks().isEmpty() ? memory : null;
         return memory;
     }
@@ -395,7 +430,7 @@ public final class PoolHealth {
     void inherit(PoolMemory memory, boolean returning, long nowNanos) {
         for (Member member : members.all()) {
             PoolMemory.KnownMember known = memory.members().get(member.plan().name());
-            if (known != null && checkOrNull(member) != null && member.health() == Health.UNKNOWN) {
+            if (known != null && checkOrNull(member) != null && member.checked() == Health.UNKNOWN) {
                 inherit(member, known.health(), "known already", nowNanos);
                 identify(member, member.wrongIdentity() || known.wrongIdentity());
             }
@@ -564,6 +599,7 @@ public final class PoolHealth {
             checkResult(nowNanos);
         }
         news |= futile.tick(selection);
+        news |= agentWeights.tryApply(members.all(), nowNanos);
         if (!undecided(nowNanos)) {
             countClients(nowNanos);
         }
@@ -730,7 +766,8 @@ public final class PoolHealth {
                     member.percent(nowNanos, plan.slowStart().toNanos()),
                     member.plan().traffic().inFlight(),
                     check == null ? null : checks.apply(check),
-                    member.drilled()));
+                    member.drilled(),
+                    member.agent() == null ? null : member.agent().status(member.agentPercent())));
         }
         return new PoolStatus(name, selection, heldBack, mayFailBack, statuses, tierSelection.states(), nowNanos);
     }

@@ -14,13 +14,15 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param atNanos when it was so
  * @param members by name
+ * @param agents the reports of its agents, each {@linkplain AgentReport#asReply as a reply}, by the agent's identity
  */
 @NullMarked
 public record PoolMemory(
         long atNanos,
         Map<String, KnownMember> members,
         List<OngoingEjection> ejections,
-        List<FailbackProgress> failbacks) {
+        List<FailbackProgress> failbacks,
+        Map<String, String> agents) {
 
     /**
      * The verdict of a member's checks, and the tier that it was in.
@@ -37,6 +39,7 @@ public record PoolMemory(
         members = Map.copyOf(members);
         ejections = List.copyOf(ejections);
         failbacks = List.copyOf(failbacks);
+        agents = Map.copyOf(agents);
     }
 
     /** The failbacks of the tiers that still have one of their members. A promoted zone inherits no hold-down. */

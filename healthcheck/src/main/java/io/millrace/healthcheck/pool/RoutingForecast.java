@@ -54,6 +54,9 @@ public final class RoutingForecast {
             if (known.ejection() != Ejection.NONE) {
                 member.judge(known.ejection(), known.ejectedBecause());
             }
+            if (known.agent() != null) {
+                member.agentPercent(known.agent().weightPercent());
+            }
             member.combine(false, 0);
             while (tiers.size() <= plan.tier()) {
                 tiers.add(new ArrayList<>());

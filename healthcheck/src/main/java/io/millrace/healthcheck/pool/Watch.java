@@ -51,7 +51,8 @@ final class Watch {
     private final LinkAwareChecker checker;
     private final UrgentNews news;
     private final SplittableRandom seeds;
-    private final Overrides overrides = new Overrides();
+    private final Agents agents;
+    private final Overrides overrides;
     private final HoldTable holds = new HoldTable();
     private List<AdminOverride> givenOverrides = List.of();
     private InjectedFailure drill;
@@ -147,9 +148,11 @@ final class Watch {
         }
     }
 
-    Watch(Journal journal, LinkAwareChecker checker, UrgentNews news, long seed) {
+    Watch(Journal journal, LinkAwareChecker checker, Agents agents, UrgentNews news, long seed) {
         this.journal = journal;
         this.checker = checker;
+        this.agents = agents;
+        this.overrides = new Overrides(agents::report);
         this.news = news;
         this.seeds = new SplittableRandom(seed);
     }
@@ -162,11 +165,12 @@ final class Watch {
 
     void inherit(Map<String, PoolMemory> memories) {
         inherited = memories;
+        agents.inherit(memories.values());
         returning = false;
     }
 
     void returnTo(Map<String, PoolMemory> memories) {
-        inherited = memories;
+        inherit(memories);
         returning = true;
     }
 
@@ -205,7 +209,7 @@ final class Watch {
     }
 
     List<String> emptiedBy(List<AdminOverride> next) {
-        Overrides proposed = new Overrides();
+        Overrides proposed = new Overrides(agents::report);
         proposed.replace(next);
         return inOrder.stream()
                 .filter(entry -> EmptyPool.results(entry.pool, proposed.planned(entry.watched.plan())))
@@ -214,7 +218,7 @@ final class Watch {
     }
 
     List<OverrideEffect> effectsOf(List<AdminOverride> next, Predicate<String> pools, long nowNanos) {
-        Overrides proposed = new Overrides();
+        Overrides proposed = new Overrides(agents::report);
         proposed.replace(next);
         return inOrder.stream()
                 .filter(entry -> pools.test(entry.watched.plan().name()))
@@ -252,6 +256,26 @@ final class Watch {
         overrides.replace(all);
         // An override without a pool is for a zone in all of them.
         apply(applied, List.of(Cause.seen(why)), hadLinks || pools.contains(null), pools, nowNanos);
+    }
+
+    /** The agents of these members have news. Other states need a new plan, but other percentages do not. */
+    void onAgentReports(List<Ref> refs, long nowNanos) {
+        Set<String> pools = new HashSet<>();
+        for (Ref ref : refs) {
+            String pool = ref.pool().plan().name();
+            MemberPlan configured =
+                    entries.get(pool).watched.plan().members().get(ref.member().index());
+            if (!overrides.planned(pool, configured).equals(ref.member().plan())) {
+                pools.add(pool);
+            }
+        }
+        if (!pools.isEmpty()) {
+            apply(applied, List.of(), hadLinks, pools, nowNanos);
+        }
+        for (Ref ref : refs) {
+            wake(ref);
+            ref.pool().onAgentReport(ref.member(), nowNanos);
+        }
     }
 
     void setDrill(InjectedFailure next, long nowNanos) {
@@ -380,6 +404,8 @@ final class Watch {
             before.stream().filter(entry -> !staying.contains(entry)).forEach(gone -> remove(gone, work, nowNanos));
         }
         work.planned.forEach(ref -> index(ref, work));
+        work.planned.forEach(ref -> ref.pool().useAgent(ref.member(), agents.add(ref), nowNanos));
+        agents.commit();
         all = new ArrayList<>();
         if (!hasManyPools()) {
             inOrder.forEach(entry -> all.addAll(entry.refs));
@@ -458,6 +484,7 @@ final class Watch {
 
     /** Call it before the member gets another plan. */
     private void unindex(Ref ref, Replanning work) {
+        agents.remove(ref);
         if (byTraffic.get(ref.member().plan().traffic()) == ref) {
             byTraffic.remove(ref.member().plan().traffic());
         }
@@ -505,7 +532,7 @@ final class Watch {
         checks.forEach(check -> worst.put(
                 check,
                 byCheck.get(check).stream()
-                        .map(ref -> ref.member().health())
+                        .map(ref -> ref.member().checked())
                         .max(Health::compareTo)
                         .orElseThrow()));
         return worst;

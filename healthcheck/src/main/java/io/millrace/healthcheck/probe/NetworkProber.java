@@ -76,6 +76,9 @@ public final class NetworkProber implements Prober {
         if (probe instanceof Probe.Udp udp) {
             return new UdpAttempt(wire.loop(), udp, target, listener).start(wire);
         }
+        if (probe instanceof Probe.Agent agent) {
+            return stream(target, attempt -> AgentDialogue.start(agent, attempt), listener);
+        }
         if (probe instanceof Probe.Icmp) {
             return new IcmpAttempt(wire.loop(), target, listener).start(pings);
         }

@@ -160,6 +160,20 @@ public sealed interface Probe {
         }
     }
 
+    /**
+     * Reads one line from an agent. It passes with that line as its detail, with spaces between the words.
+     *
+     * @param send bytes, one per character, ISO 8859-1; empty to send nothing
+     */
+    record Agent(String send) implements Probe {
+
+        /** Without the bytes, which may hold a secret. */
+        @Override
+        public String toString() {
+            return "Agent[" + send.length() + " bytes]";
+        }
+    }
+
     /** Whether the machine answers an ICMP echo request. */
     record Icmp() implements Probe {}
 

@@ -43,12 +43,16 @@ final class StepDialogue extends SimpleChannelInboundHandler<ByteBuf> {
         attempt.explainStops(this::explain);
         attempt.pipeline().addLast(this);
         if (steps.get(0).send().isEmpty()) {
-            // A Wire may delay the last ACK of the handshake by 200 ms, and the server cannot greet before it.
-            attempt.pipeline().channel().config().setOption(QUICK_ACK, true);
+            invite(attempt);
         }
         beginNextStep();
         advance();
         attempt.listen();
+    }
+
+    /** A Wire may delay the last ACK of the handshake by 200 ms, and the server cannot greet before it. */
+    static void invite(StreamAttempt attempt) {
+        attempt.pipeline().channel().config().setOption(QUICK_ACK, true);
     }
 
     private void beginNextStep() {

@@ -45,6 +45,7 @@ final class MonitorRig {
     private final Set<Target> dead = new HashSet<>();
     private final Set<Target> silent = new HashSet<>();
     private final Map<Target, Duration> delays = new HashMap<>();
+    private final Map<Target, String> replies = new HashMap<>();
     private final Map<String, PassOver> passOvers = new HashMap<>();
     private final Map<String, Traffic> traffics = new HashMap<>();
     final List<Transition> measured = new ArrayList<>();
@@ -110,7 +111,8 @@ final class MonitorRig {
         if (!silent.contains(target)) {
             ProbeResult result = dead.contains(target)
                     ? ProbeResult.failed(Layer.L4, Reason.REFUSED, "")
-                    : ProbeResult.passed(Layer.L4);
+                    : new ProbeResult(
+                            ProbeResult.Outcome.PASS, Layer.L4, Reason.PASSED, replies.getOrDefault(target, ""));
             Runnable respond = () -> listener.onResult(forced == null ? result : forced);
             if (delays.containsKey(target)) {
                 channel.eventLoop().schedule(respond, delays.get(target).toNanos(), TimeUnit.NANOSECONDS);
@@ -271,6 +273,17 @@ final class MonitorRig {
             member.traffic().raise(News.PASSED_OVER);
         }
         return false;
+    }
+
+    /** Sets the reply of an agent; null for silence. */
+    void reply(Target agent, String line, Duration delay) {
+        replies.put(agent, line);
+        delays.put(agent, delay);
+        if (line == null) {
+            silent.add(agent);
+        } else {
+            silent.remove(agent);
+        }
     }
 
     void kill(String member) {

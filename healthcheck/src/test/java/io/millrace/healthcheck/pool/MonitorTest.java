@@ -56,7 +56,8 @@ class MonitorTest {
                 primary.passOver(),
                 primary.traffic(),
                 true,
-                primary.own());
+                primary.own(),
+                null);
         rig.apply(discovered(primary, backup));
         rig.runWithTraffic(Duration.ofSeconds(5));
         for (PoolPlan lost : List.of(discovered(down, backup), discovered(backup))) {

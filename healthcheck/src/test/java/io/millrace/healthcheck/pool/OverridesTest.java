@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OverridesTest {
 
     private static final Origin SOMEBODY = new Origin("alice", "10.0.0.9", "disk", Instant.EPOCH);
-    private final Overrides overrides = new Overrides();
+    private final Overrides overrides = new Overrides(agent -> AgentReport.INITIAL);
     private final List<PoolPlan> plans = List.of(pool("web"), pool("api"));
 
     /** Two zones; the second member of the first one is in maintenance by the configuration. */

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * @param weight share of the traffic relative to the other endpoints of its tier, 0..256; 0 = no new traffic
  * @param state the stronger of its own and its zone's
  * @param ownState its own alone
- * @param healthCheck replaces the pool's health check for an endpoint that sets {@code check-port}; else null
+ * @param healthCheck replaces the pool's health check for an endpoint that sets {@code check-port} or {@code agent}; else null
  * @param fallback the address of its host name in the other family; null for none
  * @param reportedDown whether the registry that it was discovered in reports it as failing
  * @param cookie its value in the pool's affinity cookie; null for a signed one

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
  * @param source address that probes are sent from; null for any
  * @param caFile that the probe trusts; null for none, or for what the JDK trusts
  * @param inheritance what a check of an endpoint's own address and port takes from its pool; null for nothing
+ * @param agent null for none
  */
 public record HealthCheckConfig(
         Probe probe,
@@ -29,7 +30,8 @@ public record HealthCheckConfig(
         InetAddress source,
         ProxyHeader proxyHeader,
         FileRef caFile,
-        CheckInheritance inheritance) {
+        CheckInheritance inheritance,
+        AgentConfig agent) {
 
     /**
      * The check of one endpoint, whose address is known.

@@ -123,6 +123,11 @@ final class HealthUpgrade implements UpgradePart {
         for (String member : foreign) {
             out.writeUTF(member);
         }
+        out.writeInt(memory.agents().size());
+        for (Map.Entry<String, String> agent : memory.agents().entrySet()) {
+            out.writeUTF(agent.getKey());
+            out.writeUTF(agent.getValue());
+        }
     }
 
     static PoolMemory read(DataInputStream in) throws IOException {
@@ -153,6 +158,10 @@ final class HealthUpgrade implements UpgradePart {
             members.computeIfPresent(
                     in.readUTF(), (name, known) -> new PoolMemory.KnownMember(known.health(), known.tier(), true));
         }
-        return new PoolMemory(atNanos, members, ejections, failbacks);
+        Map<String, String> agents = new HashMap<>();
+        for (int left = in.available() > 0 ? in.readInt() : 0; left > 0; left--) {
+            agents.put(in.readUTF(), in.readUTF());
+        }
+        return new PoolMemory(atNanos, members, ejections, failbacks, agents);
     }
 }

@@ -521,7 +521,8 @@ public final class ConfigReaderTest {
     void asksNobodyWithoutAHealthCheckAndKeepsItsDefaultsShort() {
         assertThat(pool("").healthCheck()).isNull();
         assertThat(check("type: tcp"))
-                .isEqualTo(new HealthCheckConfig(new Probe.Tcp(), TIMING, null, 0, null, ProxyHeader.NONE, null, null));
+                .isEqualTo(new HealthCheckConfig(
+                        new Probe.Tcp(), TIMING, null, 0, null, ProxyHeader.NONE, null, null, null));
     }
 
     @Test
@@ -559,6 +560,7 @@ public final class ConfigReaderTest {
                         81,
                         IpLiteral.parseOrNull("10.0.0.8"),
                         ProxyHeader.V2,
+                        null,
                         null,
                         null));
     }

@@ -3,6 +3,7 @@ package io.millrace.proxy.backend.health;
 import io.millrace.healthcheck.link.LinkChoice;
 import io.millrace.healthcheck.link.LinkPlan;
 import io.millrace.healthcheck.link.ZonePlan;
+import io.millrace.healthcheck.pool.AgentPlan;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.PoolPlan;
 import io.millrace.healthcheck.probe.Probe;
@@ -54,12 +55,18 @@ public final class LinkPlans {
         List<MemberPlan> members = IntStream.range(0, plan.members().size())
                 .mapToObj(index -> {
                     MemberPlan member = plan.members().get(index);
-                    Check check =
-                            healthCheck(member, pool.endpoints().get(index).linksOrNull());
-                    return check == null ? member : member.withCheck(check);
+                    EndpointLinks links = pool.endpoints().get(index).linksOrNull();
+                    Check check = healthCheck(member, links);
+                    return withAgentOver(check == null ? member : member.withCheck(check), links);
                 })
                 .toList();
         return plan.with(members);
+    }
+
+    private static MemberPlan withAgentOver(MemberPlan member, @Nullable EndpointLinks links) {
+        AgentPlan agent = member.agent();
+        Check polls = agent == null || links == null ? null : over(agent.check(), all(links));
+        return agent == null || polls == null ? member : member.withAgent(new AgentPlan(polls, agent.weighs()));
     }
 
     /** The pool's zones that have links. */

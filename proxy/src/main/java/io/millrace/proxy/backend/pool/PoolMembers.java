@@ -1,10 +1,13 @@
 package io.millrace.proxy.backend.pool;
 
 import io.millrace.healthcheck.ListDiff;
+import io.millrace.healthcheck.pool.AgentPlan;
 import io.millrace.healthcheck.pool.FirstCheck;
 import io.millrace.healthcheck.pool.MemberPlan;
 import io.millrace.healthcheck.pool.PoolPlan;
+import io.millrace.healthcheck.schedule.Check;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.AgentConfig;
 import io.millrace.proxy.config.Balance;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.HealthCheckConfig;
@@ -105,19 +108,23 @@ record PoolMembers(ListDiff diff, EndpointTable table, PoolPlan plan) {
     private static MemberPlan plan(PoolConfig pool, Listed listed, Endpoint endpoint, @Nullable ClientTls tls) {
         EndpointConfig config = listed.endpoint();
         HealthCheckConfig check = config.healthCheck() != null ? config.healthCheck() : pool.healthCheck();
+        Check own = check == null ? null : check.of(config, tls == null ? null : new CheckMaterial(tls));
+        AgentConfig agent = check == null ? null : check.agent();
         return new MemberPlan(
                 endpoint.nameInPool(),
                 listed.zone().name(),
                 listed.zone().tier(),
                 config.weight(),
                 config.state(),
-                check == null || config.reportedDown()
-                        ? null
-                        : check.of(config, tls == null ? null : new CheckMaterial(tls)),
+                config.reportedDown() ? null : own,
                 endpoint.passOver(),
                 endpoint.traffic(),
                 config.reportedDown(),
-                config.ownState());
+                config.ownState(),
+                // With first-available, a smaller weight would send part of the traffic to the next endpoint.
+                own == null || agent == null
+                        ? null
+                        : new AgentPlan(agent.beside(own.target()), pool.balance() != Balance.FIRST_AVAILABLE));
     }
 
     private static PoolPlan plan(PoolConfig config, @Nullable String localZone, List<MemberPlan> members) {

@@ -46,7 +46,7 @@ final class CheckStepSpec {
     /** A regular expression over bytes. */
     static final ScalarType<String> BYTE_REGEX = type(REGEX, CheckStepSpec::regex);
 
-    private static final Key<String> SEND = Key.optional(
+    static final Key<String> SEND = Key.optional(
             "send",
             new Secret<>(type(TEXT, CheckStepSpec::text).expanding(Variables.Scope.PAYLOAD)),
             "nothing",

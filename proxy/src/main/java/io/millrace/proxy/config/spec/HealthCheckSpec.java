@@ -117,6 +117,7 @@ public final class HealthCheckSpec {
         keys.addAll(ProbeSpec.OF_UDP);
         keys.addAll(ProbeSpec.OF_COMMAND);
         keys.add(CheckStepSpec.STEPS);
+        keys.add(AgentSpec.AGENT);
         return keys;
     }
 
@@ -163,7 +164,8 @@ public final class HealthCheckSpec {
                         check.of(SOURCE),
                         proxyHeader(check, ofPool.proxyProtocol()),
                         check.of(ProbeSpec.CA_FILE),
-                        inheritanceOrNull(check, ofPool));
+                        inheritanceOrNull(check, ofPool),
+                        AgentSpec.build(check, timing(check)));
     }
 
     /** Another port or address than the endpoint's own is mostly one that only probes know. */

@@ -82,6 +82,7 @@ final class PoolChecks {
         healthChecks.check(pool.value().located(PoolSpec.HEALTH_CHECK), addresses);
         TransparentSpec.check(pool.value(), reading);
         CheckPortSpec.check(pool.value(), inPool, reading);
+        AgentSpec.check(pool.value(), inPool, reading);
         EjectionSpec.check(pool.value().of(PoolSpec.EJECTION), reading);
     }
 

@@ -101,7 +101,14 @@ public final class PoolSpec {
             Key.withDefault("weight", Scalars.whole(0, 256), "1", "Relative share of traffic; 0 for no new traffic");
     private static final ShortForm<InetSocketAddress> ENDPOINT = new ShortForm<>(
             new Section(Section.join(
-                    List.of(ADDRESS, WEIGHT, STATE, RESOLVE, CheckPortSpec.CHECK_PORT, AffinitySpec.VALUE),
+                    List.of(
+                            ADDRESS,
+                            WEIGHT,
+                            STATE,
+                            RESOLVE,
+                            CheckPortSpec.CHECK_PORT,
+                            AgentSpec.OF_ENDPOINT,
+                            AffinitySpec.VALUE),
                     FeatureSpec.Place.ENDPOINT,
                     List.of())),
             ADDRESS);
@@ -360,13 +367,18 @@ public final class PoolSpec {
                 endpoint.of(WEIGHT),
                 own.compareTo(zoneState) > 0 ? own : zoneState,
                 own,
-                endpoint.says(CheckPortSpec.CHECK_PORT)
-                        ? healthCheckOrNull(pool, CheckPortSpec.applyTo(pool.of(HEALTH_CHECK), endpoint))
-                        : null,
+                ownCheckOrNull(pool, endpoint),
                 Localhost.fallbackOf(address),
                 false,
                 endpoint.of(AffinitySpec.VALUE),
                 null);
+    }
+
+    private static HealthCheckConfig ownCheckOrNull(Values pool, Values endpoint) {
+        Values shared = pool.of(HEALTH_CHECK);
+        Values check = endpoint.says(CheckPortSpec.CHECK_PORT) ? CheckPortSpec.applyTo(shared, endpoint) : shared;
+        check = check == null ? null : AgentSpec.applyTo(check, endpoint);
+        return check == shared ? null : healthCheckOrNull(pool, check);
     }
 
     /** The tier of a zone, whether the file says it or not; null when it was refused. */

@@ -29,6 +29,18 @@ public record Condition(@Nullable Severity severity, String words) {
     }
 
     public static Condition ofEndpoint(EndpointReport endpoint) {
+        Condition own = withoutAgent(endpoint);
+        AgentCheckReport agent = endpoint.agent();
+        if (agent == null || agent.summary() == null) {
+            return own;
+        }
+        // An endpoint that a dead agent has drained stays out until somebody acts.
+        boolean warns = agent.failure() != null
+                && (own.severity == null || (own.severity == Severity.MANUAL && agent.state() != AdminState.READY));
+        return new Condition(warns ? Severity.WARNING : own.severity, own.words + "; " + agent.summary());
+    }
+
+    private static Condition withoutAgent(EndpointReport endpoint) {
         Health health = endpoint.health();
         if (Boolean.TRUE.equals(endpoint.removed())) {
             return new Condition(Severity.MANUAL, "removed from the pool");

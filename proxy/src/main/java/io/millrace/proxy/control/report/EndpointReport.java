@@ -17,7 +17,7 @@ public record EndpointReport(
 
         int weight,
 
-        @JsonPropertyDescription("State in the configuration; missing unless an override changes it")
+        @JsonPropertyDescription("State in the configuration; missing unless an override or the agent changes it")
         AdminState configuredState,
 
         @JsonPropertyDescription("State in the configuration; missing unless an override changes it")
@@ -74,6 +74,9 @@ public record EndpointReport(
         @JsonPropertyDescription("Missing if the endpoint has no health check")
         ProbeReport probe,
 
+        @JsonPropertyDescription("Missing if the endpoint has no agent check")
+        AgentCheckReport agent,
+
         @JsonPropertyDescription("What clients got in the last 10 s; missing without traffic")
         OutcomeReport recent,
 
@@ -107,6 +110,7 @@ public record EndpointReport(
                 null,
                 0,
                 0,
+                null,
                 null,
                 null,
                 true);

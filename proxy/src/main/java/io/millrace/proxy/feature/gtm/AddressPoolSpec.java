@@ -16,6 +16,7 @@ import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.ShortForm;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.schema.Variables;
+import io.millrace.proxy.config.spec.AgentSpec;
 import io.millrace.proxy.config.spec.CheckType;
 import io.millrace.proxy.config.spec.CrossChecks;
 import io.millrace.proxy.config.spec.HealthCheckSpec;
@@ -224,6 +225,10 @@ final class AddressPoolSpec {
                 .map(text -> new Located<>(new InetSocketAddress(IpLiteral.parseOrNull(text.value()), 0), text.spot()))
                 .toList();
         healthChecks.check(pool.located(HEALTH_CHECK), ips);
+        if (check.of(AgentSpec.AGENT) != null) {
+            reading.refuse(
+                    check.located(AgentSpec.AGENT).spot(), "an address pool has no agent (expected: the key left out)");
+        }
         if (AddressCheckSpec.needsPort(type)
                 && !check.says(HealthCheckSpec.PORT)
                 && !addresses.stream().allMatch(address -> address.value().says(CHECK_PORT))) {

@@ -21,6 +21,7 @@ import io.millrace.proxy.config.value.IpLiteral;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.decision.PoolOverrides;
+import io.millrace.proxy.control.report.AgentCheckReport;
 import io.millrace.proxy.control.report.BandwidthGroupReport;
 import io.millrace.proxy.control.report.ClusterReport;
 import io.millrace.proxy.control.report.ConfigReport;
@@ -392,6 +393,7 @@ public final class Reporter {
                 endpoint.connects().sum(),
                 endpoint.connectFailures().sum(),
                 probeOrNull(member.check()),
+                AgentCheckReport.of(member.agent()),
                 node.problems().recentIfAny(endpoint.tally().outcomes()),
                 null);
     }

@@ -211,7 +211,8 @@ final class TargetProgress {
                         + (member.plan().weight() == 0
                                 ? " has weight 0"
                                 : " is " + words(member.plan().admin()))
-                        + " by another override or by the file")
+                        + " by another override or by the file"
+                        + (member.plan().agent() == null ? "" : " or its agent"))
                 .toList();
         Map<Traffic, Health> settled = node.health()
                 .settledHealth(

@@ -11,6 +11,7 @@ import io.millrace.healthcheck.alarm.AlarmCounts;
 import io.millrace.healthcheck.event.Journal;
 import io.millrace.healthcheck.event.Transition.Kind;
 import io.millrace.healthcheck.outlier.UrgentNews;
+import io.millrace.healthcheck.pool.AgentStatus;
 import io.millrace.healthcheck.pool.MemberStatus;
 import io.millrace.healthcheck.pool.PoolStatus;
 import io.millrace.healthcheck.schedule.CheckerCounts;
@@ -185,6 +186,18 @@ final class HealthMeters {
                 "millrace.endpoint.ejections",
                 "Times live traffic put the endpoint into connect backoff or ejected it or its zone",
                 of -> ofMember(of, MemberStatus::ejections));
+        meters.gauge(
+                "millrace.endpoint.agent.percent",
+                "Percentage of its weight that the endpoint's agent has reported",
+                of -> ofAgent(of, agent -> agent.report().percent()));
+        meters.gauge(
+                "millrace.endpoint.agent.failing",
+                "1 while the endpoint's agent gives no valid reply, else 0",
+                of -> ofAgent(of, agent -> agent.failure() == null ? 0 : 1));
+    }
+
+    private double ofAgent(Endpoint endpoint, ToDoubleFunction<AgentStatus> value) {
+        return ofMember(endpoint, member -> member.agent() == null ? Double.NaN : value.applyAsDouble(member.agent()));
     }
 
     private double ofMember(Endpoint endpoint, ToDoubleFunction<MemberStatus> value) {

@@ -194,6 +194,10 @@ final class OffKeysTest {
             if (!isSwitch(key) || parent(path).equals("kubernetes.pool-defaults.health-check")) {
                 return;
             }
+            // It needs a pool with an agent; see AgentCheckIT.
+            if (path.endsWith("endpoints.agent")) {
+                return;
+            }
             String beside = key.name().equals("drain-on-404") ? "type: http, " : "";
             Config without = valid(file(parent(path), beside));
             if (ConfigReader.read("t.yaml", file(parent(path), beside + key.name() + ": off"))

@@ -66,7 +66,8 @@ class WhatIfTest {
                         100,
                         0,
                         null,
-                        false))
+                        false,
+                        null))
                 .toList();
         PoolStatus status = new PoolStatus("web", selection, !states.isEmpty(), !states.isEmpty(), members, states, 0);
         Map<String, Workload> peaks = peak == 0 ? Map.of() : Map.of("web", new Workload(peak, 1.0, 1.0));

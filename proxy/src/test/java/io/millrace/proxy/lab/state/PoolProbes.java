@@ -4,6 +4,7 @@ import static io.millrace.proxy.lab.state.Probe.ONE_ENDPOINT;
 import static io.millrace.proxy.lab.state.Probe.TWO_ZONES;
 
 import io.millrace.proxy.lab.state.Probe.Observer;
+import io.millrace.proxy.testing.FakeAgent;
 import io.millrace.proxy.testing.LossyPort;
 import io.millrace.proxy.testing.Pace;
 import io.millrace.proxy.testing.WireResponse;
@@ -45,6 +46,10 @@ final class PoolProbes {
                         .beforeStart(fail)
                         .removed()
                         .edited(":8000", ":8001"),
+                new Probe("Reports of agents", "agent", PoolProbes::agent)
+                        .pool(TWO_ZONES + ", health-check: { type: tcp, agent: { port: 8004, interval: 1s } }")
+                        .removed()
+                        .edited("port: 8004", "port: 8005"),
                 new Probe("Health of links", "link", PoolProbes::link)
                         .entry(
                                 "links",
@@ -92,6 +97,15 @@ final class PoolProbes {
         sample.await("down", down);
         sample.status = 200;
         return down;
+    }
+
+    private static Observer agent(Sample sample) throws IOException {
+        Observer drained = node -> sample.read(node, "/pools/$ID", A + "state").equals("draining");
+        try (FakeAgent agent = new FakeAgent(InetAddress.ofLiteral(sample.expand("$A")), 8004)) {
+            agent.reply("drain\n");
+            sample.await("drained", drained);
+        }
+        return drained;
     }
 
     private static Observer link(Sample sample) throws IOException {

@@ -275,7 +275,7 @@ final class HealthCheckTranslator {
     /** In HAProxy, inter is also the default of the other intervals and of the timeout. */
     private void timing(ServerLine server, ProxySection owner) {
         Duration least = Duration.ofMillis(50);
-        Duration interval = Words.between(least, time(server, "inter", DEFAULT_INTERVAL), Duration.ofHours(1));
+        Duration interval = interval(server, "inter");
         Duration timeout = Objects.requireNonNullElse(model.timeout(owner, "check"), interval);
         check.put("interval", interval.equals(DEFAULT_INTERVAL) ? null : interval)
                 .put("fast-interval", Words.between(least, time(server, "fastinter", interval), interval))
@@ -289,6 +289,10 @@ final class HealthCheckTranslator {
                             count.getKey(),
                             value.equals(count.getValue()) ? null : Math.max(1, Math.min(100, Words.number(value))));
                 });
+    }
+
+    static Duration interval(ServerLine server, String option) {
+        return Words.between(Duration.ofMillis(50), time(server, option, DEFAULT_INTERVAL), Duration.ofHours(1));
     }
 
     private static Duration time(ServerLine server, String option, Duration otherwise) {

@@ -27,6 +27,7 @@ final class PoolSettings {
     private final ProxySection backend;
     private final List<ServerLine> servers;
     private final Mapping pool;
+    private final AgentTranslator agents;
 
     PoolSettings(
             HaproxyModel model, PoolTranslator pools, ProxySection backend, List<ServerLine> servers, Mapping pool) {
@@ -36,6 +37,7 @@ final class PoolSettings {
         this.backend = backend;
         this.servers = servers;
         this.pool = pool;
+        this.agents = new AgentTranslator(model, pool);
     }
 
     /** With {@code single}, the pool is that of a use-server rule, which also selects backups and weight 0. */
@@ -66,6 +68,7 @@ final class PoolSettings {
         }
         HealthCheckTranslator check = new HealthCheckTranslator(model, pools, backend, servers, pool, port);
         check.write();
+        agents.write(servers);
         model.guard(first.line(), this::failover);
         endpoints(port, single, check);
         model.setting(backend, "http-send-name-header", line -> {
@@ -294,12 +297,6 @@ final class PoolSettings {
                 out.needsAction(
                         server.line(), pool, "the PROXY header has no TLS details; check that the server needs none");
             }
-            if (server.has("agent-check")) {
-                out.refusedGuard(
-                        server.line(),
-                        "the agent is not asked, so it cannot stop or limit this server's traffic;"
-                                + " use a health-check, or let it run `millrace ctl`");
-            }
         }
     }
 
@@ -353,7 +350,8 @@ final class PoolSettings {
         Mapping endpoint = Mapping.of("address", address)
                 .put("weight", weight == 1 ? null : weight)
                 .put("state", server.has("disabled") ? "maintenance" : null)
-                .put("check-port", check.checkPort(server));
+                .put("check-port", check.checkPort(server))
+                .put("agent", agents.of(server));
         if (pool.get("affinity") instanceof Mapping affinity && affinity.has("cookie") && server.cookie() != null) {
             endpoint.put("cookie", server.cookie())
                     .put("resolve", server.address().isHostName() ? "first" : null);

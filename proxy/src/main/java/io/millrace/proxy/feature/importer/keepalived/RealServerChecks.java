@@ -151,7 +151,9 @@ final class RealServerChecks {
         String general =
                 line.replaceAll("(?<![\\w.])" + Pattern.quote(real.arg(0)) + "(?![\\w.])", "\\$MILLRACE_ADDRESS");
         check.put("type", "command").put("command", List.of("/bin/sh", "-c", general));
-        block.refuseGuard("misc_dynamic", "only exit code 0 passes, and it sets no weight; change the script");
+        block.refuseGuard(
+                "misc_dynamic",
+                "only exit code 0 passes, and it sets no weight; let the server report a percentage to health-check.agent");
         Stream.ofNullable(block.last("user")).forEach(Directive::readAll);
         out.needsAction(checker, pool, "the program runs as Millrace's user; make sure that it can");
     }

@@ -129,7 +129,7 @@ function steeringsOf(scope, orders, closed, reason, alone) {
   const first = closed
     ? {...common, word: 'Use', body: {state: 'ready'},
       about: scope.endpoint
-        ? 'The configuration or its zone keeps it out of service. It will take traffic anyway.'
+        ? 'The configuration, its zone or its agent keeps it out of service. It will take traffic anyway.'
         : `The zone will take traffic, except where an endpoint${scope.pool ? '' : ' or a pool'} has a state of its own.`}
     : {...common, word: 'Drain', reason, body: {state: 'draining'}, harm: alone.length > 0,
       about: alone.length > 0
@@ -243,8 +243,14 @@ function endpointOf(endpoint, zone, pool, history) {
     half: endpoint.latency?.p50Millis,
     ...noted,
     failed: unservedOf(endpoint.recent),
-    ...standing(endpoint, faultIn(pool), noted.failed),
+    ...withAgent(standing(endpoint, faultIn(pool), noted.failed), endpoint.agent),
   };
+}
+
+function withAgent(own, agent) {
+  if (!agent?.summary) return own;
+  const state = agent.failure && own.state === 'good' ? 'warn' : own.state;
+  return {...own, state, reason: own.reason || agent.summary, words: `${own.words}; ${agent.summary}`};
 }
 
 /** How an endpoint stands: its sign, the words for it, and for one that is not well the reason. */
@@ -254,6 +260,9 @@ function standing(endpoint, fault, failedAttempts) {
   if (endpoint.state !== 'ready' || endpoint.weight === 0) {
     const word = endpoint.state === 'ready' ? 'weight 0' : WORDS[endpoint.state];
     const byHand = endpoint.configuredState !== undefined || endpoint.configuredWeight !== undefined;
+    if (endpoint.state !== 'ready' && endpoint.agent?.state === endpoint.state) {
+      return {state: 'hand', closed: true, words: word};
+    }
     return {state: 'hand', closed: true, words: `${word}, ${byHand ? 'by override' : 'as configured'}`};
   }
   if (endpoint.drilled && endpoint.health !== 'down') {
@@ -266,7 +275,7 @@ function standing(endpoint, fault, failedAttempts) {
     return {state: fault, reason: endpoint.recent.problem, words: `up, but ${endpoint.recent.problem}`};
   }
   switch (endpoint.health) {
-    case 'down': return {state: fault, reason: probed, words: `down for ${lasting(seconds)}: ${probed}`};
+    case 'down': return {state: fault, reason: probed, words: `down for ${lasting(seconds)}${probed && `: ${probed}`}`};
     case 'degraded': return {state: 'warn', reason: 'degraded', words: `degraded for ${lasting(seconds)}`};
     case 'unknown': return {state: 'unknown', words: 'not checked yet'};
     default: return endpoint.warmPercent < 100

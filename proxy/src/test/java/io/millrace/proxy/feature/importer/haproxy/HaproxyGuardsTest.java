@@ -139,7 +139,9 @@ final class HaproxyGuardsTest {
             global|maxsslconn 10 ; maxsslconn
             global|harden.reject-privileged-ports.tcp on ; harden
             global|tune.h2.fe.glitches-threshold 5 ; glitches
-            server b 10.0.0.2:80 agent-check agent-port 81 ; the agent
+            server b 10.0.0.2:80 agent-check ; agent-port
+            server b 10.0.0.2:80 agent-check agent-port 81 agent-addr agent.test ; agent-addr
+            server b /run/b.sock agent-check agent-port 81 ; agent-addr
             maxconn many ; maxconn
             server b 10.0.0.2:80 maxconn 1|use-server b if { path /b } ; several pools
             http-request set-var(txn.k) hdr(x-k)|http-request deny unless { var(txn.k) -m str k } ; every value
