@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares Millrace with nginx in front of one php-fpm, in requests per CPU second of the proxy.
 #
-#   bench/fastcgi.sh [SECONDS] [WARM_UP]    default: 10 s for each case and proxy, after 5 s of each case on Millrace
+#   bench/fastcgi.sh [SECONDS] [WARM_UP]    default: 10 s for each case and proxy, after two rounds of 5 s on Millrace
 #
 # Each proxy has one worker and no access log, and gets 32 connections from wrk. nginx has the usual try_files rules.
 # It needs nginx, php-fpm and wrk, and runs in a network namespace of its own. NGINX_PROGRAM names another nginx.
@@ -94,7 +94,7 @@ cases=(
   '/post-N 8080 / -s pages.lua'
   'file-10kB 8080 /a.css'
 )
-for each in "${cases[@]}"; do
+for each in "${cases[@]}" "${cases[@]}"; do
   read -ra words <<<"$each"
   rate "$millrace" "${words[1]}" "$warm_up" "${words[@]:2}" >/dev/null
 done

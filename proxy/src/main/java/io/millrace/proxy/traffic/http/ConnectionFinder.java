@@ -310,7 +310,9 @@ final class ConnectionFinder implements Connecting.Listener, SharedUpstreams.Wai
             leaveDownEndpoint();
             return;
         }
-        socket.keepAlive(pool().config().connections().keepalive());
+        if (pool().upstreamProtocol() != UpstreamProtocol.FASTCGI) {
+            socket.keepAlive(pool().config().connections().keepalive());
+        }
         boolean http2 = upstreams.speaksHttp2(socket, pool());
         if (!http2 && pool().upstreamProtocol() == UpstreamProtocol.H2) {
             socket.close();

@@ -3,6 +3,7 @@ package io.millrace.proxy.feature.policy.files;
 import io.millrace.proxy.traffic.wire.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class FileKey implements Comparable<FileKey> {
 
     private static final byte[] NO_BYTES = {};
+
+    /** No request has this path together with a final slash. */
+    private static final String MISSING_PATHS = "*";
 
     private long route;
     private byte[] bytes = NO_BYTES;
@@ -51,19 +55,29 @@ final class FileKey implements Comparable<FileKey> {
         return this;
     }
 
-    /** The key of the path's first directory; null if it has none, or if dots or escapes could lead out of it. */
+    /** The path's first segment in lower case; null if it has none, or if dots or escapes could change its meaning. */
     @Nullable
-    FileKey firstDirectory() {
-        int directoryEnd = -1;
-        for (int at = start + 1; at < end; at++) {
-            if (bytes[at] == '.' || bytes[at] == '%' || (bytes[at] == '/' && at == start + 1)) {
+    String firstSegment() {
+        int segmentEnd = end;
+        for (int at = end - 1; at > start; at--) {
+            if (bytes[at] == '.' || bytes[at] == '%' || bytes[at] < 0) {
                 return null;
             }
-            directoryEnd = directoryEnd < 0 && bytes[at] == '/' ? at + 1 : directoryEnd;
+            segmentEnd = bytes[at] == '/' ? at : segmentEnd;
         }
-        FileKey directory = new FileKey();
-        directory.slash = true;
-        return directoryEnd < 0 ? null : directory.setPath(route, bytes, start, directoryEnd);
+        return segmentEnd <= start + 1
+                ? null
+                : new String(bytes, start + 1, segmentEnd - start - 1, StandardCharsets.US_ASCII)
+                        .toLowerCase(Locale.ROOT);
+    }
+
+    /** The key of the same route under which the front controller is kept for all missing paths. */
+    FileKey ofMissingPaths() {
+        return of(route, MISSING_PATHS);
+    }
+
+    boolean isOfMissingPaths() {
+        return slash && path().equals(MISSING_PATHS);
     }
 
     FileKey copy() {

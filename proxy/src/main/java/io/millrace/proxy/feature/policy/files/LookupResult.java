@@ -7,6 +7,7 @@ import io.millrace.proxy.traffic.route.OwnPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ final class LookupResult {
         OVERLOADED
     }
 
+    private static final long NAME_BYTES = 128;
+
     private final Outcome outcome;
 
     /** The original, then the forms in {@link #codings}. */
@@ -38,23 +41,32 @@ final class LookupResult {
 
     private final @Nullable Script script;
 
+    /** The names in the root, in lower case; null if they are not known. */
+    private final @Nullable Set<String> rootNames;
+
     LookupResult(Outcome outcome) {
         this.outcome = outcome;
         this.script = null;
+        this.rootNames = null;
     }
 
     LookupResult(Script script) {
+        this(script, null);
+    }
+
+    LookupResult(Script script, @Nullable Set<String> rootNames) {
         this.outcome = Outcome.SCRIPT;
         this.script = script;
+        this.rootNames = rootNames;
     }
 
     Script script() {
         return Objects.requireNonNull(script);
     }
 
-    /** Whether it holds for all paths below the first directory of the requested one. */
-    boolean coversDirectory() {
-        return script != null && script.found() == Script.Found.AS_FALLBACK_FOR_DIRECTORY;
+    /** Whether it holds for every path that starts with this segment, because the root has no such name. */
+    boolean coversMissing(String segment) {
+        return rootNames != null && !rootNames.contains(segment);
     }
 
     /** Whether the file was found under another name than the requested one, and a route guards that name. */
@@ -118,7 +130,7 @@ final class LookupResult {
     }
 
     long bytesInMemory() {
-        long bytes = 0;
+        long bytes = rootNames == null ? 0 : NAME_BYTES * rootNames.size();
         for (FileVariant variant : variants) {
             bytes += variant.content() == null ? 0 : variant.size();
             bytes += variant.snapshot() == null ? 0 : variant.size();

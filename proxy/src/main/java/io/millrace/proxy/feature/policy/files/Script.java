@@ -10,16 +10,8 @@ import org.jspecify.annotations.NullMarked;
  * @param root the document root as the FastCGI server sees it
  * @param path below the root
  * @param name the path under which clients know it
+ * @param fallback whether it is the front controller, for a missing file
  * @param ownPaths the paths whose guards apply to it, apart from the requested one
  */
 @NullMarked
-record Script(String root, String path, String name, String pathInfo, Found found, List<OwnPath> ownPaths) {
-
-    enum Found {
-        BY_NAME,
-        /** It is the front controller, for a missing file. */
-        AS_FALLBACK,
-        /** The same, and the first directory of the path is missing, so all paths below that lead here. */
-        AS_FALLBACK_FOR_DIRECTORY
-    }
-}
+record Script(String root, String path, String name, String pathInfo, boolean fallback, List<OwnPath> ownPaths) {}

@@ -6,17 +6,19 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.proxy.feature.policy.files.DocumentRoot.Entry;
 import io.millrace.proxy.feature.policy.files.LookupResult.Outcome;
-import io.millrace.proxy.feature.policy.files.Script.Found;
 import io.millrace.proxy.traffic.route.OwnPath;
 import io.millrace.proxy.traffic.route.OwnPath.Kind;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,8 @@ final class ScriptLookup {
 
     /** PHP runs /a.jpg for a missing /a.jpg/x.php. Without the files, only a directory's name can show that. */
     private static final Pattern FILE_AS_DIRECTORY = Pattern.compile("[^/]\\.[^/.]*?[A-Za-z][^/.]*+/");
+
+    private static final int MAX_ROOT_NAMES = 512;
 
     private static final Pattern UNSAFE_PATH_INFO = Pattern.compile("[\\x00-\\x1f\\x7f]|[/\\\\]\\.\\.?(?:[/\\\\]|$)");
 
@@ -81,8 +85,24 @@ final class ScriptLookup {
             return redirects ? new LookupResult(Outcome.DIRECTORY) : new LookupResult(script);
         }
         LookupResult file = entry == null ? new LookupResult(Outcome.MISSING) : files.get();
-        script = file.outcome() == Outcome.MISSING ? frontController(requested, path) : null;
+        script = file.outcome() == Outcome.MISSING ? frontController(requested) : null;
         return script == null ? file : new LookupResult(script);
+    }
+
+    /** The front controller with the names in the root, so that the countless paths that lead to it need no lookup each. */
+    LookupResult findForMissingPaths() throws IOException {
+        Script front = root == null ? null : frontController("/");
+        if (root == null || front == null) {
+            return new LookupResult(Outcome.MISSING);
+        }
+        try (Stream<Path> entries = Files.list(root.realRoot())) {
+            List<String> names = entries.limit(MAX_ROOT_NAMES + 1)
+                    .map(entry -> entry.getFileName().toString().toLowerCase(Locale.ROOT))
+                    .toList();
+            return new LookupResult(front, names.size() > MAX_ROOT_NAMES ? null : Set.copyOf(names));
+        } catch (UncheckedIOException unreadable) {
+            throw unreadable.getCause();
+        }
     }
 
     /** The first segment that ends with .php is the script, and the rest is PATH_INFO. */
@@ -100,7 +120,7 @@ final class ScriptLookup {
                     ? List.of(new OwnPath(Kind.SCRIPT, ""), new OwnPath(Kind.PATH_INFO, ""))
                     : List.of(new OwnPath(Kind.SCRIPT, ""));
         }
-        return script(path, pathInfo, Found.BY_NAME, ownPaths);
+        return script(path, pathInfo, false, ownPaths);
     }
 
     /** Null for a text that a script could take for another path. */
@@ -120,35 +140,27 @@ final class ScriptLookup {
             } else if (mayRun(path)) {
                 // A fixed 404 hides only the name of the front controller, but keeps any other script from running.
                 OwnPath own = new OwnPath(isFront(path) ? Kind.INDEX : Kind.SUFFIX, "/" + name);
-                return script(path, "", Found.BY_NAME, List.of(own));
+                return script(path, "", false, List.of(own));
             }
         }
         return null;
     }
 
-    private @Nullable Script frontController(String requested, @Nullable FilePath path) throws IOException {
+    private @Nullable Script frontController(String requested) throws IOException {
         String front = index.front();
         if (front == null || (root != null && !mayRun(front))) {
             return null;
         }
         // Frameworks serve /x/index.php/admin as /admin too.
         String decoded = FilePath.decode(requested);
-        if (decoded == null || decoded.contains(front.substring(front.lastIndexOf('/')) + "/")) {
-            return front.endsWith(SourceFiles.SCRIPT_ENDING) ? null : fallback(front, false);
+        if (front.endsWith(SourceFiles.SCRIPT_ENDING)
+                && (decoded == null || decoded.contains(front.substring(front.lastIndexOf('/')) + "/"))) {
+            return null;
         }
-        Path top = path == null ? null : path.relative().getName(0);
-        return fallback(
-                front,
-                root != null
-                        && top != null
-                        && Files.notExists(root.realRoot().resolve(top), LinkOption.NOFOLLOW_LINKS));
-    }
-
-    private Script fallback(String front, boolean forDirectory) {
         List<OwnPath> ownPaths = pathsBefore.apply(front).stream()
                 .map(path -> new OwnPath(Kind.FALLBACK, path))
                 .toList();
-        return script(front, "", forDirectory ? Found.AS_FALLBACK_FOR_DIRECTORY : Found.AS_FALLBACK, ownPaths);
+        return script(front, "", true, ownPaths);
     }
 
     private boolean isFront(String path) {
@@ -176,14 +188,14 @@ final class ScriptLookup {
         return entry != null && entry.attributes().isRegularFile() ? entry : null;
     }
 
-    private Script script(String path, String pathInfo, Found found, List<OwnPath> ownPaths) {
+    private Script script(String path, String pathInfo, boolean fallback, List<OwnPath> ownPaths) {
         List<String> names = mounted ? pathsBefore.apply(path) : List.of();
         return new Script(
                 serverRoot(),
                 requireNonNull(FilePath.decode(path)),
                 requireNonNull(FilePath.decode(names.size() == 1 ? names.getFirst() : path)),
                 pathInfo,
-                found,
+                fallback,
                 ownPaths);
     }
 

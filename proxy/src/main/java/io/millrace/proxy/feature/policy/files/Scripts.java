@@ -64,7 +64,7 @@ final class Scripts {
     /** Returns false if the script cannot be given the request's path. */
     boolean tryPrepare(Request request, Script script) {
         RequestHead head = request.head();
-        boolean fallback = script.found() != Script.Found.BY_NAME;
+        boolean fallback = script.fallback();
         String pathInfo = fallback && config.index().passesPath()
                 ? ScriptLookup.pathInfo(head.forwardedPath())
                 : script.pathInfo();

@@ -174,18 +174,30 @@ final class StaticFiles implements LocalAction {
         HotFiles hot = HotFiles.of(worker);
         long nowNanos = worker.nowNanos();
         Cached cached = hot.find(key, nowNanos);
+        if (cached == null && scripts != null) {
+            cached = frontController(worker, key, nowNanos);
+        }
         if (cached == null) {
-            // A front controller has countless paths, which need no lookup each.
-            FileKey directory = scripts == null ? null : key.firstDirectory();
-            cached = directory == null ? null : hot.find(directory, nowNanos);
-            if (cached == null || !cached.result().coversDirectory()) {
-                return lookUp(request, key.copy());
-            }
+            return lookUp(request, key.copy());
         }
         if (hot.needsRefresh(cached, nowNanos) && threads.tryReserveLookup()) {
             refresh(worker, cached.key(), hot.beginRefresh(cached));
         }
         return respond(request, cached.result());
+    }
+
+    /** Null unless the root is known to lack the start of the path. */
+    private @Nullable Cached frontController(Worker worker, FileKey key, long nowNanos) {
+        String segment = key.firstSegment();
+        if (segment == null) {
+            return null;
+        }
+        FileKey missing = key.ofMissingPaths();
+        Cached cached = HotFiles.of(worker).find(missing, nowNanos);
+        if (cached == null && threads.tryReserveLookup()) {
+            refresh(worker, missing, 0);
+        }
+        return cached != null && cached.result().coversMissing(segment) ? cached : null;
     }
 
     private Decision lookUp(Request request, FileKey key) {
@@ -227,6 +239,10 @@ final class StaticFiles implements LocalAction {
 
     /** Threading: a file thread. */
     private LookupResult find(FileKey key, long largeBytes, Worker worker) {
+        Scripts runnable = scripts;
+        if (runnable != null && key.isOfMissingPaths()) {
+            return lookup.resultOf(() -> runnable.newLookup().findForMissingPaths());
+        }
         String requested = asRouted(key.path());
         FilePath path = requested == null ? null : FilePath.parse(requested);
         if (path != null && mounted) {
@@ -235,7 +251,7 @@ final class StaticFiles implements LocalAction {
         boolean redirects = path != null && !path.trailingSlash() && !key.requestedWithSlash();
         FilePath file = path;
         Supplier<LookupResult> files = () -> lookup.find(file, redirects, largeBytes, worker);
-        Scripts runnable = scripts;
+
         return runnable == null || requested == null
                 ? files.get()
                 : lookup.resultOf(() -> runnable.newLookup().find(requested, file, redirects, files));
@@ -258,8 +274,7 @@ final class StaticFiles implements LocalAction {
             discard(result);
         } else {
             threads.lookupDelivered();
-            FileKey directory = result.coversDirectory() ? key.firstDirectory() : null;
-            HotFiles.of(worker).put(directory == null ? key : directory, result, startNanos);
+            HotFiles.of(worker).put(key, result, startNanos);
         }
     }
 

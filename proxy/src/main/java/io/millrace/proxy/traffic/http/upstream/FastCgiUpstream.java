@@ -53,17 +53,27 @@ final class FastCgiUpstream extends LoneUpstream
     /** How long the server has to close first, which leaves TIME_WAIT to it and saves this node's source ports. */
     private static final long CLOSE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** TCP keepalive takes four system calls, and most connections are over before it could matter. */
+    private static final long KEEPALIVE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** More than the padding and the records that end a response. */
+    private static final int END_BYTES = 64;
+
     private final HttpWorker http;
     private final Worker worker;
     private final Endpoint endpoint;
     private final TcpSocket socket;
     private final Outgoing out;
     private final FastCgiParser parser = new FastCgiParser(this);
+    private final Timer timer = new Timer();
 
     private @Nullable BackendCall call;
     private @Nullable ScriptErrors errors;
     private @Nullable String invalid;
-    private @Nullable Closing closing;
+    private @Nullable Runnable onStopped;
+
+    /** The body in the records of one read, so that it costs one write to the client. Null between reads. */
+    private @Nullable ByteBuf gathered;
 
     /** What the head allows of further body bytes; negative for any number. */
     private long bodyLeft;
@@ -81,11 +91,14 @@ final class FastCgiUpstream extends LoneUpstream
     }
 
     /** Ownership: takes the connected socket. */
-    static FastCgiUpstream over(TcpSocket socket, Endpoint endpoint, HttpWorker http) {
+    static FastCgiUpstream over(TcpSocket socket, Endpoint endpoint, Pool pool, HttpWorker http) {
         FastCgiUpstream upstream = new FastCgiUpstream(http, endpoint, socket);
         socket.handler(upstream);
         LinkLease.watch(socket, upstream);
         socket.reading(true);
+        upstream.setTimer(
+                KEEPALIVE_DELAY_NANOS,
+                () -> socket.keepAlive(pool.config().connections().keepalive()));
         return upstream;
     }
 
@@ -183,6 +196,7 @@ final class FastCgiUpstream extends LoneUpstream
             return;
         }
         parser.read(in);
+        passGathered();
         if (call != null && parser.begun() && call.receiver.downstreamFull()) {
             socket.reading(false);
         }
@@ -211,9 +225,31 @@ final class FastCgiUpstream extends LoneUpstream
     @Override
     public void onBody(ByteBuf in, int bytes) {
         int allowed = bodyLeft < 0 ? bytes : (int) Math.min(bytes, bodyLeft);
-        if (allowed > 0) {
-            bodyLeft -= bodyLeft < 0 ? 0 : allowed;
+        if (allowed == 0) {
+            return;
+        }
+        bodyLeft -= bodyLeft < 0 ? 0 : allowed;
+        if (gathered == null && in.readableBytes() - bytes > END_BYTES) {
+            gathered = worker.allocator().directBuffer(in.readableBytes());
+        }
+        if (gathered == null) {
             requireNonNull(call).receiver.onResponseData(in, allowed);
+        } else {
+            gathered.writeBytes(in, allowed);
+        }
+    }
+
+    private void passGathered() {
+        ByteBuf body = gathered;
+        gathered = null;
+        if (body != null) {
+            try {
+                if (call != null) {
+                    call.receiver.onResponseData(body, body.readableBytes());
+                }
+            } finally {
+                body.release();
+            }
         }
     }
 
@@ -228,10 +264,11 @@ final class FastCgiUpstream extends LoneUpstream
     @Override
     public void onEnd() {
         ended = true;
-        if (bodyLeft > 0) {
+        passGathered();
+        if (call != null && bodyLeft > 0) {
             lost();
-        } else {
-            requireNonNull(call).receiver.onResponseEnd(null, 0, false);
+        } else if (call != null) {
+            call.receiver.onResponseEnd(null, 0, false);
         }
     }
 
@@ -337,6 +374,7 @@ final class FastCgiUpstream extends LoneUpstream
         call = null;
         leaveBusy();
         parser.stop();
+        passGathered();
         out.discard();
         if (errors != null) {
             errors.log(endpoint, worker.nowNanos());
@@ -345,19 +383,24 @@ final class FastCgiUpstream extends LoneUpstream
     }
 
     private void closeAtInput(long timeoutNanos, Runnable closed) {
-        closing = new Closing(closed);
-        worker.setDeadline(closing, timeoutNanos);
+        onStopped = closed;
+        setTimer(timeoutNanos, this::closeIdle);
         socket.reading(true);
+    }
+
+    private void setTimer(long delayNanos, Runnable action) {
+        timer.action = action;
+        worker.setDeadline(timer, delayNanos);
     }
 
     @Override
     public void closeIdle() {
-        Closing awaited = closing;
-        closing = null;
+        Runnable stopped = onStopped;
+        onStopped = null;
+        worker.cancelDeadline(timer);
         LinkLease.close(socket);
-        if (awaited != null) {
-            worker.cancelDeadline(awaited);
-            awaited.closed.run();
+        if (stopped != null) {
+            stopped.run();
         }
     }
 
@@ -424,17 +467,13 @@ final class FastCgiUpstream extends LoneUpstream
         return ended;
     }
 
-    private final class Closing extends Deadline {
+    private static final class Timer extends Deadline {
 
-        final Runnable closed;
-
-        Closing(Runnable closed) {
-            this.closed = closed;
-        }
+        Runnable action = () -> {};
 
         @Override
         protected void onDeadline() {
-            closeIdle();
+            action.run();
         }
     }
 }

@@ -32,7 +32,7 @@ public final class HttpUpstreams implements UpstreamConnection.Factory {
     public UpstreamConnection open(
             TcpSocket socket, Endpoint endpoint, Pool pool, UpstreamConnection.@Nullable Greeted greeted) {
         if (pool.upstreamProtocol() == UpstreamProtocol.FASTCGI) {
-            return FastCgiUpstream.over(socket, endpoint, http);
+            return FastCgiUpstream.over(socket, endpoint, pool, http);
         }
         return speaksHttp2(socket, pool)
                 ? Http2Upstream.over(socket, endpoint, this, pool, 1, greeted)

@@ -241,6 +241,14 @@ final class FastCgiPathsIT {
     }
 
     @Test
+    void aNewDirectoryTakesItsPathsFromTheFrontController() throws IOException {
+        expect("plain /Fresh/a FRONT\nplain /Fresh/b FRONT\nplain /Fresh/c FRONT");
+        write("Fresh/page", "file");
+        Await.until("the new file", () -> get("plain", "/Fresh/page").equals("file"));
+        expect("plain /other FRONT\nplain /Fresh FRONT\nplain /docs 301");
+    }
+
+    @Test
     void aDeploymentSwitchesTheRealPath() throws IOException {
         expect("release /post/1 FRONT");
         Path link = Files.createSymbolicLink(directory.resolve("new"), directory.resolve("next"));
