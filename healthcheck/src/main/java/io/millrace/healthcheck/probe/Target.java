@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
  * @param address resolved
  * @param hostName the name it was resolved from; null for an endpoint given by address
  * @param source address to send from; null for any
- * @param proxyHeader what is said before the first byte of a TCP probe, as the endpoint expects of its proxy
+ * @param proxyHeader what is said before the first byte of a TCP or UDP probe, as the endpoint expects of its proxy
  * @param fallback probed at the same port when {@code address} cannot be connected to; null for none
  * @param egress the link that the probe is sent over; null for the default routes
  */

@@ -91,11 +91,13 @@ final class UdpAttempt extends SimpleChannelInboundHandler<DatagramPacket> imple
             endLater(itself);
             return;
         }
-        channel.writeAndFlush(Unpooled.wrappedBuffer(question)).addListener((ChannelFutureListener) sent -> {
-            if (!sent.isSuccess()) {
-                endLater(failure(sent.cause()));
-            }
-        });
+        ByteBuf header = ProxyHeaders.of(target.proxyHeader(), channel.localAddress(), target.address());
+        channel.writeAndFlush(Unpooled.wrappedBuffer(header, Unpooled.wrappedBuffer(question)))
+                .addListener((ChannelFutureListener) sent -> {
+                    if (!sent.isSuccess()) {
+                        endLater(failure(sent.cause()));
+                    }
+                });
         channel.read();
     }
 

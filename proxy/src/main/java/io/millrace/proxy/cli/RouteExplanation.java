@@ -18,6 +18,7 @@ import io.millrace.proxy.config.policy.PolicyKey;
 import io.millrace.proxy.config.policy.Scheme;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.value.ClientAddress;
+import io.millrace.proxy.config.value.PortRange;
 import io.millrace.proxy.node.RouteTables;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.client.Networks;
@@ -81,8 +82,7 @@ final class RouteExplanation {
     }
 
     private void explain(byte[] request, @Nullable InetAddress peer) {
-        List<String> binds =
-                listener.binds().stream().map(ClientAddress::textWithPort).toList();
+        List<String> binds = PortRange.texts(listener.binds(), listener.ranges(), ClientAddress::textWithPort);
         line(
                 "listener",
                 listener.name() + " ("

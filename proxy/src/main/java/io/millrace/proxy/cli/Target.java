@@ -37,7 +37,7 @@ record Target(Kind kind, String pool, List<String> segments, Drainable other) {
 
     private static final Pattern EXPLICIT = Pattern.compile("([a-z-]+)[:/](.+)");
 
-    private static final Pattern ADDRESS = Pattern.compile("[^/]+:[0-9]+|unix:.+");
+    private static final Pattern ADDRESS = Pattern.compile("[^/]+:[0-9]+|unix:.+|[0-9.]+|\\[[^/]+]");
 
     /** Names that are suggested at most. */
     private static final int SUGGESTIONS = 3;

@@ -1,6 +1,7 @@
 package io.millrace.proxy.config;
 
 import io.millrace.proxy.config.policy.Policies;
+import io.millrace.proxy.config.value.PortRange;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Bound addresses with the protocol spoken on them and where their traffic goes.
  *
  * @param binds at least one, resolved; port 0 lets the system choose
+ * @param ranges the port ranges that some of the binds were written as
  * @param pool the pool of a tcp or udp listener; null for all others, where a catch-all pool is a route without host and path
  * @param routes empty for tcp and udp, at least one for all others; by host and source alone for tls and tls-passthrough
  * @param maxConnections at the same time, 0 = only the limit of the process
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public record ListenerConfig(
         String name,
         List<InetSocketAddress> binds,
+        List<PortRange> ranges,
         Protocol protocol,
         String pool,
         List<RouteConfig> routes,
@@ -66,6 +69,7 @@ public record ListenerConfig(
         LoginHeadersConfig loginHeaders) {
     public ListenerConfig {
         binds = List.copyOf(binds);
+        ranges = List.copyOf(ranges);
         routes = List.copyOf(routes);
         passthrough = List.copyOf(passthrough);
     }
@@ -86,6 +90,7 @@ public record ListenerConfig(
         return new ListenerConfig(
                 name,
                 binds,
+                ranges,
                 protocol,
                 pool,
                 routes,

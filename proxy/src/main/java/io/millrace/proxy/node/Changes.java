@@ -9,6 +9,7 @@ import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.value.BitRate;
+import io.millrace.proxy.config.value.PortRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,10 +48,13 @@ final class Changes {
     }
 
     static String describe(ListenerConfig listener) {
-        return listener.binds().stream()
-                .map(bind -> UnixAddress.isUnix(bind)
-                        ? bind.getHostString()
-                        : bind.getAddress().getHostAddress() + " port " + bind.getPort())
+        return PortRange.texts(
+                        listener.binds(),
+                        listener.ranges(),
+                        bind -> UnixAddress.isUnix(bind)
+                                ? bind.getHostString()
+                                : bind.getAddress().getHostAddress() + " port " + bind.getPort())
+                .stream()
                 .collect(Collectors.joining(
                         ", ",
                         "listener " + listener.name() + " (" + lowerCase(listener.protocol()) + ") on ",

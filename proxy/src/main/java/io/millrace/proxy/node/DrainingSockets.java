@@ -43,6 +43,7 @@ final class DrainingSockets {
                 .flatMap(listener -> listener.counted().stream())
                 .filter(address -> !address.accepting() && !withSocket.contains(address))
                 .forEach(BoundAddress::close);
+        listeners.forEach(Listener::forgetFinished);
     }
 
     /** The predecessor would reset the clients that wait at these sockets, or serve them under its old rules. */

@@ -2,11 +2,17 @@ package io.millrace.proxy.node;
 
 import io.millrace.proxy.config.Config;
 import io.millrace.proxy.config.NodeConfig;
+import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.PortRange;
 import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Workers;
 import io.millrace.proxy.net.socket.Descriptors;
 import io.millrace.proxy.traffic.listener.BoundSocket;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,11 +51,20 @@ final class LifecycleLog {
     }
 
     static void started(Config config, List<BoundSocket> sockets) {
-        sockets.forEach(socket -> LOG.info(
-                "listener {} ({}) on {}",
-                socket.owner().name(),
-                socket.quic() ? "http3" : Changes.lowerCase(socket.owner().protocol()),
-                socket));
+        List<PortRange> ranges = config.listeners().stream()
+                .flatMap(listener -> listener.ranges().stream())
+                .toList();
+        Map<String, List<InetSocketAddress>> addresses = new LinkedHashMap<>();
+        for (BoundSocket socket : sockets) {
+            String protocol =
+                    socket.quic() ? "http3" : Changes.lowerCase(socket.owner().protocol());
+            addresses
+                    .computeIfAbsent(socket.owner().name() + " (" + protocol + ")", _ -> new ArrayList<>())
+                    .add(new InetSocketAddress(
+                            socket.configured().getAddress(), socket.bound().getPort()));
+        }
+        addresses.forEach((listener, own) -> PortRange.texts(own, ranges, IpLiteral::textWithPort)
+                .forEach(address -> LOG.info("listener {} on {}", listener, address)));
         config.pools().stream().limit(MAX_POOLS_LOGGED).forEach(pool -> LOG.info(Changes.describe(pool)));
         if (config.pools().size() > MAX_POOLS_LOGGED) {
             LOG.info("and {} more pools", config.pools().size() - MAX_POOLS_LOGGED);

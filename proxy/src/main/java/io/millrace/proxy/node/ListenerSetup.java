@@ -66,7 +66,8 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
         PoolRoute only = listener.pool() == null
                 ? null
                 : route(RouteTallies.ANY, listener.pool(), told.tallies().ofAll(listener));
-        TcpSettings tcp = new TcpSettings(only, listener.limits().bufferBytes(), told.logOrNull(listener));
+        TcpSettings tcp =
+                new TcpSettings(only, listener.limits().bufferBytes(), told.logOrNull(listener), listener.ranges());
         return new ListenerSettings.Tcp(listener.maxConnections(), listener.whenFull(), entrance, tcp);
     }
 
@@ -79,7 +80,8 @@ record ListenerSetup(Config config, Pools pools, TlsSetup tls, Told told, RouteC
                 udp.responses(),
                 udp.requests(),
                 new FlowLimits(udp.maxFlows(), udp.maxFlowsPerSource()),
-                told.logOrNull(listener));
+                told.logOrNull(listener),
+                listener.ranges());
     }
 
     /** Who is let in; null for everybody. */

@@ -15,8 +15,10 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +40,8 @@ final class ListenerUpgrade implements UpgradePart {
     /** The sockets that the successor takes. The others serve until the release. */
     private List<BoundSocket> moving = List.of();
 
-    /** The successor's TCP addresses. Null for the previous release, which takes no held clients. */
-    private @Nullable List<InetSocketAddress> successorAddresses;
+    /** The successor's TCP addresses by port. Null for the previous release, which takes no held clients. */
+    private @Nullable Map<Integer, List<InetSocketAddress>> successorAddresses;
 
     /** @param activeStreams those of the {@code sockets} that accept connections for the active configuration */
     ListenerUpgrade(
@@ -101,19 +103,20 @@ final class ListenerUpgrade implements UpgradePart {
         return true;
     }
 
-    private static List<InetSocketAddress> readAddresses(DataInputStream body) throws IOException {
+    private static Map<Integer, List<InetSocketAddress>> readAddresses(DataInputStream body) throws IOException {
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (int left = body.readInt(); left > 0; left--) {
             addresses.add(InheritedSockets.readAddress(body));
         }
-        return addresses;
+        return addresses.stream().collect(Collectors.groupingBy(InetSocketAddress::getPort));
     }
 
     /** For a client of a moving socket. Only a wildcard that the successor narrows has others. */
     private boolean successorServes(BoundSocket socket, InetSocketAddress destination) {
         return successorAddresses == null
                 || UnixAddress.isUnix(socket.bound())
-                || successorAddresses.stream().anyMatch(address -> InheritedSockets.includes(address, destination));
+                || successorAddresses.getOrDefault(destination.getPort(), List.of()).stream()
+                        .anyMatch(address -> InheritedSockets.includes(address, destination));
     }
 
     @Override

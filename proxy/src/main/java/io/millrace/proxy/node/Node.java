@@ -121,11 +121,13 @@ public final class Node {
         int count = memoryLimits.workers(node, Runtime.getRuntime().availableProcessors());
         configMemory = new ConfigMemory(memoryLimits.heapBytes(), count, config);
         descriptorLimit = Descriptors.limit();
-        freeDescriptors = Descriptors.free(descriptorLimit);
-        workers = new Workers(count, transport.transport(), Seeds.next(), Descriptors.idleUpstreams(freeDescriptors));
-        admission = new Admission(Descriptors.connections(config, freeDescriptors));
-        health =
-                new NodeHealth(workers.all(), transport.transport(), Seeds.next(), Descriptors.probes(freeDescriptors));
+        // As in an ordinary start, which has not bound its sockets yet.
+        freeDescriptors =
+                Descriptors.free(descriptorLimit) + inheritance.sockets().descriptors();
+        int forTraffic = freeDescriptors - RangeResources.descriptors(config, count);
+        workers = new Workers(count, transport.transport(), Seeds.next(), Descriptors.idleUpstreams(forTraffic));
+        admission = new Admission(Descriptors.connections(config, forTraffic));
+        health = new NodeHealth(workers.all(), transport.transport(), Seeds.next(), Descriptors.probes(forTraffic));
         workers.watchFrom(health.wire().loop());
         hostNames = new HostNames(health, () -> snapshot().pools().all(), Seeds.next(), this::refreshEndpoints);
         decisions = new NodeDecisions(config, health, stateDirectoryOrNull(node, supplied));
@@ -143,7 +145,7 @@ public final class Node {
         nodeMeters.add(metrics -> MemoryMetrics.add(metrics, workers.memory()));
         nodeMeters.add(sessions::addMeters);
         nodeMeters.add(metrics -> NodeMeters.addState(metrics, decisions));
-        features = new NodeFeatures(this, file, supplied, logs, Descriptors.probes(freeDescriptors));
+        features = new NodeFeatures(this, file, supplied, logs, Descriptors.probes(forTraffic));
         active = new ActiveConfig(this, config, features, listeners, logs, nodeMeters, files);
     }
 
@@ -224,7 +226,7 @@ public final class Node {
                 transport,
                 node.admission.limit(),
                 node.descriptorLimit,
-                node.freeDescriptors);
+                node.freeDescriptors - RangeResources.descriptors(config, node.workers.count()));
         LifecycleLog.started(config, node.listeners.activeSockets());
         return node;
     }
@@ -341,7 +343,8 @@ public final class Node {
 
     /** Applies the settings of the node itself. */
     void applySettings(Config next, long configBytes) {
-        admission.limit(Descriptors.connections(next, freeDescriptors));
+        admission.limit(
+                Descriptors.connections(next, freeDescriptors - RangeResources.descriptors(next, workers.count())));
         clientLimits(next).checkBudget(next.node(), workers.count(), configBytes);
         workers.memory().sockets().containerBytes(memoryLimits.containerBytes());
         workers.all().forEach(worker -> worker.batchEvents(next.node().batchEvents()));

@@ -87,12 +87,14 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
     private final Inheritance inheritance;
     private final ListenerUpgrade upgrade;
     private final NodeQuic quic;
+    private final RangeResources ranges;
     private final DrainingSockets draining = new DrainingSockets(local -> covering(local, null));
     private final List<HttpWorker> httpWorkers;
     private final Admission admission;
     private final Supplier<Map<String, ListenerSettings>> settings;
     private Map<String, Listener> listeners = Map.of();
     private volatile Map<BindKey, Binding> bindings = Map.of();
+    private volatile SocketsByPort streamsByPort = new SocketsByPort(List.of());
     private Map<String, BandwidthGroup> bandwidthGroups = Map.of();
 
     NodeListeners(
@@ -104,6 +106,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
         this.quic = new NodeQuic(workers, inheritance);
         this.upgrade = new ListenerUpgrade(workers, this::sockets, this::streamSockets, quic, inheritance);
         this.workers = workers;
+        this.ranges = new RangeResources(workers.count(), workers.all().get(0).transport());
         this.httpWorkers = workers.all().stream()
                 .map(worker -> new HttpWorker(worker, HttpUpstreams::new))
                 .toList();
@@ -114,6 +117,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
     /** Fails if an address is in use or not this machine's. No client can connect meanwhile. */
     void checkAddresses(Config first) throws ConfigChangeException {
         SocketPreflight.check(first, workers.all().get(0).transport());
+        ranges.check(first, this::isNew);
         for (ListenerConfig config : first.listeners()) {
             String problem = bindProblem(config, first.virtualAddresses());
             if (problem != null) {
@@ -124,11 +128,11 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
 
     @Nullable
     String bindProblem(ListenerConfig config, VirtualAddresses ha) {
+        SocketsByPort own = new SocketsByPort(sockets());
         try {
             for (int index = 0; index < config.binds().size(); index++) {
-                BindKey key = BindKey.of(config, index);
-                if (!bindings.containsKey(key) && inheritance.sockets().bound(key.text()) == null) {
-                    checkAddress(key, config, ha);
+                if (isNew(config, index)) {
+                    checkAddress(BindKey.of(config, index), config, ha, own);
                 }
             }
             return null;
@@ -137,17 +141,21 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
         }
     }
 
-    private boolean overlapsOwn(BindKey key) {
-        return sockets().stream()
-                .filter(socket -> socket.datagrams() == key.datagrams())
-                .map(BoundSocket::bound)
-                .anyMatch(own -> own.getPort() == key.address().getPort()
-                        && (own.equals(key.address())
-                                || own.getAddress().isAnyLocalAddress()
-                                || key.address().getAddress().isAnyLocalAddress()));
+    private boolean isNew(ListenerConfig config, int index) {
+        BindKey key = BindKey.of(config, index);
+        return !bindings.containsKey(key) && inheritance.sockets().bound(key.text()) == null;
     }
 
-    private void checkAddress(BindKey key, ListenerConfig config, VirtualAddresses ha) throws BindException {
+    private static boolean overlapsOwn(BindKey key, SocketsByPort sockets) {
+        return sockets.at(key.address().getPort(), key.datagrams())
+                .map(BoundSocket::bound)
+                .anyMatch(own -> own.equals(key.address())
+                        || own.getAddress().isAnyLocalAddress()
+                        || key.address().getAddress().isAnyLocalAddress());
+    }
+
+    private void checkAddress(BindKey key, ListenerConfig config, VirtualAddresses ha, SocketsByPort own)
+            throws BindException {
         InetSocketAddress address = key.address();
         if (UnixAddress.isUnix(address)) {
             try {
@@ -159,7 +167,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
             }
         }
         boolean virtual = ha.isVirtual(address.getAddress());
-        boolean portIsOurs = overlapsOwn(key) || inheritance.sockets().overlaps(key.datagrams(), address);
+        boolean portIsOurs = overlapsOwn(key, own) || inheritance.sockets().overlaps(key.datagrams(), address);
         BindCheck.check(config, address, portIsOurs, virtual, false);
         if (NodeQuic.serves(config)) {
             BindCheck.check(config, address, portIsOurs, virtual, true);
@@ -179,6 +187,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
     }
 
     private Prepared<Map<String, Listener>> bind(Config next, boolean reload) throws ConfigChangeException {
+        ranges.check(next, this::isNew);
         boolean anyPort = next.listeners().stream()
                 .filter(ListenerConfig::http3)
                 .flatMap(listener -> listener.binds().stream())
@@ -198,6 +207,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
         Map<String, Listener> nextListeners = new LinkedHashMap<>();
         Map<BindKey, Binding> nextBindings = new LinkedHashMap<>();
         List<BoundSocket> opened = new ArrayList<>();
+        SocketsByPort held = new SocketsByPort(sockets());
         NodeQuic.Change quicChange = quic.new Change();
         Runnable abort = () -> {
             opened.forEach(BoundSocket::close);
@@ -222,13 +232,17 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
                         continue;
                     }
                     BoundSocket socket =
-                            kept == null ? open(key, owner, config, next.virtualAddresses(), opened) : kept.socket();
+                            kept == null ? open(key, owner, config, next.virtualAddresses(), held) : kept.socket();
+                    if (kept == null) {
+                        opened.add(socket);
+                        held.add(socket);
+                    }
                     nextBindings.put(key, new Binding(socket, owner, config, null));
                     if (NodeQuic.serves(config)) {
                         quicChange.bind(
                                 socket,
                                 owner,
-                                holds(true, socket.bound().getPort(), opened),
+                                held.holds(socket.bound().getPort(), true),
                                 next.virtualAddresses().isVirtual(key.address().getAddress()));
                     }
                 }
@@ -263,22 +277,18 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
     }
 
     private BoundSocket open(
-            BindKey key, BoundAddress owner, ListenerConfig config, VirtualAddresses ha, List<BoundSocket> opened)
+            BindKey key, BoundAddress owner, ListenerConfig config, VirtualAddresses ha, SocketsByPort held)
             throws BindException {
         int port = key.address().getPort();
-        boolean portIsOurs = holds(key.datagrams(), port, opened) || (key.datagrams() && quic.holds(port));
+        boolean portIsOurs = held.holds(port, key.datagrams()) || (key.datagrams() && quic.holds(port));
         boolean virtual = ha.isVirtual(key.address().getAddress());
         BoundSocket socket = new BoundSocket(workers, key.text(), key.address(), owner, inheritance);
+        if (RangeResources.usesOneWorker(config, port)) {
+            socket.useOneWorker();
+        }
         socket.bind(portIsOurs, virtual);
-        opened.add(socket);
         socket.keepAlive(config.keepalive());
         return socket;
-    }
-
-    private boolean holds(boolean datagrams, int port, List<BoundSocket> opened) {
-        return Stream.concat(sockets().stream(), opened.stream())
-                .anyMatch(socket ->
-                        socket.datagrams() == datagrams && socket.configured().getPort() == port);
     }
 
     /** Keeps an open socket unless it has lost its file. */
@@ -322,6 +332,7 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
         }
         Map<BindKey, Binding> before = bindings;
         bindings = nextBindings;
+        streamsByPort = new SocketsByPort(streamSockets());
         before.forEach((key, binding) -> {
             Binding next = nextBindings.get(key);
             if (next == null || !next.socket().equals(binding.socket())) {
@@ -343,9 +354,12 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
                 .filter(address -> !known.contains(address))
                 .forEach(address -> address.countFor(address.listener()));
         Set<Listener> counted = new HashSet<>(listeners.values());
+        Map<Integer, List<Binding>> byPort = next.stream()
+                .collect(Collectors.groupingBy(
+                        binding -> binding.socket().bound().getPort()));
         for (BoundSocket old :
                 sockets().stream().filter(each -> !each.address().accepting()).toList()) {
-            next.stream()
+            byPort.getOrDefault(old.bound().getPort(), List.of()).stream()
                     .filter(binding -> binding.socket().sharesClients(old))
                     .map(Binding::owner)
                     .findFirst()
@@ -363,7 +377,8 @@ final class NodeListeners implements NodePart<Map<String, Listener>> {
     BoundAddress covering(InetSocketAddress local, @Nullable String preferred) {
         Predicate<BoundSocket> own = socket -> socket.owner().name().equals(preferred);
         Predicate<BoundSocket> exact = socket -> socket.bound().equals(local);
-        return streamSockets().stream()
+        return streamsByPort
+                .at(local.getPort(), false)
                 .filter(socket -> socket.covers(local))
                 .max(Comparator.comparing(own::test).thenComparing(exact::test))
                 .map(BoundSocket::address)

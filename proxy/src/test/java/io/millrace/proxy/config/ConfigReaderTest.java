@@ -162,6 +162,7 @@ public final class ConfigReaderTest {
                 .containsExactly(new ListenerConfig(
                         "web",
                         List.of(new InetSocketAddress("127.0.0.1", 80)),
+                        List.of(),
                         Protocol.HTTP,
                         null,
                         List.of(new RouteConfig(null, null, "p")),
@@ -280,6 +281,7 @@ public final class ConfigReaderTest {
                                 new InetSocketAddress("0.0.0.0", 80),
                                 new InetSocketAddress("::", 80),
                                 new InetSocketAddress("127.0.0.1", 0)),
+                        List.of(),
                         Protocol.HTTP,
                         null,
                         List.of(

@@ -12,6 +12,7 @@ import io.millrace.healthcheck.schedule.Check;
 import io.millrace.healthcheck.verdict.CheckTiming;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.config.ZoneConfig;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.net.egress.EndpointLinks;
 import io.millrace.proxy.net.egress.Link;
 import io.millrace.proxy.net.egress.LinkUse;
@@ -102,10 +103,12 @@ public final class LinkPlans {
                 : over(check, all(links));
     }
 
-    /** Null if there is no other link to move to, or if each link has its own check. */
+    /** Null if there is no other link to move to, no port to probe, or if each link has its own check. */
     private static @Nullable Check linkProbe(EndpointLinks endpoint) {
         List<Link> links = all(endpoint);
-        if (links.size() < 2 || links.stream().allMatch(link -> link.config().healthCheck() != null)) {
+        if (links.size() < 2
+                || EndpointAddress.lacksPort(endpoint.address())
+                || links.stream().allMatch(link -> link.config().healthCheck() != null)) {
             return null;
         }
         return over(reach(endpoint.address()), links);

@@ -72,7 +72,8 @@ public final class TrialChecks {
             String problem = null;
             if (members.contains(member.traffic()) && member.reportedDown()) {
                 problem = "is DOWN in its registry";
-            } else if (members.contains(member.traffic()) && (member.check() != null || !udp)) {
+            } else if (members.contains(member.traffic())
+                    && (member.check() != null || !(udp || endpoint.lacksPort()))) {
                 problem = advance(member.check() == null ? connect(configs.get(place)) : member.check(), endpoint);
             }
             if (problem != null) {

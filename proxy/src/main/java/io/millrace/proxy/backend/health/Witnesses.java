@@ -73,7 +73,8 @@ public final class Witnesses {
             Check check = member.check();
             boolean networkCheck = check != null && !(check.probe() instanceof Probe.Command);
             Check probe = check != null && networkCheck ? cheapest(check) : LinkPlans.reach(endpoint.address());
-            if (member.admin() != AdminState.MAINTENANCE && isRemote(probe)) {
+            boolean hasTarget = networkCheck || !endpoint.lacksPort();
+            if (member.admin() != AdminState.MAINTENANCE && hasTarget && isRemote(probe)) {
                 zones.computeIfAbsent(member.zone(), zone -> new ArrayList<>())
                         .addAll(LinkPlans.overEachLink(probe, endpoint.linksOrNull()));
                 certain |= networkCheck || !udp;

@@ -61,6 +61,11 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
     /** Returns the {@link #slot}, which it creates when needed; null if no limit applies. */
     protected abstract @Nullable EndpointSlot slotIfLimited();
 
+    /** The port that the client has connected to. Asked only for an endpoint without a port. */
+    protected int listenerPort() {
+        return 0;
+    }
+
     protected boolean awaitsRestarts() {
         return true;
     }
@@ -140,7 +145,7 @@ public abstract class EndpointSearch implements EndpointSlot.Waiter {
     /** As {@link #skip}, after a failed connect. */
     public final void failOver(Endpoint endpoint) {
         pool().counters().connectFailovers().increment();
-        RecoveryProbe.beginIfNeeded(worker, pool(), endpoint);
+        RecoveryProbe.beginIfNeeded(worker, pool(), endpoint, endpoint.lacksPort() ? listenerPort() : 0);
         skip(endpoint);
     }
 

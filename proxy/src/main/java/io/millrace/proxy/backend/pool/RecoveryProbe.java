@@ -27,17 +27,19 @@ final class RecoveryProbe extends Deadline implements Connecting.Listener {
     private final Worker worker;
     private final LivePool live;
     private final Endpoint endpoint;
+    private final int listenerPort;
     private boolean connecting;
 
-    private RecoveryProbe(Worker worker, LivePool live, Endpoint endpoint) {
+    private RecoveryProbe(Worker worker, LivePool live, Endpoint endpoint, int listenerPort) {
+        this.listenerPort = listenerPort;
         this.worker = worker;
         this.live = live;
         this.endpoint = endpoint;
     }
 
-    static void beginIfNeeded(Worker worker, Pool pool, Endpoint endpoint) {
+    static void beginIfNeeded(Worker worker, Pool pool, Endpoint endpoint, int listenerPort) {
         if (isNeeded(pool, endpoint) && endpoint.outage().tryBeginProbing()) {
-            worker.setDeadline(new RecoveryProbe(worker, pool.live(), endpoint), PAUSE_NANOS);
+            worker.setDeadline(new RecoveryProbe(worker, pool.live(), endpoint, listenerPort), PAUSE_NANOS);
         }
     }
 
@@ -68,6 +70,7 @@ final class RecoveryProbe extends Deadline implements Connecting.Listener {
         if (!connecting) {
             connecting = true;
             new Connecting(worker, endpoint, this)
+                    .forPort(listenerPort)
                     .start(BUFFER_BYTES, pool.timeouts().connect().toNanos(), Prelude.ofBytes(null, null, null));
         }
     }

@@ -3,7 +3,7 @@ package io.millrace.proxy.backend.session;
 import io.millrace.healthcheck.AdminState;
 import io.millrace.proxy.config.EndpointConfig;
 import io.millrace.proxy.config.PoolConfig;
-import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.sessionsync.key.Mix;
 import io.millrace.sessionsync.table.TableShape;
 import java.util.Collection;
@@ -96,10 +96,10 @@ public final class Departures {
     private static String written(EndpointConfig endpoint) {
         return endpoint.hostName() == null
                 ? address(endpoint)
-                : endpoint.hostName() + ":" + endpoint.address().getPort();
+                : EndpointAddress.text(endpoint.hostName(), endpoint.address().getPort());
     }
 
     private static String address(EndpointConfig endpoint) {
-        return IpLiteral.textWithPort(endpoint.address());
+        return EndpointAddress.text(endpoint.address());
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.proxy.backend.upstream;
 import io.millrace.healthcheck.errno.Errno;
 import io.millrace.healthcheck.probe.TlsFallback;
 import io.millrace.healthcheck.probe.UnixAddress;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.net.egress.EndpointLinks;
 import io.millrace.proxy.net.egress.LinkConnector;
 import io.millrace.proxy.net.egress.LinkLease;
@@ -49,6 +50,11 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         default boolean excuses(ConnectFailure failure) {
             return false;
         }
+
+        /** Whether {@code failure} says nothing about the other ports of an endpoint without a port. */
+        default boolean concernsOnlyPort(ConnectFailure failure) {
+            return false;
+        }
     }
 
     /*
@@ -68,6 +74,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
 
     private final Worker worker;
     private final Endpoint endpoint;
+    private InetSocketAddress address;
     private Listener listener;
     private TcpSocket socket;
     private Prelude prelude;
@@ -96,7 +103,14 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     public Connecting(Worker worker, Endpoint endpoint, Listener listener) {
         this.worker = worker;
         this.endpoint = endpoint;
+        this.address = endpoint.address();
         this.listener = listener;
+    }
+
+    /** Connects to this port if the endpoint has none. Call it before {@link #start}. */
+    public Connecting forPort(int listenerPort) {
+        address = EndpointAddress.at(endpoint.address(), listenerPort);
+        return this;
     }
 
     /** Connects from the address of {@code client} if the endpoint is transparent. Call it before {@link #start}. */
@@ -123,16 +137,16 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
         if (links != null) {
             connectOver(links, timeoutNanos);
         } else if (fallback != null) {
-            overFamilies = new FallbackConnector(worker, fallback, bufferBytes, timeoutNanos, this);
+            overFamilies = new FallbackConnector(worker, fallback, address.getPort(), bufferBytes, timeoutNanos, this);
             overFamilies.start();
         } else {
-            socket = Sockets.connect(worker, endpoint.address(), bufferBytes, binding, null, this);
+            socket = Sockets.connect(worker, address, bufferBytes, binding, null, this);
         }
         starting = false;
     }
 
     private void connectOver(EndpointLinks links, long timeoutNanos) {
-        overLinks = new LinkConnector(worker, links, bufferBytes, timeoutNanos, this);
+        overLinks = new LinkConnector(worker, links, address, bufferBytes, timeoutNanos, this);
         overLinks.start();
     }
 
@@ -197,11 +211,11 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     private void shakeHands(TcpSocket connected) {
         TlsSocket secured;
         if (tlsChoice == null) {
-            tlsChoice = prelude.tlsOrNull().fallback().first(endpoint.address());
+            tlsChoice = prelude.tlsOrNull().fallback().first(address);
         }
         try {
             engine = prelude.tlsOrNull()
-                    .newEngine(worker.allocator(), hostNameOrNull(), endpoint.address(), prelude.offer(), tlsChoice);
+                    .newEngine(worker.allocator(), hostNameOrNull(), address, prelude.offer(), tlsChoice);
             secured = new TlsSocket(worker, connected, engine, this);
         } catch (RuntimeException e) {
             connected.close();
@@ -221,7 +235,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     public void onHandshake(TlsSocket secured) {
         LinkLease.watch(secured, null);
         try {
-            prelude.tlsOrNull().fallback().onSuccess(tlsChoice, endpoint.address(), engine.getSession());
+            prelude.tlsOrNull().fallback().onSuccess(tlsChoice, address, engine.getSession());
         } catch (SSLException refused) {
             onHandshakeFailed(refused);
             return;
@@ -247,7 +261,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
 
     @Override
     public void onHandshakeFailed(Throwable cause) {
-        TlsFallback.Choice next = prelude.tlsOrNull().fallback().onFailure(tlsChoice, endpoint.address(), cause);
+        TlsFallback.Choice next = prelude.tlsOrNull().fallback().onFailure(tlsChoice, address, cause);
         if (next != null) {
             retryWith(next);
             return;
@@ -265,13 +279,13 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     }
 
     private String reason(Throwable cause) {
-        String expected = prelude.tlsOrNull().expectedName(hostNameOrNull(), endpoint.address());
+        String expected = prelude.tlsOrNull().expectedName(hostNameOrNull(), address);
         return HandshakeProblem.ofEndpoint(endpoint.identity().hostAndPort(), expected, cause);
     }
 
     @Override
     public void onConnectFailed(Throwable cause) {
-        Errno ofUnixSocket = UnixAddress.isUnix(endpoint.address()) ? Errno.of(cause) : Errno.OTHER;
+        Errno ofUnixSocket = UnixAddress.isUnix(address) ? Errno.of(cause) : Errno.OTHER;
         if (ofUnixSocket == Errno.EAGAIN) {
             awaitBacklog();
             return;
@@ -295,7 +309,7 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     private void awaitBacklog() {
         Runnable again = () -> {
             if (listener != null) {
-                socket = Sockets.connect(worker, endpoint.address(), bufferBytes, this);
+                socket = Sockets.connect(worker, address, bufferBytes, this);
             }
         };
         long waitNanos = MIN_BACKLOG_WAIT_NANOS + (worker.nowNanos() - startedNanos) / 4;
@@ -328,10 +342,11 @@ public final class Connecting extends Deadline implements ConnectListener, Hands
     private void fail(ConnectFailure failure) {
         worker.cancelDeadline(this);
         endpoint.connectFailures().increment();
-        if (failure.suggestsRestart()) {
+        boolean ofServer = !listener.concernsOnlyPort(failure);
+        if (ofServer && failure.suggestsRestart()) {
             endpoint.outage().refused(worker.nowNanos());
         }
-        if (failure.blamesEndpoint() && !listener.excuses(failure)) {
+        if (ofServer && failure.blamesEndpoint() && !listener.excuses(failure)) {
             endpoint.unreachable(failure.phrase(), worker.nowNanos());
         }
         Listener told = listener;

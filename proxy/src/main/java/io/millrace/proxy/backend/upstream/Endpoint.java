@@ -10,7 +10,7 @@ import io.millrace.proxy.backend.overload.LearnedLimit;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.tls.PoolTlsConfig;
-import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.net.egress.EndpointLinks;
 import io.millrace.proxy.net.egress.LinkLease;
 import io.millrace.proxy.net.egress.LinkedUdpSocket;
@@ -55,7 +55,7 @@ public final class Endpoint {
     public record Identity(String pool, String zone, InetSocketAddress address, Way way) {
         /** The address as in a Host field. */
         public String hostAndPort() {
-            return IpLiteral.textWithPort(address);
+            return EndpointAddress.text(address);
         }
 
         /** Its name in {@code ctl}. */
@@ -204,6 +204,11 @@ public final class Endpoint {
         return identity.address();
     }
 
+    /** Whether it gets each client on the port that the client has connected to. */
+    public boolean lacksPort() {
+        return EndpointAddress.lacksPort(address());
+    }
+
     /** Null if connections follow the default routes. */
     public EndpointLinks linksOrNull() {
         return links;
@@ -236,27 +241,31 @@ public final class Endpoint {
     }
 
     /** Opens a UDP link to the endpoint, as {@link Sockets#connectUdp} does. */
-    public UdpLink connectUdp(Worker worker, InetSocketAddress client, UdpLinkHandler handler) throws IOException {
+    public UdpLink connectUdp(Worker worker, InetSocketAddress client, int listenerPort, UdpLinkHandler handler)
+            throws IOException {
+        InetSocketAddress peer = EndpointAddress.at(address(), listenerPort);
         EndpointLinks via = links;
         if (via != null) {
-            return LinkedUdpSocket.connect(worker, via, handler);
+            return LinkedUdpSocket.connect(worker, via, peer, handler);
         }
         FallbackRoute route = fallback;
         return route == null
-                ? Sockets.connectUdp(worker, address(), bindingOrNull(client), handler)
-                : FallbackUdpLink.connect(worker, route.udpPeer(), handler);
+                ? Sockets.connectUdp(worker, peer, bindingOrNull(client), handler)
+                : FallbackUdpLink.connect(worker, route.udpPeer().at(peer.getPort()), handler);
     }
 
     /** Takes over a predecessor's UDP socket to the endpoint, as {@link Sockets#adoptUdpLink} does. */
-    public UdpLink adoptUdp(Worker worker, int descriptor, String egressName, UdpLinkHandler handler) {
+    public UdpLink adoptUdp(
+            Worker worker, int descriptor, String egressName, int listenerPort, UdpLinkHandler handler) {
+        InetSocketAddress peer = EndpointAddress.at(address(), listenerPort);
         EndpointLinks via = links;
         if (via != null && !egressName.isEmpty()) {
-            return LinkedUdpSocket.adopt(worker, via, egressName, descriptor, handler);
+            return LinkedUdpSocket.adopt(worker, via, peer, egressName, descriptor, handler);
         }
         FallbackRoute route = fallback;
         return route == null
                 ? Sockets.adoptUdpLink(worker, descriptor, handler)
-                : FallbackUdpLink.adopt(worker, route.udpPeer(), descriptor, handler);
+                : FallbackUdpLink.adopt(worker, route.udpPeer().at(peer.getPort()), descriptor, handler);
     }
 
     /** The Host header for a request that has none. */

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class FallbackConnector extends Deadline {
     private final Worker worker;
     private final FallbackRoute route;
+    private final int port;
     private final int bufferBytes;
     private final long delayNanos;
     private final ConnectListener listener;
@@ -33,9 +34,15 @@ final class FallbackConnector extends Deadline {
     private boolean ownRefused;
 
     FallbackConnector(
-            Worker worker, FallbackRoute route, int bufferBytes, long timeoutNanos, ConnectListener listener) {
+            Worker worker,
+            FallbackRoute route,
+            int port,
+            int bufferBytes,
+            long timeoutNanos,
+            ConnectListener listener) {
         this.worker = worker;
         this.route = route;
+        this.port = port;
         this.bufferBytes = bufferBytes;
         this.delayNanos = Math.min(Fallback.DELAY.toNanos(), timeoutNanos / 2);
         this.listener = listener;
@@ -56,8 +63,7 @@ final class FallbackConnector extends Deadline {
         }
         Connect connect = new Connect(waiting.next());
         running.add(connect);
-        InetSocketAddress peer =
-                new InetSocketAddress(connect.address, route.own().getPort());
+        InetSocketAddress peer = new InetSocketAddress(connect.address, port);
         connect.socket = Sockets.connect(worker, peer, bufferBytes, connect);
         return true;
     }

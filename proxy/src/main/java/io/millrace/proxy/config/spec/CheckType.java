@@ -20,6 +20,7 @@ public enum CheckType {
     static final Set<CheckType> OF_HTTP = EnumSet.of(HTTP, HTTPS);
     static final Set<CheckType> OVER_TLS = EnumSet.of(TLS, HTTPS, GRPC);
     static final Set<CheckType> OVER_TCP = EnumSet.of(TCP, TLS, HTTP, HTTPS, GRPC);
+    static final Set<CheckType> WITH_PROXY_HEADER = EnumSet.complementOf(EnumSet.of(ICMP, COMMAND));
     static final Set<CheckType> WITH_PORT = EnumSet.complementOf(EnumSet.of(ICMP));
     static final Set<CheckType> FROM_HERE = EnumSet.complementOf(EnumSet.of(COMMAND));
 

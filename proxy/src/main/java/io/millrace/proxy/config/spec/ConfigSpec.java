@@ -203,6 +203,7 @@ public final class ConfigSpec {
         Set<String> forRequests = poolsOf(listeners, Protocol::speaksHttp);
         OverloadSpec.warn(root, listeners, forRequests, reading);
         Set<String> layer4 = poolsOf(listeners, protocol -> !protocol.speaksHttp());
+        Set<String> udp = poolsOf(listeners, Protocol.UDP::equals);
         ClusterConfig cluster = ClusterSpec.buildOrNull(root.of(CLUSTER));
         Map<String, Duration> sharedFlows = cluster == null ? Map.of() : flows(listeners);
         NodeConfig node = NodeSpec.node(root.of(NODE));
@@ -217,6 +218,7 @@ public final class ConfigSpec {
                 listeners,
                 root.items(POOLS).stream()
                         .map(Located::value)
+                        .map(pool -> udp.contains(pool.of(PoolSpec.NAME)) ? HealthCheckSpec.overUdp(pool) : pool)
                         .map(pool -> PoolSpec.build(
                                 pool,
                                 forRequests.contains(pool.of(PoolSpec.NAME)),

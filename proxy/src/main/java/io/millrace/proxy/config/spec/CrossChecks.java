@@ -59,6 +59,7 @@ public final class CrossChecks {
         BandwidthGroupSpec.check(root, listeners, reading);
         ZoneNetworks.check(pools, reading);
         UnixSocketSpec.check(node, listeners, pools, reading);
+        PortlessChecks.check(listeners, pools, reading);
         features.forEach(feature -> feature.check(root, reading));
     }
 
@@ -67,11 +68,7 @@ public final class CrossChecks {
     }
 
     private static Set<String> proxyPools(List<Located<Values>> pools) {
-        return namesOf(
-                pools,
-                pool -> pool.says(UpstreamSpec.PROXY_PROTOCOL)
-                        && pool.of(UpstreamSpec.PROXY_PROTOCOL) != SendProxy.OFF
-                        && pool.of(UpstreamSpec.PROXY_PROTOCOL) != null);
+        return namesOf(pools, pool -> pool.of(UpstreamSpec.PROXY_PROTOCOL) == SendProxy.V1);
     }
 
     public static Set<String> namesOf(List<Located<Values>> pools, Predicate<Values> meant) {

@@ -23,7 +23,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * The address of an endpoint: {@code host:port}, or a URL without a path such as {@code http://10.0.0.1:80/}.
+ * The address of an endpoint: {@code host:port}, a host alone, or a URL without a path such as {@code http://10.0.0.1:80/}.
  *
  * <p>The scheme supplies the default port and must agree with the pool's {@code tls}. It does not switch TLS on:
  * behind a layer-4 listener, {@code https://} could as well mean that the client's own TLS passes through.
@@ -35,10 +35,11 @@ final class EndpointAddressType implements ValueType<InetSocketAddress> {
 
     private static final String URL_FORM = "([A-Za-z][A-Za-z0-9+]*)://([^/?#]*)(.*)";
     private static final Pattern URL = Pattern.compile(URL_FORM);
+    private static final Pattern PORT_RANGE = Pattern.compile(".*:[0-9]+-[0-9]+");
     private static final int MAX_URL = 2048;
     private static final List<String> SCHEMES = List.of("http", "https", "tcp", "udp");
     private static final Map<String, String> DEFAULT_PORTS = Map.of("http", ":80", "https", ":443");
-    private static final ScalarType<InetSocketAddress> ADDRESS = UnixSocketSpec.orUnix(Addresses.endpoint());
+    private static final ScalarType<InetSocketAddress> ADDRESS = UnixSocketSpec.orUnix(Addresses.poolEndpoint());
     private static final ScalarType<Written> WRITTEN = new ScalarType<>(
             ADDRESS.expected(),
             Set.of(Tag.STR),
@@ -70,6 +71,10 @@ final class EndpointAddressType implements ValueType<InetSocketAddress> {
             throw new Refused(
                     "more than one address in",
                     "a list of addresses, with options as keys: [ a:80, { address: b:80, weight: 2 } ]");
+        }
+        if (inBounds && PORT_RANGE.matcher(text).matches()) {
+            throw new Refused(
+                    "port range in the endpoint", "the host alone, which gets each client on the port it chose");
         }
         if (!inBounds || !url.matches()) {
             return new Written(ADDRESS.parse().value(text), "");

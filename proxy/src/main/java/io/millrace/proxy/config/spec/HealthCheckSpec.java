@@ -10,6 +10,7 @@ import io.millrace.proxy.config.UpstreamProtocol;
 import io.millrace.proxy.config.schema.ConfigSchema;
 import io.millrace.proxy.config.schema.DependentDefault;
 import io.millrace.proxy.config.schema.Key;
+import io.millrace.proxy.config.schema.Located;
 import io.millrace.proxy.config.schema.Portions;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
@@ -65,7 +66,7 @@ public final class HealthCheckSpec {
             "proxy-protocol",
             Scalars.oneOf(ProxyHeader.class, HealthCheckSpec::word),
             "as for the pool; off if address or port is set",
-            "PROXY protocol header to send with each check (tcp, tls, http, https, grpc)");
+            "PROXY protocol header to send with each check (all but icmp and command)");
 
     static final List<Group> GROUPS = List.of(
             new Group(CheckType.OF_HTTP, ProbeSpec.OF_HTTP),
@@ -74,7 +75,7 @@ public final class HealthCheckSpec {
             new Group(Set.of(CheckType.UDP), ProbeSpec.OF_UDP),
             new Group(Set.of(CheckType.COMMAND), ProbeSpec.OF_COMMAND),
             new Group(EnumSet.of(CheckType.TCP, CheckType.TLS), List.of(CheckStepSpec.STEPS)),
-            new Group(CheckType.OVER_TCP, List.of(PROXY_PROTOCOL)),
+            new Group(CheckType.WITH_PROXY_HEADER, List.of(PROXY_PROTOCOL)),
             new Group(CheckType.WITH_PORT, List.of(PORT)),
             new Group(CheckType.FROM_HERE, List.of(SOURCE)));
 
@@ -168,12 +169,29 @@ public final class HealthCheckSpec {
                         AgentSpec.build(check, timing(check)));
     }
 
+    /** A pool of a udp listener, whose udp check has the PROXY header by default. That of a tcp listener has not. */
+    static Values overUdp(Values pool) {
+        Located<Values> check = pool.located(PoolSpec.HEALTH_CHECK);
+        if (check == null
+                || check.value() == null
+                || check.value().of(ProbeSpec.TYPE) != CheckType.UDP
+                || pool.of(UpstreamSpec.PROXY_PROTOCOL) != SendProxy.V2) {
+            return pool;
+        }
+        Values withHeader = check.value().withDefault(PROXY_PROTOCOL, ProxyHeader.V2);
+        return pool.with(PoolSpec.HEALTH_CHECK, new Located<>(withHeader, check.spot()));
+    }
+
     /** Another port or address than the endpoint's own is mostly one that only probes know. */
     private static ProxyHeader proxyHeader(Values check, SendProxy ofPool) {
         if (check.says(PROXY_PROTOCOL)) {
             return check.of(PROXY_PROTOCOL);
         }
         boolean own = check.of(ADDRESS) == null && check.of(PORT) == null;
+        if (own && check.of(PROXY_PROTOCOL) != null) {
+            // The default of overUdp.
+            return check.of(PROXY_PROTOCOL);
+        }
         if (!own || !CheckType.OVER_TCP.contains(check.of(ProbeSpec.TYPE))) {
             return ProxyHeader.NONE;
         }

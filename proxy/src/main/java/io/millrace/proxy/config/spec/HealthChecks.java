@@ -2,6 +2,7 @@ package io.millrace.proxy.config.spec;
 
 import io.millrace.healthcheck.probe.CaFile;
 import io.millrace.healthcheck.probe.IcmpPermit;
+import io.millrace.healthcheck.probe.Target.ProxyHeader;
 import io.millrace.healthcheck.probe.UnixAddress;
 import io.millrace.proxy.config.schema.Durations;
 import io.millrace.proxy.config.schema.Key;
@@ -44,6 +45,11 @@ public final class HealthChecks {
         checkTls(values, type);
         checkIcmp(check, type);
         checkMethod(values);
+        if (type == CheckType.UDP && values.of(HealthCheckSpec.PROXY_PROTOCOL) == ProxyHeader.V1) {
+            reading.refuse(
+                    values.located(HealthCheckSpec.PROXY_PROTOCOL).spot(),
+                    "proxy-protocol: v1 in a udp check (expected: v2, because version 1 is for TCP only)");
+        }
         CheckStepSpec.check(values, reading);
         Programs.check(values.items(ProbeSpec.COMMAND), reading);
         checkSource(values, endpoints);

@@ -47,6 +47,14 @@ final class Http3Spec {
                 refuse(bind.spot(), "a Unix socket", "QUIC needs a UDP port", reading);
             }
         }
+        if (!BindsType.ranges(CrossChecks.present(listener.items(ListenerSpec.BIND)))
+                .isEmpty()) {
+            refuse(
+                    listener.located(ListenerSpec.BIND).spot(),
+                    "a port range",
+                    "each port needs its own QUIC servers",
+                    reading);
+        }
         Values tls = listener.of(ListenerSpec.TLS);
         if (tls != null) {
             CrossChecks.present(tls.items(TlsSpec.CERTIFICATES))

@@ -9,6 +9,7 @@ import io.millrace.proxy.config.schema.Refused;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.config.value.IpLiteral;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,7 +37,7 @@ final class ListenerChecks {
 
     /**
      * @param tlsPools names of the pools whose endpoints are spoken to over TLS
-     * @param proxyPools names of the pools whose connections begin with a PROXY header
+     * @param proxyPools names of the pools that send PROXY headers of version 1
      * @param hashedOnRequests by the name of each pool that hashes on what only requests have: what that is
      * @param recognitions by what clients are recognised, by the name of their pool, where they are at all
      */
@@ -61,10 +62,14 @@ final class ListenerChecks {
             Protocol protocol = listener.value().of(ListenerSpec.PROTOCOL);
             Map<InetSocketAddress, Map<InetSocketAddress, Spot>> others =
                     protocol == Protocol.UDP ? boundForDatagrams : bound;
+            boolean quic = protocol == Protocol.HTTPS && Http3Spec.enabled(listener.value());
+            Spot refused = null;
             for (Located<InetSocketAddress> bind :
                     CrossChecks.present(listener.value().items(ListenerSpec.BIND))) {
-                if (checkBind(bind, others) && protocol == Protocol.HTTPS && Http3Spec.enabled(listener.value())) {
-                    checkBind(bind, boundForDatagrams);
+                // A range is one problem, however many of its ports are taken.
+                if (!bind.spot().equals(refused)
+                        && !(checkBind(bind, others) && (!quic || checkBind(bind, boundForDatagrams)))) {
+                    refused = bind.spot();
                 }
             }
             PolicySpec.listenerPools(listener.value()).forEach(this::checkPool);
@@ -254,8 +259,6 @@ final class ListenerChecks {
 
     /** An address as a user writes it. */
     static String written(InetSocketAddress address) {
-        return address.isUnresolved()
-                ? address.getHostString() + ":" + address.getPort()
-                : IpLiteral.textWithPort(address);
+        return EndpointAddress.text(address);
     }
 }

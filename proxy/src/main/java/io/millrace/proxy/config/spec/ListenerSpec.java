@@ -16,7 +16,6 @@ import io.millrace.proxy.config.schema.OffOr;
 import io.millrace.proxy.config.schema.Scalars;
 import io.millrace.proxy.config.schema.Section;
 import io.millrace.proxy.config.schema.Values;
-import io.millrace.proxy.config.value.Addresses;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +24,13 @@ import java.util.stream.Stream;
 
 /** The keys of a listener. */
 public final class ListenerSpec {
-    private static final int MAX_BINDS = 64;
-
     public static final Key<String> NAME =
             Key.required("name", Scalars.name("a listener"), "Unique name, used in logs and metrics");
     public static final Key<List<Located<InetSocketAddress>>> BIND = Key.required(
             "bind",
-            new ListType<>("addresses", UnixSocketSpec.orUnix(Addresses.bind()), 1, MAX_BINDS, true),
-            "Address or addresses to listen on, or unix:/path; port 0 lets the system choose");
+            new BindsType(),
+            "Address or addresses to listen on, or unix:/path. The port may be a range, as in :10000-10100; port 0 lets"
+                    + " the system choose");
     public static final Key<Protocol> PROTOCOL =
             Key.required("protocol", Scalars.oneOf(Protocol.class), "Protocol that clients use");
     static final Key<String> POOL = Key.optional(
@@ -195,6 +193,7 @@ public final class ListenerSpec {
         return new ListenerConfig(
                 listener.of(NAME),
                 listener.items(BIND).stream().map(Located::value).toList(),
+                BindsType.ranges(listener.items(BIND)),
                 protocol,
                 onePool ? pool : null,
                 routes,

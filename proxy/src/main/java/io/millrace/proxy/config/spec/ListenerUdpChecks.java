@@ -45,15 +45,15 @@ final class ListenerUdpChecks {
             return;
         }
         if (tlsPools.contains(pool.value())) {
-            refusePool(pool, "tls");
+            refusePool(pool, "tls", "a pool without tls");
         }
         if (proxyPools.contains(pool.value())) {
-            refusePool(pool, "proxy-protocol");
+            refusePool(pool, "proxy-protocol: v1", "v2, because version 1 is for TCP only");
         }
     }
 
-    private void refusePool(Located<String> pool, String key) {
-        Refused refused = new Refused("datagrams to a pool with " + key, "a pool without " + key);
+    private void refusePool(Located<String> pool, String key, String expected) {
+        Refused refused = new Refused("datagrams to a pool with " + key, expected);
         reading.refuse(pool.spot(), refused, pool.value());
     }
 

@@ -96,7 +96,10 @@ public final class PoolSpec {
             "all",
             "For a host name: make each address an endpoint (all), or use only the first (first)");
     public static final Key<InetSocketAddress> ADDRESS = Key.required(
-            "address", new EndpointAddressType(), "Address or host name and port of the backend server, or unix:/path");
+            "address",
+            new EndpointAddressType(),
+            "Address or host name and port of the backend server, or unix:/path. Behind layer-4 listeners with"
+                    + " several ports, a host alone gets each client on the port that it connected to");
     public static final Key<Integer> WEIGHT =
             Key.withDefault("weight", Scalars.whole(0, 256), "1", "Relative share of traffic; 0 for no new traffic");
     private static final ShortForm<InetSocketAddress> ENDPOINT = new ShortForm<>(

@@ -83,7 +83,8 @@ final class UpstreamSpec {
             "proxy-protocol",
             Scalars.oneOf(SendProxy.class),
             "off",
-            "Send a PROXY protocol header with the client's address. Each such connection serves only one client");
+            "Send a PROXY protocol header with the client's address. Each such connection serves only one client."
+                    + " Over UDP, v2 precedes each datagram");
 
     private UpstreamSpec() {}
 

@@ -112,7 +112,8 @@ final class ZoneNetworks {
                         endpoint.spot(),
                         "endpoint %s is outside the network of zone %s (expected: an address in %s)"
                                 .formatted(
-                                        ClientAddress.textWithPort(endpoint.value()),
+                                        ClientAddress.textWithPort(endpoint.value())
+                                                .replaceFirst(":0$", ""),
                                         own.get(0).zone(),
                                         expected));
             }

@@ -11,7 +11,12 @@ import java.util.Locale;
 /** The address types of a configuration: an IP address with a port, and blocks of addresses. No name is looked up. */
 public final class Addresses {
     private static final String PORT_FORM = ":[0-9]{1,5}";
-    private static final String FORM = "(?:\\[[0-9A-Fa-f:.]+\\]|[^:\\[\\]/@ ]+)" + PORT_FORM;
+    private static final String HOST_FORM = "(?:\\[[0-9A-Fa-f:.]+\\]|[^:\\[\\]/@ ]+)";
+    private static final String FORM = HOST_FORM + PORT_FORM;
+
+    /** What {@link #bind} takes. */
+    public static final String BIND_FORM = FORM + "|(?::|:::)?[0-9]{1,5}";
+
     private static final int MAX_LENGTH = 128;
     private static final int MAX_NAME_LENGTH = 253 + ".:65535".length();
     private static final String LABEL = "[A-Za-z0-9_](?:[A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?";
@@ -27,8 +32,7 @@ public final class Addresses {
     /** Where a listener binds: every address of the machine, and port 0, are fine. */
     public static ScalarType<InetSocketAddress> bind() {
         String expected = "an IP address with a port 0..65535 such as 0.0.0.0:80, \"[::]:80\", localhost:80";
-        return type(
-                expected, MAX_LENGTH, FORM + "|(?::|:::)?[0-9]{1,5}", text -> parse(withWildcard(text), 0, expected));
+        return type(expected, MAX_LENGTH, BIND_FORM, text -> parse(withWildcard(text), 0, expected));
     }
 
     /** As in nginx and HAProxy, {@code 80}, {@code :80} and {@code *:80} are all IPv4 addresses; {@code :::80} is IPv6. */
@@ -48,20 +52,31 @@ public final class Addresses {
 
     /** Where an endpoint listens: one machine, one port. A host name stays unresolved. */
     public static ScalarType<InetSocketAddress> endpoint() {
+        return endpoint(FORM);
+    }
+
+    /** As {@link #endpoint()}, but the port may be left out; see {@link EndpointAddress}. */
+    public static ScalarType<InetSocketAddress> poolEndpoint() {
+        return endpoint(HOST_FORM + "(?:" + PORT_FORM + ")?");
+    }
+
+    private static ScalarType<InetSocketAddress> endpoint(String form) {
         String expected =
                 "an IP address or host name with a port 1..65535 such as 10.0.0.1:80, \"[2001:db8::1]:80\", db.example.com:80";
-        return type(expected, MAX_NAME_LENGTH, FORM, text -> {
-            String host = text.substring(0, text.lastIndexOf(':'));
+        return type(expected, MAX_NAME_LENGTH, form, text -> {
+            boolean hasPort = text.lastIndexOf(':') > text.lastIndexOf(']');
+            String host = hasPort ? text.substring(0, text.lastIndexOf(':')) : text;
+            int port = hasPort ? port(text, 1, expected) : 0;
             if (host.equals(LOCALHOST) || host.equalsIgnoreCase(LOCALHOST + ".")) {
-                return Localhost.at(port(text, 1, expected));
+                return Localhost.at(port);
             }
             if (host.startsWith("[") || isNumber(host)) {
-                return oneMachine(parse(text, 1, expected), expected);
+                return oneMachine(new InetSocketAddress(address(host, expected), port), expected);
             }
             if (!host.matches(HOST_NAME + "\\.?")) {
                 throw new Refused("not a host name", expected);
             }
-            return InetSocketAddress.createUnresolved(host.toLowerCase(Locale.ROOT), port(text, 1, expected));
+            return InetSocketAddress.createUnresolved(host.toLowerCase(Locale.ROOT), port);
         });
     }
 

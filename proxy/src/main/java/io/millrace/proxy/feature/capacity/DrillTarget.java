@@ -1,7 +1,7 @@
 package io.millrace.proxy.feature.capacity;
 
 import io.millrace.proxy.config.EndpointConfig;
-import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.EndpointAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +46,7 @@ public sealed interface DrillTarget {
         }
 
         public static String text(InetSocketAddress address) {
-            return address.isUnresolved()
-                    ? address.getHostString() + ":" + address.getPort()
-                    : IpLiteral.textWithPort(address);
+            return EndpointAddress.text(address);
         }
     }
 

@@ -6,7 +6,7 @@ import io.millrace.proxy.config.schema.ScalarType;
 import io.millrace.proxy.config.spec.UnixSocketSpec;
 import io.millrace.proxy.config.value.Addresses;
 import io.millrace.proxy.config.value.Cidr;
-import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.control.admin.Problem;
 import io.millrace.proxy.control.report.InForce;
 import io.millrace.proxy.net.loop.ConnectionIds;
@@ -37,7 +37,7 @@ record Selection(
     static final String CLIENT = "Only this client address or block, also behind a trusted proxy";
     static final String ENDPOINT = "Only this endpoint: POOL/HOST:PORT, or HOST:PORT in all pools";
 
-    private static final ScalarType<InetSocketAddress> ADDRESS = UnixSocketSpec.orUnix(Addresses.endpoint());
+    private static final ScalarType<InetSocketAddress> ADDRESS = UnixSocketSpec.orUnix(Addresses.poolEndpoint());
 
     /** Errors: 400 for a filter that cannot be read. */
     static Selection of(long id, @Nullable String listener, @Nullable String client, @Nullable String endpoint)
@@ -116,8 +116,8 @@ record Selection(
             parts.add("client " + client);
         }
         if (endpoint != null) {
-            parts.add("endpoint " + (pool == null ? "" : Refused.printable(pool) + "/")
-                    + IpLiteral.textWithPort(endpoint));
+            parts.add(
+                    "endpoint " + (pool == null ? "" : Refused.printable(pool) + "/") + EndpointAddress.text(endpoint));
         }
         return String.join(" and ", parts);
     }

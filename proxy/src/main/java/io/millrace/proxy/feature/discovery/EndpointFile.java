@@ -13,6 +13,7 @@ import io.millrace.proxy.config.schema.Spot;
 import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.schema.YamlTree;
 import io.millrace.proxy.config.spec.PoolSpec;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.config.value.SecretFileType;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -117,6 +118,8 @@ final class EndpointFile {
             InetSocketAddress address = endpoint.of(PoolSpec.ADDRESS);
             if (UnixAddress.isUnix(address)) {
                 reading.refuse(located.spot(), "a Unix socket cannot be discovered (expected: host and port)");
+            } else if (EndpointAddress.lacksPort(address)) {
+                reading.refuse(located.spot(), "a discovered endpoint needs a port (expected: host and port)");
             }
             AdminState state = Collections.max(List.of(zone.of(PoolSpec.STATE), endpoint.of(PoolSpec.STATE)));
             found.add(Instance.of(address, endpoint.of(PoolSpec.WEIGHT), name, Instance.State.valueOf(state.name()))

@@ -42,7 +42,7 @@ public final class DrillPlanReader {
             Key.optional("pool", literal(Scalars.name("a pool")), "all", "The pool of the target");
     static final Key<String> ZONE = Key.optional("zone", literal(Scalars.name("a zone")), "none", "The zone to fail");
     static final Key<InetSocketAddress> ENDPOINT = Key.optional(
-            "endpoint", literal(UnixSocketSpec.orUnix(Addresses.endpoint())), "none", "The endpoint to fail");
+            "endpoint", literal(UnixSocketSpec.orUnix(Addresses.poolEndpoint())), "none", "The endpoint to fail");
     static final Key<String> ADDRESS_POOL = Key.optional(
             "address-pool", literal(Scalars.name("an address pool")), "none", "The DNS address pool to fail");
     static final Key<String> LINK = Key.optional("link", literal(Scalars.name("a link")), "none", "The link to fail");

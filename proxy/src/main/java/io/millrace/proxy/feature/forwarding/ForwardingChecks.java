@@ -12,6 +12,7 @@ import io.millrace.proxy.config.schema.Values;
 import io.millrace.proxy.config.spec.ConfigSpec;
 import io.millrace.proxy.config.spec.ListenerSpec;
 import io.millrace.proxy.config.spec.PoolSpec;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.config.value.KeyOn;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -173,7 +174,9 @@ final class ForwardingChecks {
                 .forEach(address -> {
                     Predicate<Service> reaches = service -> service.obstacle(address.value()) == null;
                     unserved.keySet().removeIf(reaches);
-                    if (services.keySet().stream().noneMatch(reaches)) {
+                    if (EndpointAddress.lacksPort(address.value())) {
+                        refuse(address, "the kernel balances each port by itself", "an endpoint with a port");
+                    } else if (services.keySet().stream().noneMatch(reaches)) {
                         Service first = services.keySet().iterator().next();
                         refuse(address, "this endpoint " + first.obstacle(address.value()), first.expectedEndpoint());
                     }

@@ -7,6 +7,7 @@ import io.millrace.proxy.net.socket.ConnectListener;
 import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.TcpSocket;
 import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class LinkConnector extends Deadline {
     private final Worker worker;
     private final EndpointLinks endpoint;
+    private final InetSocketAddress peer;
     private final int bufferBytes;
     private final ConnectListener listener;
     private final Queue<LinkPath> untried;
@@ -42,9 +44,15 @@ public final class LinkConnector extends Deadline {
     private boolean ended;
 
     public LinkConnector(
-            Worker worker, EndpointLinks endpoint, int bufferBytes, long timeoutNanos, ConnectListener listener) {
+            Worker worker,
+            EndpointLinks endpoint,
+            InetSocketAddress peer,
+            int bufferBytes,
+            long timeoutNanos,
+            ConnectListener listener) {
         this.worker = worker;
         this.endpoint = endpoint;
+        this.peer = peer;
         this.bufferBytes = bufferBytes;
         this.listener = listener;
         this.untried = new ArrayDeque<>(endpoint.nextOrder(worker.nowNanos(), Math.max(1, timeoutNanos)));
@@ -141,7 +149,7 @@ public final class LinkConnector extends Deadline {
                 lease = new LinkLease(endpoint, path, sources.next(), worker, false);
                 lease.user(this);
                 opening = true;
-                socket = Sockets.connect(worker, endpoint.address(), bufferBytes, lease.binding(), lease, this);
+                socket = Sockets.connect(worker, peer, bufferBytes, lease.binding(), lease, this);
                 opening = false;
             } while (cause != null && outOfPorts && sources.hasNext());
             if (cause != null) {

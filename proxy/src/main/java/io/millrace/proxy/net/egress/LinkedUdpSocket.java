@@ -31,6 +31,7 @@ public final class LinkedUdpSocket extends UdpLink {
 
     private final Worker worker;
     private final EndpointLinks endpoint;
+    private final InetSocketAddress peer;
     private final UdpLinkHandler handler;
 
     /** The links that reported the endpoint unreachable since its last datagram. */
@@ -41,17 +42,19 @@ public final class LinkedUdpSocket extends UdpLink {
     private @Nullable Leg current;
     private @Nullable Leg previous;
 
-    private LinkedUdpSocket(Worker worker, EndpointLinks endpoint, UdpLinkHandler handler) {
+    private LinkedUdpSocket(Worker worker, EndpointLinks endpoint, InetSocketAddress peer, UdpLinkHandler handler) {
         this.worker = worker;
         this.endpoint = endpoint;
+        this.peer = peer;
         this.handler = handler;
         this.seenSelection = endpoint.selection();
         this.stayUntilNanos = worker.coarseNanos();
     }
 
     /** As {@link Sockets#connectUdp}. Throws only if no link has a route and a free port. */
-    public static UdpLink connect(Worker worker, EndpointLinks endpoint, UdpLinkHandler handler) throws IOException {
-        LinkedUdpSocket socket = new LinkedUdpSocket(worker, endpoint, handler);
+    public static UdpLink connect(Worker worker, EndpointLinks endpoint, InetSocketAddress peer, UdpLinkHandler handler)
+            throws IOException {
+        LinkedUdpSocket socket = new LinkedUdpSocket(worker, endpoint, peer, handler);
         socket.current = socket.open();
         return socket;
     }
@@ -61,7 +64,12 @@ public final class LinkedUdpSocket extends UdpLink {
      * address, the flow moves with its next datagram.
      */
     public static UdpLink adopt(
-            Worker worker, EndpointLinks endpoint, String name, int descriptor, UdpLinkHandler handler) {
+            Worker worker,
+            EndpointLinks endpoint,
+            InetSocketAddress peer,
+            String name,
+            int descriptor,
+            UdpLinkHandler handler) {
         Set<LinkPath> paths = endpoint.selection().published().keySet();
         if (paths.isEmpty()) {
             return Sockets.adoptUdpLink(worker, descriptor, handler);
@@ -75,7 +83,7 @@ public final class LinkedUdpSocket extends UdpLink {
                 source = each.sourceOf(local);
             }
         }
-        LinkedUdpSocket socket = new LinkedUdpSocket(worker, endpoint, handler);
+        LinkedUdpSocket socket = new LinkedUdpSocket(worker, endpoint, peer, handler);
         Leg leg = socket.new Leg(new LinkLease(endpoint, path, source, worker, true));
         leg.socket = Sockets.adoptUdpLink(worker, descriptor, leg);
         socket.current = leg;
@@ -121,7 +129,7 @@ public final class LinkedUdpSocket extends UdpLink {
         for (LinkPath.Source source : path.nextSources(nowNanos)) {
             Leg leg = new Leg(new LinkLease(endpoint, path, source, worker, true));
             try {
-                leg.socket = Sockets.connectUdp(worker, endpoint.address(), source.binding(), leg);
+                leg.socket = Sockets.connectUdp(worker, peer, source.binding(), leg);
                 path.requests().increment();
                 return leg;
             } catch (IOException e) {

@@ -28,6 +28,8 @@ final class HeaderBlock {
     static final int UNSPECIFIED = 0x00;
     static final int TCP4 = 0x11;
     static final int TCP6 = 0x21;
+    static final int UDP4 = 0x12;
+    static final int UDP6 = 0x22;
 
     private static final int VERSION_MASK = 0xf0;
     private static final int PORTS_BYTES = 4;

@@ -35,18 +35,32 @@ public final class ProxyHeaderWriter {
         if (source == null || destination == null) {
             return begun(HeaderBlock.LOCAL, HeaderBlock.UNSPECIFIED).toByteArray();
         }
-        boolean v4 = isV4(source) && isV4(destination);
-        ByteArrayOutputStream out = begun(HeaderBlock.PROXY, v4 ? HeaderBlock.TCP4 : HeaderBlock.TCP6);
-        out.writeBytes(bytes(source, v4));
-        out.writeBytes(bytes(destination, v4));
-        writeShort(out, source.getPort());
-        writeShort(out, destination.getPort());
+        ByteArrayOutputStream out = addressed(source, destination, HeaderBlock.TCP4, HeaderBlock.TCP6);
         writeTlv(out, ProxyTlvs.ALPN, tlvs.alpn());
         writeTlv(out, ProxyTlvs.AUTHORITY, tlvs.authority());
         writeTlv(out, ProxyTlvs.UNIQUE_ID, tlvs.uniqueId());
         writeTlv(out, ProxyTlvs.SSL, tlvs.ssl());
         writeTlv(out, ProxyTlvs.CRC32C, new byte[ProxyTlvs.CRC32C_BYTES]);
         return complete(out.toByteArray());
+    }
+
+    /** A header of version 2 for each datagram of a flow. It has no extensions, because every byte reduces the payload. */
+    public static byte[] v2Datagram(InetSocketAddress source, InetSocketAddress destination) {
+        byte[] header = addressed(source, destination, HeaderBlock.UDP4, HeaderBlock.UDP6)
+                .toByteArray();
+        putShort(header, HeaderBlock.LENGTH_AT, header.length - HeaderBlock.FIXED_BYTES);
+        return header;
+    }
+
+    private static ByteArrayOutputStream addressed(
+            InetSocketAddress source, InetSocketAddress destination, int family4, int family6) {
+        boolean v4 = isV4(source) && isV4(destination);
+        ByteArrayOutputStream out = begun(HeaderBlock.PROXY, v4 ? family4 : family6);
+        out.writeBytes(bytes(source, v4));
+        out.writeBytes(bytes(destination, v4));
+        writeShort(out, source.getPort());
+        writeShort(out, destination.getPort());
+        return out;
     }
 
     /** The fixed part, with the length of nothing. */

@@ -7,6 +7,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
 
 /**
  * The range of ports that the kernel gives to sockets which connect. A socket to a closed local port in it can get that
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 public final class EphemeralPorts {
 
     private static final Path RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
+    private static final Path RESERVED = RANGE.resolveSibling("ip_local_reserved_ports");
     private static final int[] BOUNDS = read();
     private static final String SELF_CONNECT = "connected to itself";
 
@@ -24,6 +26,23 @@ public final class EphemeralPorts {
     public static int count() {
         int[] bounds = read();
         return bounds[1] - bounds[0] + 1;
+    }
+
+    /** The ports that the kernel may choose now; none if that is unknown. */
+    public static BitSet unreserved() {
+        BitSet ports = new BitSet();
+        try {
+            String reserved = String.join("", Files.readAllLines(RESERVED));
+            int[] bounds = read();
+            ports.set(bounds[0], bounds[1] + 1);
+            for (String range : reserved.isBlank() ? new String[0] : reserved.split(",")) {
+                String[] ends = range.split("-");
+                ports.clear(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]) + 1);
+            }
+        } catch (IOException | RuntimeException unknown) {
+            ports.clear();
+        }
+        return ports;
     }
 
     static boolean contain(int port) {

@@ -27,13 +27,33 @@ public final class FallbackUdpLink extends UdpLink implements UdpLinkHandler {
         private final InetSocketAddress address;
         private final InetSocketAddress fallback;
         private final BooleanSupplier needed;
-        private final AtomicBoolean atFallback = new AtomicBoolean();
+        private final AtomicBoolean atFallback;
 
         /** @param needed whether a health check has found {@code address} unreachable, which ICMP may not report */
         public Peer(InetSocketAddress address, InetSocketAddress fallback, BooleanSupplier needed) {
+            this(address, fallback, needed, new AtomicBoolean());
+        }
+
+        private Peer(
+                InetSocketAddress address,
+                InetSocketAddress fallback,
+                BooleanSupplier needed,
+                AtomicBoolean atFallback) {
             this.address = address;
             this.fallback = fallback;
             this.needed = needed;
+            this.atFallback = atFallback;
+        }
+
+        /** The same peer on this port. */
+        public Peer at(int port) {
+            return port == address.getPort()
+                    ? this
+                    : new Peer(
+                            new InetSocketAddress(address.getAddress(), port),
+                            new InetSocketAddress(fallback.getAddress(), port),
+                            needed,
+                            atFallback);
         }
     }
 

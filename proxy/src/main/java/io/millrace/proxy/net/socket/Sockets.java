@@ -4,6 +4,7 @@ import io.millrace.proxy.net.loop.Transport;
 import io.millrace.proxy.net.loop.Worker;
 import io.netty.channel.epoll.LinuxSocket;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
@@ -101,6 +102,11 @@ public final class Sockets {
      */
     public static UdpPort bindUdp(Worker worker, InetSocketAddress address, UdpPortHandler handler) throws IOException {
         return BoundUdpPort.bind(worker, address, handler, LocalAddresses::of);
+    }
+
+    /** How many sockets {@link #bindUdp} opens for this address. */
+    public static int udpSockets(InetAddress address) {
+        return 1 + (address.isAnyLocalAddress() ? LocalAddresses.of(address).size() : 0);
     }
 
     /** As {@link #bindUdp}, but a wildcard gets its sockets for single addresses only at {@link UdpPort#followAddresses}. */

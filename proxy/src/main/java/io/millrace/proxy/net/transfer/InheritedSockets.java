@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -28,21 +29,32 @@ public final class InheritedSockets {
     static final TransferMessage.Kind KIND = new TransferMessage.Kind("listening-socket");
 
     /** @param groups one message for each worker's or thread's sockets; empty once they are taken */
-    private record Offer(boolean datagrams, InetSocketAddress bound, List<TransferMessage> groups) {}
+    private record Offer(String key, boolean datagrams, InetSocketAddress bound, List<TransferMessage> groups) {}
 
     private final Map<String, Offer> offers = new HashMap<>();
+    private final Map<Integer, List<Offer>> byPort = new HashMap<>();
 
     InheritedSockets(List<TransferMessage> messages) {
         for (TransferMessage message : messages) {
             try {
                 DataInput body = message.body();
                 String key = body.readUTF();
-                Offer offer = new Offer(body.readBoolean(), readAddress(body), new ArrayList<>());
+                Offer offer = new Offer(key, body.readBoolean(), readAddress(body), new ArrayList<>());
                 offers.computeIfAbsent(key, unused -> offer).groups().add(message);
             } catch (IOException e) {
                 throw new UncheckedIOException("a listening socket of the predecessor has no valid address", e);
             }
         }
+        byPort.putAll(offers.values().stream()
+                .collect(Collectors.groupingBy(offer -> offer.bound().getPort())));
+    }
+
+    /** How many file descriptors are not taken yet. */
+    public synchronized int descriptors() {
+        return offers.values().stream()
+                .flatMap(offer -> offer.groups().stream())
+                .mapToInt(message -> message.descriptors().size())
+                .sum();
     }
 
     /** Later releases must form the same key. */
@@ -100,9 +112,9 @@ public final class InheritedSockets {
     /** The listeners' TCP sockets that are not taken yet and share clients with {@code address}, by key. */
     public synchronized Map<String, InetSocketAddress> untakenAt(InetSocketAddress address) {
         Map<String, InetSocketAddress> found = new HashMap<>();
-        offers.forEach((key, offer) -> {
-            if (key.startsWith("tcp ") && !offer.groups().isEmpty() && overlap(offer.bound(), address)) {
-                found.put(key, offer.bound());
+        onPortOf(address).forEach(offer -> {
+            if (offer.key().startsWith("tcp ") && !offer.groups().isEmpty() && overlap(offer.bound(), address)) {
+                found.put(offer.key(), offer.bound());
             }
         });
         return found;
@@ -115,7 +127,7 @@ public final class InheritedSockets {
 
     /** Whether a probe for other programs on {@code address} would find the predecessor. */
     public synchronized boolean overlaps(boolean datagrams, InetSocketAddress address) {
-        return offered(datagrams).anyMatch(bound -> includes(bound, address) || includes(address, bound));
+        return offered(datagrams, address).anyMatch(bound -> includes(bound, address) || includes(address, bound));
     }
 
     /**
@@ -123,13 +135,15 @@ public final class InheritedSockets {
      * before this node serves. No other program can hold such an address.
      */
     public synchronized boolean covers(boolean datagrams, InetSocketAddress address) {
-        return offered(datagrams).anyMatch(bound -> includes(bound, address));
+        return offered(datagrams, address).anyMatch(bound -> includes(bound, address));
     }
 
-    private Stream<InetSocketAddress> offered(boolean datagrams) {
-        return offers.values().stream()
-                .filter(offer -> offer.datagrams() == datagrams)
-                .map(Offer::bound);
+    private Stream<InetSocketAddress> offered(boolean datagrams, InetSocketAddress address) {
+        return onPortOf(address).filter(offer -> offer.datagrams() == datagrams).map(Offer::bound);
+    }
+
+    private Stream<Offer> onPortOf(InetSocketAddress address) {
+        return byPort.getOrDefault(address.getPort(), List.of()).stream();
     }
 
     /** Whether a socket on the IP address {@code wide} accepts the clients of {@code narrow}. [::] includes IPv4. */
@@ -144,5 +158,6 @@ public final class InheritedSockets {
     synchronized void discard() {
         offers.values().forEach(offer -> offer.groups().forEach(TransferMessage::discard));
         offers.clear();
+        byPort.clear();
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.proxy.node.admin;
 import io.millrace.healthcheck.pool.AdminOverride.Scope;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.upstream.Endpoint;
-import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.config.value.Localhost;
 import io.millrace.proxy.control.report.InForce;
 import java.net.InetSocketAddress;
@@ -65,9 +65,11 @@ record EndpointFilter(
                 .filter(each -> {
                     String host =
                             each.hostName() == null && Localhost.isAt(each.address()) ? "localhost" : each.hostName();
-                    return host != null && (host + ":" + each.address().getPort()).equalsIgnoreCase(address);
+                    return host != null
+                            && EndpointAddress.text(host, each.address().getPort())
+                                    .equalsIgnoreCase(address);
                 })
-                .map(each -> IpLiteral.textWithPort(each.address()))
+                .map(each -> EndpointAddress.text(each.address()))
                 .distinct()
                 .toList();
     }

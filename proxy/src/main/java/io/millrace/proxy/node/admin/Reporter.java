@@ -18,6 +18,7 @@ import io.millrace.proxy.config.RouteConfig;
 import io.millrace.proxy.config.ZoneConfig;
 import io.millrace.proxy.config.include.IncludedFile;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.PortRange;
 import io.millrace.proxy.control.FeaturePart;
 import io.millrace.proxy.control.StatusMember;
 import io.millrace.proxy.control.decision.PoolOverrides;
@@ -222,7 +223,7 @@ public final class Reporter {
         return new ListenerReport(
                 listener.name(),
                 listener.protocol(),
-                bound.addresses().stream().map(IpLiteral::textWithPort).toList(),
+                PortRange.texts(bound.addresses(), bound.config().ranges(), IpLiteral::textWithPort),
                 routes(bound.config()),
                 listener.clients(),
                 listener.forwards() ? Integer.valueOf(listener.forwardedOpen().intValue()) : null,

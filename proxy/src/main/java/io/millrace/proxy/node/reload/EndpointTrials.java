@@ -12,7 +12,7 @@ import io.millrace.proxy.config.HealthCheckConfig;
 import io.millrace.proxy.config.PoolConfig;
 import io.millrace.proxy.config.UpstreamConfig;
 import io.millrace.proxy.config.ZoneConfig;
-import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.control.report.PreviewReport.TrialResult;
 import io.millrace.proxy.net.tls.CheckMaterial;
 import io.millrace.proxy.net.tls.ClientTls;
@@ -100,7 +100,8 @@ final class EndpointTrials {
         Set<String> found = inService(resolved).map(EndpointConfig::hostName).collect(Collectors.toSet());
         for (EndpointConfig endpoint : inService(written).toList()) {
             if (endpoint.hostName() != null && !found.contains(endpoint.hostName()) && hasRoom()) {
-                String name = endpoint.hostName() + ":" + endpoint.address().getPort();
+                String name = EndpointAddress.text(
+                        endpoint.hostName(), endpoint.address().getPort());
                 String problem = "the name gave no address of its own within " + NAME_PATIENCE.toSeconds() + " s";
                 trials.add(CompletableFuture.completedFuture(new TrialResult(written.name(), name, false, problem)));
             }
@@ -124,12 +125,14 @@ final class EndpointTrials {
             notes.add("pool " + pool.name() + ": new endpoints behind links were not probed");
         } else if (configured == null && next.udpPools().contains(pool.name())) {
             notes.add("pool " + pool.name() + ": new UDP endpoints without a health check were not probed");
+        } else if (configured == null && EndpointAddress.lacksPort(endpoint.address())) {
+            notes.add("pool " + pool.name() + ": new endpoints without a port and a health check were not probed");
         } else if (hasRoom()) {
             ClientTls poolTls = tls.pools().get(pool.name());
             Check check = configured == null
                     ? TrialChecks.connect(endpoint)
                     : configured.of(endpoint, poolTls == null ? null : new CheckMaterial(poolTls));
-            String name = IpLiteral.textWithPort(endpoint.address());
+            String name = EndpointAddress.text(endpoint.address());
             trials.add(node.health()
                     .probeOnce(check, PROBE_PATIENCE)
                     .thenApply(result -> new TrialResult(

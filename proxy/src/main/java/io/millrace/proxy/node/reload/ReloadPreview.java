@@ -15,6 +15,7 @@ import io.millrace.proxy.config.schema.Extensions;
 import io.millrace.proxy.config.schema.HeapRoom;
 import io.millrace.proxy.config.value.AccessFile;
 import io.millrace.proxy.config.value.IpLiteral;
+import io.millrace.proxy.config.value.PortRange;
 import io.millrace.proxy.control.Feature;
 import io.millrace.proxy.control.RollbackPart;
 import io.millrace.proxy.control.client.Problems;
@@ -164,11 +165,10 @@ public final class ReloadPreview {
     /** What the sample of HTTP requests does not show. */
     private static void noteUnsampled(ListenerConfig listener, Config next, Set<String> notes) {
         String name = "listener " + listener.name() + ": ";
-        for (InetSocketAddress bind : listener.binds()) {
-            if (next.listeners().stream().noneMatch(other -> RouteForecast.takes(other, listener, bind))) {
-                notes.add(name + IpLiteral.textWithPort(bind) + " would be closed, which a guard cannot notice");
-            }
-        }
+        List<InetSocketAddress> closed = new ArrayList<>(listener.binds());
+        next.listeners().forEach(other -> closed.removeIf(RouteForecast.takes(other, listener)));
+        PortRange.texts(closed, listener.ranges(), IpLiteral::textWithPort)
+                .forEach(bind -> notes.add(name + bind + " would be closed, which a guard cannot notice"));
         ListenerConfig successor = RouteForecast.successor(listener, next);
         if (successor == null || listener.protocol().speaksHttp()) {
             return;

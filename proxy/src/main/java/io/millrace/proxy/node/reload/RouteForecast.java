@@ -113,21 +113,23 @@ final class RouteForecast {
     static @Nullable ListenerConfig successor(ListenerConfig listener, Config next) {
         return next.listeners().stream()
                 .filter(other -> other.protocol() == listener.protocol())
-                .filter(other -> listener.binds().stream().anyMatch(bind -> takes(other, listener, bind)))
+                .filter(other -> listener.binds().stream().anyMatch(takes(other, listener)))
                 .findFirst()
                 .orElse(null);
     }
 
     /** Whether {@code next} listens on an address of {@code before}. Port 0 stays with the listener's name. */
-    static boolean takes(ListenerConfig next, ListenerConfig before, InetSocketAddress address) {
-        return (address.getPort() != 0
+    static Predicate<InetSocketAddress> takes(ListenerConfig next, ListenerConfig before) {
+        Set<InetSocketAddress> binds = Set.copyOf(next.binds());
+        Set<Integer> wildcardPorts = binds.stream()
+                .filter(bind -> bind.getAddress().isAnyLocalAddress())
+                .map(InetSocketAddress::getPort)
+                .collect(Collectors.toSet());
+        return address -> (address.getPort() != 0
                         || UnixAddress.isUnix(address)
                         || next.name().equals(before.name()))
                 && (next.protocol() == Protocol.UDP) == (before.protocol() == Protocol.UDP)
-                && next.binds().stream()
-                        .anyMatch(bind -> bind.equals(address)
-                                || (bind.getPort() == address.getPort()
-                                        && bind.getAddress().isAnyLocalAddress()));
+                && (binds.contains(address) || wildcardPorts.contains(address.getPort()));
     }
 
     /** The routes of one listener. A condition that the sample cannot tell is noted, and counts as not met. */

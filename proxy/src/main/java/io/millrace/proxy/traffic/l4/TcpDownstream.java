@@ -7,6 +7,7 @@ import io.millrace.proxy.backend.pool.EndpointSearch;
 import io.millrace.proxy.backend.pool.EndpointSlot;
 import io.millrace.proxy.backend.pool.Pool;
 import io.millrace.proxy.backend.pool.PoolRef;
+import io.millrace.proxy.backend.pool.PortRole;
 import io.millrace.proxy.backend.pool.StickySession;
 import io.millrace.proxy.backend.pool.TableAffinity;
 import io.millrace.proxy.backend.upstream.ConnectFailure;
@@ -114,6 +115,7 @@ public final class TcpDownstream extends ProtocolConnection
     /** The endpoint that is being connected to, or that the relay goes to. */
     private Endpoint target;
 
+    private PortRole portRole = PortRole.MAIN;
     private Relay relay;
     private AccessRecord record;
 
@@ -314,12 +316,20 @@ public final class TcpDownstream extends ProtocolConnection
                 record.endpoint(endpoint, pool.tierOf(endpoint));
             }
             connecting = new Connecting(worker, endpoint, TcpDownstream.this);
+            int port = endpoint.lacksPort() ? listenerPort() : 0;
+            portRole = PortRole.of(pool, endpoint, port, settings.ranges());
+            connecting.forPort(port);
             if (endpoint.transparent()) {
                 connecting.onBehalfOf(client().address());
             }
             String agreed = client == null ? null : client.agreedOrNull();
             Prelude prelude = Prelude.ofBytes(proxyHeaderOrNull(pool.sendProxy()), pool.tlsOrNull(), agreed);
             connecting.start(settings.bufferBytes(), timeoutNanos, prelude);
+        }
+
+        @Override
+        protected int listenerPort() {
+            return client().listenerPort();
         }
 
         @Override
@@ -441,7 +451,8 @@ public final class TcpDownstream extends ProtocolConnection
     }
 
     private void relayEnded() {
-        if (turnedAway()) {
+        // A short download on a data port looks the same.
+        if (portRole == PortRole.MAIN && turnedAway()) {
             passage.countError();
         }
         passage.end();
@@ -561,6 +572,11 @@ public final class TcpDownstream extends ProtocolConnection
     }
 
     @Override
+    public boolean concernsOnlyPort(ConnectFailure failure) {
+        return portRole.excuses(failure == ConnectFailure.REFUSED);
+    }
+
+    @Override
     public void onConnectFailed(Endpoint endpoint, ConnectFailure failure) {
         connecting = null;
         if (timeline != null) {
@@ -571,12 +587,27 @@ public final class TcpDownstream extends ProtocolConnection
             reset(By.RESOURCES);
             return;
         }
+        if (concernsOnlyPort(failure)) {
+            onPortClosed(endpoint);
+            return;
+        }
         if (!search.waitsForRestart() && !excuses(failure)) {
             passage.failed(worker.nowNanos());
         }
         course.retried();
         passage.end();
         search.failOver(endpoint);
+    }
+
+    /** A client that belongs to one server must not reach another, where this port may be open for somebody else. */
+    private void onPortClosed(Endpoint endpoint) {
+        passage.end();
+        if (session != null || pool.keyRuleOrNull() != null) {
+            reset(By.BACKEND);
+        } else {
+            course.retried();
+            search.skip(endpoint);
+        }
     }
 
     @Override

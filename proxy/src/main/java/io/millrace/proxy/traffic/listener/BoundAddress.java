@@ -111,18 +111,23 @@ public final class BoundAddress implements ConnectionOwner, ClientGate, ActiveRo
         return open.get();
     }
 
+    private void count(int change) {
+        open.addAndGet(change);
+        listener.ownOpen.addAndGet(change);
+    }
+
     /** Takes a slot if the listener and the node have one. */
     boolean tryEnter() {
         Listener counting = countedBy;
         int limit = counting.settings().maxConnections();
         // Two addresses may race for the last slot. Both then step back and look again.
         while (limit == 0 || counting.open() < limit) {
-            open.incrementAndGet();
+            count(1);
             boolean fits = limit == 0 || counting.open() <= limit;
             if (fits && listener.admission().tryEnter()) {
                 return true;
             }
-            open.decrementAndGet();
+            count(-1);
             if (fits) {
                 break;
             }
@@ -132,12 +137,12 @@ public final class BoundAddress implements ConnectionOwner, ClientGate, ActiveRo
 
     /** Takes a slot, even above the limits. */
     void enter() {
-        open.incrementAndGet();
+        count(1);
         listener.admission().enter();
     }
 
     void leave() {
-        open.decrementAndGet();
+        count(-1);
         listener.admission().leave();
     }
 

@@ -55,6 +55,7 @@ public sealed class BoundSocket permits QuicSocket {
     private SocketFile file;
 
     private SocketPermissions permissions;
+    private boolean single;
     private boolean fileStays;
     private boolean besidePredecessor;
     private boolean started;
@@ -79,6 +80,11 @@ public sealed class BoundSocket permits QuicSocket {
         this.bound = configured;
         this.owner = owner;
         this.inheritance = inheritance;
+    }
+
+    /** Makes do with one socket, on a worker that the port chooses. Call it before {@link #bind}. */
+    public void useOneWorker() {
+        single = true;
     }
 
     /**
@@ -179,7 +185,7 @@ public sealed class BoundSocket permits QuicSocket {
                     .forEach(worker -> doors.add(new Acceptor(this, worker).sharing(file)));
             return;
         }
-        while (doors.size() < workers.count()) {
+        while (doors.size() < (single ? 1 : workers.count())) {
             Door door = nextDoor();
             door.bind(bound);
             doors.add(door);
@@ -189,7 +195,9 @@ public sealed class BoundSocket permits QuicSocket {
 
     /** A predecessor with more workers leaves more doors than there are workers. */
     private Door nextDoor() {
-        return newDoor(workers.all().get(doors.size() % workers.count()));
+        // Not the port itself: RTP uses only even ones.
+        int first = single ? (configured.getPort() * 0x9E3779B1) >>> 16 : 0;
+        return newDoor(workers.all().get((first + doors.size()) % workers.count()));
     }
 
     Door newDoor(Worker worker) {

@@ -6,6 +6,7 @@ import io.millrace.proxy.net.transfer.Inheritance;
 import io.millrace.proxy.net.transfer.TransferMessage;
 import io.millrace.proxy.net.transfer.TransferSink;
 import io.millrace.proxy.traffic.l4.udp.MovedFlow;
+import io.millrace.proxy.traffic.l4.udp.PortFlows;
 import io.netty.util.concurrent.Future;
 import java.io.DataInput;
 import java.io.IOException;
@@ -13,7 +14,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -41,6 +46,9 @@ public final class FlowTransfer {
     /** In a successor: the descriptors that no flow has claimed yet, by the old process's number. */
     private final Map<Integer, Integer> unclaimed = new HashMap<>();
 
+    /** In a successor, until the release. */
+    private final Map<String, BoundSocket> byKey = new HashMap<>();
+
     public FlowTransfer(Workers workers, Supplier<List<BoundSocket>> sockets, Inheritance inheritance) {
         this.workers = workers;
         this.sockets = sockets;
@@ -51,18 +59,32 @@ public final class FlowTransfer {
     }
 
     public void copy(List<BoundSocket> moving, TransferSink successor) throws IOException {
-        for (BoundSocket socket : moving) {
-            for (DatagramDoor door : socket.datagramDoors()) {
-                sendSockets(door, true, successor);
-            }
-        }
+        sendSockets(doors(moving), true, successor);
     }
 
-    private static void sendSockets(DatagramDoor door, boolean alsoShared, TransferSink successor) throws IOException {
-        List<MovableUdpSocket> pinned =
-                await(door.worker().loop().submit(() -> door.flows().pin(alsoShared)));
+    private static List<DatagramDoor> doors(List<BoundSocket> sockets) {
+        return sockets.stream()
+                .flatMap(socket -> socket.datagramDoors().stream())
+                .toList();
+    }
+
+    /** One task for each worker, because a port range has thousands of doors. */
+    private static <T> Map<DatagramDoor, T> ask(List<DatagramDoor> doors, Function<PortFlows, T> question) {
+        Map<DatagramDoor, T> results = new ConcurrentHashMap<>();
+        doors.stream().collect(Collectors.groupingBy(DatagramDoor::worker)).entrySet().stream()
+                .map(own -> own.getKey()
+                        .submit(() -> own.getValue().forEach(door -> results.put(door, question.apply(door.flows())))))
+                .toList()
+                .forEach(Future::syncUninterruptibly);
+        return results;
+    }
+
+    private static void sendSockets(List<DatagramDoor> doors, boolean alsoShared, TransferSink successor)
+            throws IOException {
+        Map<DatagramDoor, List<MovableUdpSocket>> pinned = ask(doors, flows -> flows.pin(alsoShared));
         try {
-            for (List<MovableUdpSocket> some : batches(pinned)) {
+            for (List<MovableUdpSocket> some :
+                    batches(pinned.values().stream().flatMap(List::stream).toList())) {
                 List<Integer> numbers =
                         some.stream().map(MovableUdpSocket::descriptor).toList();
                 successor.send(TransferMessage.of(SOCKETS, numbers, out -> {
@@ -72,20 +94,19 @@ public final class FlowTransfer {
                 }));
             }
         } finally {
-            door.worker().execute(() -> pinned.forEach(MovableUdpSocket::unpin));
+            pinned.forEach((door, own) -> door.worker().execute(() -> own.forEach(MovableUdpSocket::unpin)));
         }
     }
 
     /** Call it once the listening sockets have paused. */
     public void pause(List<BoundSocket> moving, TransferSink successor) throws IOException {
+        List<DatagramDoor> all = doors(moving);
+        Map<DatagramDoor, List<MovedFlow>> paused = ask(all, PortFlows::pause);
+        sendSockets(all, false, successor);
         for (BoundSocket socket : moving) {
             List<DatagramDoor> doors = socket.datagramDoors();
-            List<Future<List<MovedFlow>>> paused = doors.stream()
-                    .map(door -> door.worker().loop().submit(() -> door.flows().pause()))
-                    .toList();
             for (int index = 0; index < doors.size(); index++) {
-                sendSockets(doors.get(index), false, successor);
-                for (List<MovedFlow> some : batches(await(paused.get(index)))) {
+                for (List<MovedFlow> some : batches(paused.getOrDefault(doors.get(index), List.of()))) {
                     successor.send(flowsMessage(socket.key(), index, some));
                 }
             }
@@ -136,8 +157,10 @@ public final class FlowTransfer {
     private void receiveFlows(DataInput body) throws IOException {
         String key = body.readUTF();
         int index = body.readInt();
-        DatagramDoor door = sockets.get().stream()
-                .filter(socket -> socket.key().equals(key))
+        if (byKey.isEmpty()) {
+            sockets.get().forEach(socket -> byKey.putIfAbsent(socket.key(), socket));
+        }
+        DatagramDoor door = Stream.ofNullable(byKey.get(key))
                 .flatMap(socket -> socket.datagramDoors().stream().skip(index))
                 .findFirst()
                 .orElseThrow(() -> new IOException("no such listening socket: " + key));
@@ -159,10 +182,7 @@ public final class FlowTransfer {
     public void close() {
         unclaimed.values().forEach(TransferMessage::close);
         unclaimed.clear();
-    }
-
-    private static <T> T await(Future<T> task) {
-        return task.syncUninterruptibly().getNow();
+        byKey.clear();
     }
 
     private static <T> List<List<T>> batches(List<T> all) {

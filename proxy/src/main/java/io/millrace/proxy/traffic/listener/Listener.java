@@ -41,11 +41,12 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,7 +87,13 @@ public final class Listener {
     private volatile BandwidthGroup bandwidthGroup;
 
     /** Those whose connections count for it: its own, and those of listeners that it has replaced. */
-    private volatile BoundAddress[] counted = {};
+    private final Set<BoundAddress> counted = ConcurrentHashMap.newKeySet();
+
+    /** The counted ones that are not its own. */
+    private final Set<BoundAddress> inherited = ConcurrentHashMap.newKeySet();
+
+    /** The connections of its own addresses, of which a port range has too many to add them up for each client. */
+    final AtomicInteger ownOpen = new AtomicInteger();
 
     /** What was found last, and where. */
     private record Latest(Map<String, ListenerSettings> running, ListenerSettings settings) {}
@@ -120,28 +127,35 @@ public final class Listener {
     }
 
     public int open() {
-        int sum = 0;
-        for (BoundAddress address : counted) {
-            sum += address.open();
+        int sum = ownOpen.get();
+        if (!inherited.isEmpty()) {
+            for (BoundAddress address : inherited) {
+                sum += address.open();
+            }
         }
         return sum;
     }
 
     /** As {@link #open}, without the connections whose outcomes count at a listener that it has replaced. */
     public int ownOpen() {
-        return Stream.of(counted)
-                .filter(each -> each.listener() == this)
-                .mapToInt(BoundAddress::open)
-                .sum();
+        return ownOpen.get();
     }
 
     public List<BoundAddress> counted() {
-        return List.of(counted);
+        return List.copyOf(counted);
     }
 
-    synchronized void count(BoundAddress added) {
-        counted = Stream.concat(Stream.of(counted).filter(each -> each != added && !each.finished()), Stream.of(added))
-                .toArray(BoundAddress[]::new);
+    void count(BoundAddress added) {
+        counted.add(added);
+        if (added.listener() != this) {
+            inherited.add(added);
+        }
+    }
+
+    /** Stops counting the addresses that are closed and have no connection left. */
+    public void forgetFinished() {
+        counted.removeIf(BoundAddress::finished);
+        inherited.removeIf(BoundAddress::finished);
     }
 
     /** Open connections and UDP flows, including forwarded ones. */
@@ -493,7 +507,8 @@ public final class Listener {
             return new TcpDownstream(address, address, worker, socket, settled, connectionFailures, outcomes);
         }
         if (routeOrNull != null) {
-            TcpSettings passthrough = new TcpSettings(routeOrNull, settings.bufferBytes(), settings.accessLog());
+            TcpSettings passthrough =
+                    new TcpSettings(routeOrNull, settings.bufferBytes(), settings.accessLog(), List.of());
             return new TcpDownstream(address, address, worker, socket, passthrough, connectionFailures, outcomes);
         }
         HttpWorker http = httpWorkers.get(worker.index());

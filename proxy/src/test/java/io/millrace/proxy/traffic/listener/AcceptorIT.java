@@ -44,7 +44,8 @@ class AcceptorIT {
     private Acceptor acceptor;
 
     private static ListenerSettings oneSlot(WhenFull whenFull) {
-        return new ListenerSettings.Tcp(1, whenFull, EntranceSettings.NONE, new TcpSettings(null, 65536, null));
+        return new ListenerSettings.Tcp(
+                1, whenFull, EntranceSettings.NONE, new TcpSettings(null, 65536, null, List.of()));
     }
 
     @BeforeEach

@@ -27,8 +27,8 @@ class ListenerTest {
 
     @Test
     void servesWhatComesWhileItIsRemovedAsItWouldHaveBefore() {
-        ListenerSettings settings =
-                new ListenerSettings.Tcp(0, REFUSE, EntranceSettings.NONE, new TcpSettings(null, 65536, null));
+        ListenerSettings settings = new ListenerSettings.Tcp(
+                0, REFUSE, EntranceSettings.NONE, new TcpSettings(null, 65536, null, List.of()));
         running = Map.of("db", settings);
         listener.rememberSettings();
         running = Map.of();
@@ -38,7 +38,9 @@ class ListenerTest {
     @Test
     void aConnectionThatTheLoopDoesNotTakeIsCountedAndHoldsNoPlace() {
         running = Map.of(
-                "db", new ListenerSettings.Tcp(0, REFUSE, EntranceSettings.NONE, new TcpSettings(null, 65536, null)));
+                "db",
+                new ListenerSettings.Tcp(
+                        0, REFUSE, EntranceSettings.NONE, new TcpSettings(null, 65536, null, List.of())));
         MemorySocket[] sockets = acceptMoreThanTheLimit(true);
         assertThat(sockets).allSatisfy(socket -> assertThat(socket.open()).isFalse());
     }
@@ -47,7 +49,9 @@ class ListenerTest {
     @ExpectedLog("listener db: connection closed after an internal error")
     void aConnectionWhoseBeginningFailsIsClosedAndCountedAndHoldsNoPlace() {
         running = Map.of(
-                "db", new ListenerSettings.Tcp(0, REFUSE, EntranceSettings.NONE, new TcpSettings(null, 65536, null)));
+                "db",
+                new ListenerSettings.Tcp(
+                        0, REFUSE, EntranceSettings.NONE, new TcpSettings(null, 65536, null, List.of())));
         MemorySocket[] sockets = acceptMoreThanTheLimit(false);
         assertThat(sockets).allSatisfy(socket -> assertThat(socket.open()).isFalse());
     }

@@ -9,12 +9,13 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the pools between which the source keeps a client on one server, as passive FTP needs across its ports.
- * Millrace cannot: each pool has its own table and cookie signature, and its hash includes the endpoints' ports.
+ * In Millrace, each pool has its own table and cookie signature, and its hash includes the endpoints' ports.
  */
 @NullMarked
 public final class SplitSessions {
@@ -57,8 +58,8 @@ public final class SplitSessions {
                             > 1;
             if (apart && pools.size() > 1) {
                 String text = pools.size() + " pools" + ports(listeners, pools)
-                        + " each choose a server, so one client can reach several; if it must stay on one, as for"
-                        + " passive FTP, replace their affinity and hash with balance: first-available";
+                        + " each choose a server, so one client can reach several; if it must stay on one, use one"
+                        + " pool whose endpoints have no port, or replace their affinity and hash with balance: first-available";
                 group.forEach(member -> out.needsAction(member.line(), text));
             }
         }
@@ -91,8 +92,11 @@ public final class SplitSessions {
                         listener.withParts("routes").anyMatch(part -> pools.contains(String.valueOf(part.get("pool")))))
                 .flatMap(listener -> Mapping.items(listener.get("bind")))
                 .map(String::valueOf)
-                .filter(address -> address.matches("(?!unix:).*:[0-9]{1,5}"))
-                .map(address -> Integer.valueOf(address.substring(address.lastIndexOf(':') + 1)))
+                .filter(address -> address.matches("(?!unix:).*:[0-9]{1,5}(-[0-9]{1,5})?"))
+                .map(address -> address.substring(address.lastIndexOf(':') + 1).split("-", -1))
+                .flatMap(ends -> IntStream.rangeClosed(
+                                Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]))
+                        .boxed())
                 .collect(Collectors.toCollection(TreeSet::new));
         List<String> ranges = new ArrayList<>();
         for (int port : ports) {

@@ -109,7 +109,7 @@ final class FormatText {
         return switch (sample.fetch()) {
             case "src" -> HaproxyModel.setsSource(bind.frontend()) ? "%{real_client}" : "%{client}";
             case "src_port" -> "%{client_port}";
-            case "dst_port" -> bind.port() == 0 ? "%{listener_port}" : String.valueOf(bind.port());
+            case "dst_port" -> bind.port() <= 0 ? "%{listener_port}" : String.valueOf(bind.port());
             case "ssl_fc" -> bind.tls() ? "1" : "0";
             case "method", "capture.req.method" -> "%{method}";
             case "path" -> "%{path}";

@@ -106,7 +106,7 @@ final class FrontendTranslator {
                         frontend,
                         http,
                         options.isTls(),
-                        address.portNumber(),
+                        address.isRange() ? BindContext.ANY_PORT : address.portNumber(),
                         options.verifiesClients(),
                         address.isUnix() && !options.acceptsProxy());
                 Mapping routes =
@@ -118,6 +118,9 @@ final class FrontendTranslator {
                     out.differs(line, "any client may send a PROXY header, as before; narrow proxy-protocol.from");
                     if (frontend.mentions(".*dst_port.*")) {
                         out.differs(line, "dst_port is the listener's port, not that in the PROXY header");
+                    }
+                    if (backends().anyMatch(pools::followsPort)) {
+                        out.differs(line, "a server without a port gets the listener's, not that in the PROXY header");
                     }
                     frontend.matching("tcp-request connection (reject|silent-drop)")
                             .forEach(
@@ -147,7 +150,18 @@ final class FrontendTranslator {
         }
     }
 
-    private static List<HaproxyAddress> addresses(HaproxyAddress address) {
+    /** Those that its clients may reach. */
+    private Stream<ProxySection> backends() {
+        List<String> names = frontend.matching("default_backend|use_backend").stream()
+                .flatMap(line -> line.args().stream().limit(1))
+                .toList();
+        return model.backends().values().stream()
+                .filter(backend -> backend.equals(frontend)
+                        || names.stream().anyMatch(name -> name.equals(backend.name()) || name.contains("%")));
+    }
+
+    /** A range stays one address if nothing depends on the port. */
+    private List<HaproxyAddress> addresses(HaproxyAddress address) {
         if (address.isHostName()) {
             throw new Untranslatable("a listener needs an IP address; write it in place of the host name");
         }
@@ -157,8 +171,17 @@ final class FrontendTranslator {
         String[] range = address.port().split("-", -1);
         int first = Words.number(range[0]);
         int last = Words.number(range[range.length - 1]);
+        if (first > 0
+                && first < last
+                && !frontend.mentions(".*dst_port.*")
+                && backends()
+                        .allMatch(backend -> !backend.mentions(".*dst_port.*") && pools.servesRange(backend, http))) {
+            return List.of(new HaproxyAddress(
+                    address.host(), first + "-" + address.withPort(last).port()));
+        }
         if (last < first || last - first >= MAX_RANGE) {
-            throw new Untranslatable("the range has more than " + MAX_RANGE + " ports, or none; list those in use");
+            throw new Untranslatable("the range has no ports, or more than " + MAX_RANGE
+                    + " that each need their own listener or pool; list those in use");
         }
         return IntStream.rangeClosed(first, last).mapToObj(address::withPort).toList();
     }

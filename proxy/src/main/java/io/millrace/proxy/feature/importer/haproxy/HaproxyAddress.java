@@ -62,6 +62,10 @@ record HaproxyAddress(String host, String port) {
         return port.matches("[0-9]+") ? Integer.parseInt(port) : 0;
     }
 
+    boolean isRange() {
+        return port.matches("[0-9]+-[0-9]+");
+    }
+
     /** Whether the address is whole without a port. */
     boolean needsNoPort() {
         return isUnix() || (port.isEmpty() && host.endsWith("}"));

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class PoolTranslator {
 
-    /** A backend, or one of its servers. The port is the listener's if a server follows it, and otherwise 0. */
+    /** A backend, or one of its servers. The port is 0 unless a server follows the listener's. */
     private record PoolKey(ProxySection backend, @Nullable String server, int port) {}
 
     private record Draft(Mapping pool, List<ServerLine> servers, Set<BindContext> clients) {}
@@ -39,12 +40,45 @@ final class PoolTranslator {
     /** The name of the pool; null if it would have no endpoint. */
     @Nullable
     String use(ProxySection backend, @Nullable String server, BindContext bind) {
-        Draft draft = draft(backend, server, bind.port());
+        boolean portless = !bind.http() && bind.port() != 0 && takesAnyPort(backend);
+        Draft draft = draft(backend, server, portless ? BindContext.ANY_PORT : bind.port());
         if (draft == null) {
             return null;
         }
         draft.clients().add(bind);
         return Translation.nameOf(draft.pool());
+    }
+
+    /** Whether the backend's pool can serve all ports of a listener. */
+    boolean servesRange(ProxySection backend, boolean http) {
+        return !followsPort(backend) || (!http && takesAnyPort(backend));
+    }
+
+    boolean followsPort(ProxySection backend) {
+        return servers(backend).stream().anyMatch(ServerLine::followsPort);
+    }
+
+    /** Whether its endpoints can do without ports: none has an offset, and a check has a port for each. */
+    private boolean takesAnyPort(ProxySection backend) {
+        List<ServerLine> all = servers(backend);
+        boolean rulePort = backend.matching("(tcp|http)-check connect").stream()
+                .limit(1)
+                .anyMatch(rule -> rule.args().contains("port"));
+        return all.stream()
+                        .allMatch(line ->
+                                line.followsPort() && line.address().port().matches("0?"))
+                && (rulePort
+                        || all.stream().allMatch(line -> line.options().lists("port"))
+                        || all.stream()
+                                .noneMatch(line -> Stream.of("check", "track", "agent-check")
+                                        .anyMatch(line.options()::lists)));
+    }
+
+    /** Endpoints get a port if their listeners have only one. */
+    private static int port(PoolKey key, Draft draft) {
+        List<Integer> ports =
+                draft.clients().stream().map(BindContext::port).distinct().toList();
+        return key.port() == BindContext.ANY_PORT && ports.size() == 1 ? ports.getFirst() : key.port();
     }
 
     private @Nullable Draft draft(ProxySection backend, @Nullable String server, int listenerPort) {
@@ -56,7 +90,8 @@ final class PoolTranslator {
         }
         int port = chosen.stream().anyMatch(ServerLine::followsPort) ? listenerPort : 0;
         boolean first = drafts.keySet().stream().noneMatch(key -> key.backend().equals(backend));
-        String name = backend.name() + (server != null ? "-" + server : first || port == 0 ? "" : "-" + port);
+        String name = backend.name()
+                + (server != null ? "-" + server : first || port == 0 ? "" : "-" + (port < 0 ? "ports" : port));
         return drafts.computeIfAbsent(
                 new PoolKey(backend, server, port),
                 key -> new Draft(model.out().addPool(name), chosen, new LinkedHashSet<>()));
@@ -110,7 +145,7 @@ final class PoolTranslator {
             }
         }
         drafts.forEach((key, draft) -> new PoolSettings(model, this, key.backend(), draft.servers(), draft.pool())
-                .write(draft.clients(), key.port(), key.server() != null));
+                .write(draft.clients(), port(key, draft), key.server() != null));
         drafts.forEach((key, draft) -> {
             key.backend().add(ProxySection.Role.POOL);
             WithoutEffect.reportOptions(

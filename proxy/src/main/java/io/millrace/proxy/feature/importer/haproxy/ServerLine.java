@@ -93,6 +93,9 @@ record ServerLine(Directive line, String name, HaproxyAddress address, LineOptio
         if (!followsPort()) {
             return address.host().isEmpty() ? new HaproxyAddress("127.0.0.1", address.port()) : address;
         }
+        if (listenerPort == BindContext.ANY_PORT) {
+            return new HaproxyAddress(address.host(), "");
+        }
         int offset = address.port().isEmpty() ? 0 : Integer.parseInt(address.port());
         return address.withPort(listenerPort == 0 ? 0 : listenerPort + offset);
     }

@@ -40,7 +40,13 @@ final class VirtualServer {
                         .flatMap(group -> group.children().stream())
                         .toList()
                 : List.of(server);
-        if (addresses.isEmpty() || !addresses.stream().allMatch(VirtualServer::hasAddressAndPort)) {
+        if (addresses.stream()
+                .anyMatch(each -> each.arg(1).equals("0") && !each.name().equals("fwmark"))) {
+            out.refused(
+                    server,
+                    "a proxy cannot listen on all ports, because it connects from them too; write a listener with the"
+                            + " ports or ranges in use, and a pool whose endpoints have no port");
+        } else if (addresses.isEmpty() || !addresses.stream().allMatch(VirtualServer::hasAddressAndPort)) {
             out.refused(server, "a listener needs an address and a port, not a firewall mark, a range or all ports");
         } else if (server.children("protocol").stream()
                 .anyMatch(protocol -> !protocol.arg(0).matches("(?i)tcp|udp"))) {
@@ -138,8 +144,8 @@ final class VirtualServer {
             out.needsAction(
                     server,
                     listener,
-                    "LVS also sends FTP's data ports (20, and those from 1024) to this service; add listeners for"
-                            + " the passive ports, and keep a client on one server with balance: first-available");
+                    "LVS also sends FTP's data ports (20, and those from 1024) to this service; add the passive"
+                            + " range to bind, remove the endpoints' ports, and give the health check a port");
         }
         persistence(pool);
         RealServerChecks.translate(server, block, isNat ? null : port, pool, out);

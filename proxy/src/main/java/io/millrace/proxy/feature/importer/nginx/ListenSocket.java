@@ -41,11 +41,12 @@ record ListenSocket(
     private static final int MAX_RANGE = 64;
 
     /** Groups the servers of an {@code http} or {@code stream} block. */
-    static List<ListenSocket> of(List<NginxScope> servers, Translation out) {
+    static List<ListenSocket> of(List<NginxScope> servers, boolean stream, Translation out) {
         Map<String, ListenSocket> byAddress = new LinkedHashMap<>();
         for (NginxScope server : servers) {
             for (Directive listen : server.own("listen").isEmpty() ? List.of(server.block()) : server.own("listen")) {
-                for (String address : listen.name().equals("listen") ? addresses(listen, out) : List.of(":80")) {
+                for (String address :
+                        listen.name().equals("listen") ? addresses(listen, stream, out) : List.of(":80")) {
                     byAddress
                             .computeIfAbsent(
                                     address + listen.args().contains("udp"),
@@ -125,6 +126,17 @@ record ListenSocket(
     String port() {
         String address = addresses.get(0);
         return address.startsWith("unix:") ? "" : address.substring(address.lastIndexOf(':') + 1);
+    }
+
+    /** Whether its first server listens on several ports with this protocol, and on no Unix socket. */
+    boolean hasSeveralPorts() {
+        List<String> ports = servers.getFirst().own("listen").stream()
+                .filter(each -> each.args().contains("udp") == has("udp"))
+                .map(each -> each.arg(0).replaceFirst("^(?!unix:).*:", ""))
+                .flatMap(port -> Stream.of(port.split("-", -1)))
+                .distinct()
+                .toList();
+        return ports.size() > 1 && ports.stream().allMatch(port -> port.matches(PORT));
     }
 
     /** Starts the listener. */
@@ -221,7 +233,8 @@ record ListenSocket(
         Stream.of("ssl", "http2").filter(server::isOn).forEach(options::add);
     }
 
-    private static List<String> addresses(Directive listen, Translation out) {
+    /** An HTTP server needs a listener for each port of a range, because its routes may contain the port. */
+    private static List<String> addresses(Directive listen, boolean stream, Translation out) {
         String text = listen.arg(0)
                 .replaceFirst("^(?:\\*|0\\.0\\.0\\.0)(?::|$)", ":")
                 .replaceFirst("^\\[[0:]+]", "[::]")
@@ -239,9 +252,9 @@ record ListenSocket(
                 && !EnvTemplates.occursIn(host)
                 && IpLiteral.parseOrNull(host.replaceAll("[\\[\\]]", "")) == null) {
             out.refusedGuard(listen, "Millrace binds IP addresses, not names; write the address");
-        } else if (ports.length == 1) {
+        } else if (ports.length == 1 || stream) {
             return host.equals("[::]") && listen.args().contains("ipv6only=off")
-                    ? List.of(":" + ports[0], address)
+                    ? List.of(address.substring(host.length()), address)
                     : List.of(address);
         } else if (address.matches(".*:[0-9]{1,5}-[0-9]{1,5}")
                 && Integer.parseInt(ports[1]) - Integer.parseInt(ports[0]) < MAX_RANGE) {

@@ -78,8 +78,10 @@ public final class NginxDialect implements Dialect {
                 new Upstreams(scope, out, values),
                 limit,
                 new WithoutEffect());
-        List<ListenSocket> sockets =
-                ListenSocket.of(scope.own("server").stream().map(scope::enter).toList(), out);
+        List<ListenSocket> sockets = ListenSocket.of(
+                scope.own("server").stream().map(scope::enter).toList(),
+                block.name().equals("stream"),
+                out);
         sockets.forEach(
                 block.name().equals("http") ? new HttpListeners(context)::write : new StreamListeners(context)::write);
         context.upstreams().noteUnused();

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import org.jspecify.annotations.NullMarked;
 
 /** Writes the listeners of the {@code stream} block. */
@@ -17,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
 final class StreamListeners {
 
     private static final int DEFAULT_IDLE_SECONDS = 600;
+    private static final String SERVER_PORT = ":\\$(?:server_port|\\{server_port})$";
 
     private final NginxContext context;
     private final Translation out;
@@ -48,7 +50,7 @@ final class StreamListeners {
                 && (socket.has("ssl") || server.isOn("ssl_preread"))
                 && !socket.has("udp")
                 && map.arg(0).equals(socket.has("ssl") ? "$ssl_server_name" : "$ssl_preread_server_name");
-        if (!byName && target.matches("(?s).*\\$\\{?[a-z].*")) {
+        if (!byName && target.replaceFirst(SERVER_PORT, "").matches("(?s).*\\$\\{?[a-z].*")) {
             out.refusedGuard(
                     pass, "Millrace chooses a stream's pool only by the TLS server name; write the listener by hand");
             return;
@@ -103,7 +105,9 @@ final class StreamListeners {
             settings.child("timeouts")
                     .put("stream-idle", context.values().timeout(server.find("proxy_timeout"), DEFAULT_IDLE_SECONDS));
         }
-        Mapping pool = context.upstreams().forConnections(pass, target, settings, server);
+        String port = socket.hasSeveralPorts() ? Upstreams.ANY_PORT : ":" + socket.port();
+        String authority = target.replaceFirst(SERVER_PORT, Matcher.quoteReplacement(port));
+        Mapping pool = context.upstreams().forConnections(pass, authority, settings, server);
         return Mapping.of("pool", pool == null ? null : Translation.nameOf(pool));
     }
 

@@ -13,12 +13,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** The pools of an {@code http} or {@code stream} block: one for each upstream or address and way to connect to it. */
 @NullMarked
 final class Upstreams {
+
+    /** Ends an address whose endpoint has no port. */
+    static final String ANY_PORT = ":*";
 
     private static final int MAX_WEIGHT = 256;
     private static final String HOST = "(?:[\\w.-]|\\$\\{\\w+})++|\\[[0-9A-Fa-f:.]+]";
@@ -71,7 +75,7 @@ final class Upstreams {
                 pass,
                 authority,
                 0,
-                Mapping.of("tls", scope.isOn("proxy_ssl") ? tls(scope, "proxy", authority) : null)
+                Mapping.of("tls", scope.isOn("proxy_ssl") ? tls(scope, "proxy", authority.replace(ANY_PORT, "")) : null)
                         .putAll(settings),
                 scope);
     }
@@ -108,7 +112,7 @@ final class Upstreams {
             if (members == null) {
                 return null;
             }
-            pool = out.addPool(authority.replaceFirst("^unix:.*/", ""))
+            pool = out.addPool(authority.replace(ANY_PORT, "").replaceFirst("^unix:.*/", ""))
                     .putAll(members)
                     .putAll(settings);
             Mapping timeouts = Mapping.of("connect", connect).put("connect-budget", connect);
@@ -166,6 +170,9 @@ final class Upstreams {
         }
         if (address.matches("\\$\\{\\w+}")) {
             return address;
+        }
+        if (address.matches("(?:" + HOST + ")" + Pattern.quote(ANY_PORT))) {
+            return address.replace(ANY_PORT, "");
         }
         if (address.matches(HOST) && defaultPort > 0) {
             return address + ":" + defaultPort;

@@ -4,12 +4,16 @@ import io.millrace.healthcheck.outlier.Answer;
 import io.millrace.healthcheck.outlier.Passage;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.pool.Pool;
+import io.millrace.proxy.backend.pool.PortRole;
 import io.millrace.proxy.backend.upstream.Endpoint;
+import io.millrace.proxy.config.SendProxy;
 import io.millrace.proxy.config.value.ClientAddress;
 import io.millrace.proxy.net.loop.ConnectionIds;
 import io.millrace.proxy.net.loop.ConnectionStatus;
 import io.millrace.proxy.net.loop.Worker;
+import io.millrace.proxy.net.proxyprotocol.ProxyHeaderWriter;
 import io.millrace.proxy.net.socket.MovableUdpSocket;
+import io.millrace.proxy.net.socket.Sockets;
 import io.millrace.proxy.net.socket.UdpLink;
 import io.millrace.proxy.net.socket.UdpLinkHandler;
 import io.millrace.proxy.net.socket.UdpPort;
@@ -52,6 +56,10 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
     private final UdpSettings settings;
     private final Passage passage = new Passage();
     private final int goneBefore;
+
+    /** Precedes each datagram to the endpoint; null for none. */
+    private final byte[] proxyHeader;
+
     private FlowSession session;
     private UdpLink link;
     private Object routing;
@@ -100,6 +108,9 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
         this.endpoint = endpoint;
         this.session = session;
         this.settings = settings;
+        this.proxyHeader = endpoint.identity().way().upstream().proxyProtocol() == SendProxy.V2
+                ? ProxyHeaderWriter.v2Datagram(client, local)
+                : null;
         this.goneBefore = endpoint.timesGone(worker);
         this.routing = settings.pool().routing();
     }
@@ -210,7 +221,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
 
     /** Instead of {@link #begin} and {@link #link}: goes on where a predecessor's flow has paused. */
     void adopt(MovedFlow moved, int descriptor) {
-        link = endpoint.adoptUdp(worker, descriptor, moved.egress(), this);
+        link = endpoint.adoptUdp(worker, descriptor, moved.egress(), local.getPort(), this);
         restore(moved.progress());
         reportedTo = moved.progress().bytesTo();
         reportedFrom = moved.progress().bytesFrom();
@@ -263,9 +274,9 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
         return turnLeft > 0;
     }
 
-    /** Takes over the socket to the endpoint. */
-    void link(UdpLink opened) {
-        link = opened;
+    /** Opens the socket to the endpoint. */
+    void link() throws IOException {
+        link = endpoint.connectUdp(worker, client, local.getPort(), this);
         endpoint.exchanges().increment();
         endpoint.traffic().flows().increment();
     }
@@ -319,7 +330,7 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
 
     boolean sendToEndpoint(ByteBuf payload) {
         int bytes = payload.readableBytes();
-        boolean sent = link.send(payload);
+        boolean sent = proxyHeader == null ? link.send(payload) : sendWithHeader(payload, bytes);
         if (sent) {
             bytesTo += bytes;
             reportMuch();
@@ -329,6 +340,15 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
             passage.end();
         }
         return sent;
+    }
+
+    private boolean sendWithHeader(ByteBuf payload, int bytes) {
+        ByteBuf datagram = worker.allocator().directBuffer(proxyHeader.length + bytes);
+        try {
+            return link.send(datagram.writeBytes(proxyHeader).writeBytes(payload, payload.readerIndex(), bytes));
+        } finally {
+            datagram.release();
+        }
     }
 
     private void reportMuch() {
@@ -377,12 +397,16 @@ public final class UdpFlow extends Flow implements UdpLinkHandler {
 
     /** The endpoint cannot be reached: counts against it, and it is left out for a moment. */
     void noteUnreachable(String phrase, long nowNanos) {
+        unreachable = true;
+        endpoint.connectFailures().increment();
+        if (PortRole.of(settings.pool(), endpoint, local.getPort(), settings.ranges())
+                .excuses(Sockets.isRefusal(phrase))) {
+            return;
+        }
         if (betweenTurns) {
             begin(nowNanos);
         }
-        unreachable = true;
         passage.failed(nowNanos);
-        endpoint.connectFailures().increment();
         endpoint.unreachable(phrase, nowNanos);
     }
 

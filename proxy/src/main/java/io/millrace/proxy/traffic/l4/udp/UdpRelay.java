@@ -73,6 +73,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     /** In an upgrade; see {@link PortFlows}. */
     private final Set<UdpPort> paused = new HashSet<>();
 
+    private final FlowsByPort byPort = new FlowsByPort();
     private final long seed;
     private final LogBudget openingLog = new LogBudget();
     private final LogBudget faultLog = new LogBudget();
@@ -320,7 +321,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     private boolean tryConnect(UdpFlow flow, long nowNanos) {
         flow.begin(nowNanos);
         try {
-            flow.link(flow.endpoint().connectUdp(worker, flow.client(), flow));
+            flow.link();
             return true;
         } catch (IOException e) {
             String phrase = Sockets.unreachablePhraseOrNull(e);
@@ -372,12 +373,14 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
 
     @Override
     public void onFlowOpened(UdpFlow flow) {
+        byPort.add(flow);
         counters.opened().increment();
         worker.memory().noteGrowth(flowBytes());
     }
 
     @Override
     public void onFlowEnded(UdpFlow flow, FlowEnd reason) {
+        byPort.remove(flow);
         lastPicked.remove(flow.key().withoutEndpoint(), flow);
         if (reason == FlowEnd.IDLE) {
             flow.onIdle();
@@ -423,7 +426,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     /** The flows of a port that is closed end. */
     public void end(UdpPort port) {
         held.drop(port);
-        table.endAll(FlowEnd.STOPPED, flow -> flow.port() == port);
+        flowsOf(port).forEach(flow -> table.end(flow, FlowEnd.STOPPED));
     }
 
     /** Ends the selected flows and counts them. Flows that are moving to a successor are left out. */
@@ -447,7 +450,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
     }
 
     List<UdpFlow> flowsOf(UdpPort port) {
-        return flows(flow -> flow.port() == port);
+        return byPort.of(port, table);
     }
 
     List<UdpFlow> flows(Predicate<UdpFlow> selected) {
@@ -500,6 +503,7 @@ public final class UdpRelay implements FlowEvents<UdpFlow>, MemoryHolder {
 
     private void look() {
         lookSet = false;
+        byPort.forget();
         if (!paused.isEmpty() && table.size() > 0) {
             lookLater();
             return;

@@ -5,9 +5,11 @@ import io.millrace.proxy.backend.pool.PoolRef;
 import io.millrace.proxy.backend.pool.TableAffinity;
 import io.millrace.proxy.config.TableConfig.On;
 import io.millrace.proxy.config.UdpConfig;
+import io.millrace.proxy.config.value.PortRange;
 import io.millrace.proxy.traffic.accesslog.AccessLog;
 import io.millrace.proxy.traffic.client.Networks;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,7 +28,8 @@ public record UdpSettings(
         int responses,
         int requests,
         FlowLimits limits,
-        AccessLog accessLog) {
+        AccessLog accessLog,
+        List<PortRange> ranges) {
 
     /** As long as ICMP messages may take that say that nobody listens. */
     static final long UNANSWERED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -17,14 +17,15 @@ class SplitSessionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
-            @FTP|stick-table type ip size 1k|stick on src|@SERVERS ; 3 pools for ports 2021-2023 each
-            @FTP|stick match src|stick store-request src|@SERVERS ; 3 pools for ports 2021-2023 each
-            @FTP|bind :21|balance source|@SERVERS ; 4 pools for ports 21, 2021-2023 each
+            @FTP|stick-table type ip size 1k|stick on src|@SERVERS ; -
+            @FTP|stick match src|stick store-request src|@SERVERS ; -
+            @FTP|bind :21|balance source|@SERVERS ; -
             @FTP|balance hash src|server a 10.0.0.1:+1|server b 10.0.0.1:+9 ; 3 pools for ports 2021-2023 each
             @FTP|mode http|balance uri|@SERVERS ; 3 pools for ports 2021-2023 each
             @FTP|mode http|appsession SID len 9 timeout 1h|@SERVERS ; 3 pools for ports 2021-2023 each
             @FTP|mode http|cookie S insert dynamic|@SERVERS ; 3 pools for ports 2021-2023 each
-            frontend f|bind :80,:81|default_backend b|backend b|stick on src|@SERVERS ; 2 pools for ports 80-81 each
+            frontend f|bind :80,:81|default_backend b|backend b|stick on src|@SERVERS ; -
+            listen a|bind :1-9|balance source|server a h:1|server b i:1|listen b|bind :20|balance source|server a h|server b i ; 2 pools for ports 1-9, 20 each
             @IMAP|stick-table type ip size 1k|stick on src|@SMTP|stick on src table imap ; 2 pools for ports 143, 587 each
             @IMAP|stick on src table lb/t|@SMTP|stick on src table lb/t ; 2 pools for ports 143, 587 each
             @IMAP|balance source|@SMTP|balance source ; 2 pools for ports 143, 587 each
@@ -96,7 +97,7 @@ class SplitSessionsTest {
         List<String> texts = result.report().findings().stream()
                 .filter(finding -> finding.outcome() == Outcome.NEEDS_ACTION)
                 .map(ImportReport.Finding::text)
-                .filter(text -> text.endsWith("balance: first-available"))
+                .filter(text -> text.endsWith("balance: first-available") || text.contains("FTP"))
                 .distinct()
                 .toList();
         if (expected.equals("-")) {
