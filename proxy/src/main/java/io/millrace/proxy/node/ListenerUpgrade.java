@@ -129,7 +129,7 @@ final class ListenerUpgrade implements UpgradePart {
         workers.onEach(worker -> moving.forEach(socket -> socket.pause(worker)));
         // The successor would reset the clients of an address that it lacks.
         moving.stream()
-                .filter(socket -> !successorServes(socket, socket.bound()))
+                .filter(socket -> !socket.datagrams() && !successorServes(socket, socket.bound()))
                 .forEach(socket -> socket.waiting().acceptBacklog());
         flows.pause(moving, successor);
     }

@@ -3,6 +3,7 @@ package io.millrace.proxy.traffic.accesslog;
 import io.millrace.proxy.backend.pool.AffinityOutcome;
 import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.policy.Scheme;
+import io.millrace.proxy.config.value.EndpointAddress;
 import io.millrace.proxy.stats.tally.Course;
 import io.millrace.proxy.traffic.client.Client;
 import io.millrace.proxy.traffic.wire.RequestHead;
@@ -88,6 +89,10 @@ public final class AccessRecord {
     final List<String> policies = new ArrayList<>(0);
     String poolOrNull;
     Endpoint endpointOrNull;
+
+    /** The address that was connected to; valid with an endpoint. */
+    byte[] endpointText;
+
     int tier;
     AffinityOutcome affinityOrNull;
     String ended;
@@ -285,6 +290,10 @@ public final class AccessRecord {
     /** The endpoint that has it now, and its tier in the pool. */
     public void endpoint(Endpoint endpoint, int tierInPool) {
         endpointOrNull = endpoint;
+        endpointText = endpoint.lacksPort()
+                ? EndpointAddress.text(EndpointAddress.at(endpoint.address(), client.listenerPort()))
+                        .getBytes(StandardCharsets.US_ASCII)
+                : endpoint.addressText();
         tier = tierInPool;
     }
 

@@ -92,7 +92,7 @@ final class DefaultLine {
                 + (record.traceparentOrNull == null ? 0 : record.traceparentOrNull.length)
                 + (endpoint == null
                         ? 0
-                        : endpoint.addressText().length
+                        : record.endpointText.length
                                 + length(endpoint.identity().zone()));
     }
 
@@ -124,7 +124,7 @@ final class DefaultLine {
         at = TIER.copyTo(out, at);
         at = endpoint == null ? NULL.copyTo(out, at) : LineText.number(out, at, record.tier);
         at = ENDPOINT.copyTo(out, at);
-        at = endpoint == null ? NULL.copyTo(out, at) : checked(out, at, endpoint.addressText());
+        at = endpoint == null ? NULL.copyTo(out, at) : checked(out, at, record.endpointText);
         at = word(out, AFFINITY.copyTo(out, at), record.affinityOrNull == null ? null : record.affinityOrNull.word());
         at = LineText.number(out, RETRIES.copyTo(out, at), record.course.retries());
         at = word(out, ENDED.copyTo(out, at), record.ended);

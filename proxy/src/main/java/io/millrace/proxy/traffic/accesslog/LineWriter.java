@@ -1,6 +1,5 @@
 package io.millrace.proxy.traffic.accesslog;
 
-import io.millrace.proxy.backend.upstream.Endpoint;
 import io.millrace.proxy.config.value.LogField;
 import io.millrace.proxy.net.tls.TlsFacts;
 import io.millrace.proxy.traffic.accesslog.AccessRecord.Spoken;
@@ -134,7 +133,7 @@ final class LineWriter {
                                 ? null
                                 : record.endpointOrNull.identity().zone());
             case TIER -> tier(record);
-            case ENDPOINT -> endpoint(record.endpointOrNull);
+            case ENDPOINT -> endpoint(record);
             case AFFINITY -> word(record.affinityOrNull == null ? null : record.affinityOrNull.word());
             case RETRIES -> out.add(record.course.retries());
             case ENDED -> word(record.ended);
@@ -250,11 +249,11 @@ final class LineWriter {
         }
     }
 
-    private void endpoint(Endpoint endpointOrNull) {
-        if (endpointOrNull == null) {
+    private void endpoint(AccessRecord record) {
+        if (record.endpointOrNull == null) {
             nothing();
         } else {
-            quoted(endpointOrNull.addressText());
+            quoted(record.endpointText);
         }
     }
 

@@ -94,6 +94,7 @@ public final class FlowTransfer {
                 }));
             }
         } finally {
+            pinned.values().removeIf(List::isEmpty);
             pinned.forEach((door, own) -> door.worker().execute(() -> own.forEach(MovableUdpSocket::unpin)));
         }
     }

@@ -23,12 +23,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(OwnNetwork.class)
 final class PortRangeComparisonIT {
 
-    private static final List<Integer> PORTS = List.of(PeerComparison.PORT, 9000, 9150, 9299);
+    private static final List<Integer> PORTS = List.of(2021, 9000, 9150, 9299);
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """
             HAPROXY ~ 2 ~ stick-table type ip size 1k|stick on src|server a 127.0.0.2|server b 127.0.0.3
-            HAPROXY ~ 2 ~ balance source|server a 127.0.0.2 check port 8080|server b 127.0.0.3 check port 8080
+            HAPROXY ~ 2 ~ balance source|server a 127.0.0.2 check port 2021|server b 127.0.0.3 check port 2021
             NGINX   ~ 1 ~ proxy_pass 127.0.0.2:$server_port;
             """)
     void eachClientStaysOnOneServerAndKeepsItsPort(String program, String hosts, String lines, @TempDir Path directory)
@@ -36,9 +36,10 @@ final class PortRangeComparisonIT {
         PeerProgram peer = PeerProgram.valueOf(program);
         String source = peer == PeerProgram.HAPROXY
                 ? "listen l|timeout connect 5s|timeout client 30s|timeout server 30s|balance roundrobin"
-                        + "|bind 127.0.0.1:9000-9299,127.0.0.1:8080|" + lines + "|"
-                : "load_module /usr/lib/nginx/modules/ngx_stream_module.so; events {} stream { server {"
-                        + " listen 127.0.0.1:9000-9299; listen 127.0.0.1:8080; " + lines + " } }";
+                        + "|bind 127.0.0.1:9000-9299,127.0.0.1:2021,127.0.0.1:8080|" + lines + "|"
+                : "load_module /usr/lib/nginx/modules/ngx_stream_module.so;|events {}|stream {|server {|"
+                        + " listen 127.0.0.1:9000-9299; listen 127.0.0.1:2021; listen 127.0.0.1:8080; " + lines
+                        + " } }";
         List<ServerSocket> servers = new ArrayList<>();
         try (PeerComparison site = new PeerComparison(peer, directory, source.replace('|', '\n'))) {
             for (int port : PORTS) {
@@ -49,7 +50,7 @@ final class PortRangeComparisonIT {
             Callable<Long> hostsUsed = () -> {
                 List<String> used = new ArrayList<>();
                 for (int client = 1; client <= 20; client++) {
-                    String host = fetch(client, PeerComparison.PORT).replaceFirst(":.*", "");
+                    String host = fetch(client, 2021).replaceFirst(":.*", "");
                     for (int port : PORTS) {
                         assertThat(fetch(client, port)).isEqualTo(host + ":" + port);
                     }

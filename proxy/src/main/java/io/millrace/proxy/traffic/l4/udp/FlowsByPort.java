@@ -24,9 +24,12 @@ final class FlowsByPort {
             index = new HashMap<>();
             table.inOrder(_ -> true).forEach(this::add);
         }
-        return index.getOrDefault(port, Set.of()).stream()
-                .sorted((one, other) -> Long.signum(one.heardNanos() - other.heardNanos()))
-                .toList();
+        Set<UdpFlow> flows = index.get(port);
+        return flows == null
+                ? List.of()
+                : flows.stream()
+                        .sorted((one, other) -> Long.signum(one.heardNanos() - other.heardNanos()))
+                        .toList();
     }
 
     void add(UdpFlow flow) {

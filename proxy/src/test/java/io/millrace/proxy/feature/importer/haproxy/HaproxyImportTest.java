@@ -110,8 +110,7 @@ class HaproxyImportTest {
                           bind :3000-3001,unix@/run/a.sock mode 600
                           server a /run/b.sock
                         """))
-                .contains(
-                        "'10.0.0.1:2010'", "'10.0.0.1:2011'", "[':3000', ':3001']", "unix:/run/b.sock", "mode: '600'");
+                .contains("'10.0.0.1:2010'", "'10.0.0.1:2011'", "':3000-3001'", "unix:/run/b.sock", "mode: '600'");
     }
 
     @Test
