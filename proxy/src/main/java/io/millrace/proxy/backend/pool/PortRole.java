@@ -19,7 +19,7 @@ public enum PortRole {
     /** Another port of a server without a health check, so that only traffic notices a dead host. */
     UNCHECKED;
 
-    /** @param ranges those of the listener that has {@code port} */
+    /** The role of a listener's port; {@code ranges} are those of that listener. */
     public static PortRole of(Pool pool, Endpoint endpoint, int port, List<PortRange> ranges) {
         if (!endpoint.lacksPort()) {
             return MAIN;
